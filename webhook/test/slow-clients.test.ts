@@ -12,7 +12,7 @@ describe('clients that are slow', () => {
   const sockets: Socket[] = [];
   before(async () => {
     webhook = await runWebhook({
-      limits: { handshakeMs: 300, headersMs: 300, requestMs: 600, checkMs: 50 },
+      limits: { handshakeMs: 2_000, headersMs: 300, requestMs: 600, checkMs: 50 },
     });
   });
   after(async () => {

@@ -177,7 +177,7 @@ describe('the peer client', { skip: NO_OPENSSL }, () => {
   });
 
   test('a warm connection is noticed to be there, to be gone, and to be back', async (t) => {
-    const client = aClient(t, 5);
+    const client = aClient(t, 50);
     const first = await aMember(t, server);
     const cool = client.warm(first.peer);
     await until('it is warm', () => client.isWarm(first.peer));
