@@ -35,6 +35,7 @@ export class RealNode {
   readonly folder: string;
   readonly #options: NodeOptions;
   #namespaces: Namespaces | null = null;
+  #kubelet: KubeProcess | null = null;
 
   constructor(options: NodeOptions) {
     this.#options = options;
@@ -71,7 +72,7 @@ export class RealNode {
       return path;
     };
     const config = kubeletConfig({ folder, place, caFile, controlGroup });
-    await this.#start('kubelet', [
+    const kubelet = await this.#start('kubelet', [
       programs.kubelet,
       `--config=${await write('kubelet.json', config)}`,
       `--kubeconfig=${kubeconfig}`,
@@ -80,6 +81,10 @@ export class RealNode {
       `--root-dir=${join(folder, 'kubelet')}`,
       `--cert-dir=${join(folder, 'kubelet-pki')}`,
     ]);
+    this.#kubelet = kubelet;
+    void kubelet.ended.then(() => {
+      if (this.#kubelet === kubelet) this.#kubelet = null;
+    });
     await this.#start('kube-proxy', [
       programs['kube-proxy'],
       `--config=${await write('kube-proxy.json', proxyConfig(kubeconfig, place.address))}`,
@@ -118,9 +123,20 @@ export class RealNode {
   /** Everything on it ends at once, and nobody is told: a socket of a killed process would say goodbye. */
   async losePower(): Promise<void> {
     if (this.#namespaces === null) return;
+    this.thawKubelet();
     await unplug(this.place).catch(() => {});
     await this.#namespaces.end();
     this.#namespaces = null;
+  }
+
+  /** Pods run on, and nobody looks after them. */
+  async freezeKubelet(): Promise<void> {
+    await this.run(['pkill', '-STOP', '-x', 'kubelet']);
+  }
+
+  thawKubelet(): void {
+    // nsenter stops itself with what it has started, and wakes it when it is woken.
+    if (this.#kubelet !== null) process.kill(this.#kubelet.pid, 'SIGCONT');
   }
 
   /** Everything on it goes on, and nobody hears of it. */

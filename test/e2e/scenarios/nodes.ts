@@ -124,7 +124,7 @@ export async function losePrimaryNode(stage: Stage): Promise<RealNode> {
 async function replace({ mysql, replica, say, mustGo, nodeOf }: Stage): Promise<string> {
   const { mysqld } = processesOf(replica.containerId);
   if (mysqld === null) throw new Error(`${replica.name} has no mysqld`);
-  await nodeOf(replica).run(['pkill', '-STOP', '-x', 'kubelet']);
+  await nodeOf(replica).freezeKubelet();
   await mysql.kubectl(['cordon', replica.node]);
   mustGo(replica.uid);
   await mysql.kubectl(['delete', 'pvc', `data-${replica.name}`, '--wait=false']);
@@ -145,7 +145,7 @@ async function mustNotCount(stage: Stage, oldData: string): Promise<void> {
   say('writes are answered without it');
   if (receivedAgoMs(oldData) < RECEIVES_NOTHING_MS)
     throw new Error('the old server receives again');
-  await stage.nodeOf(replica).run(['pkill', '-CONT', '-x', 'kubelet']);
+  stage.nodeOf(replica).thawKubelet();
   await mysql.kubectl(['uncordon', replica.node]);
   await stage.whole();
   // Two members are on one node now, and the next scenario may take that one.
