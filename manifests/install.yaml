@@ -402,6 +402,25 @@ spec:
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are looked at twice a second"
                           reason: FieldValueInvalid
+                    quorumLossPolicy:
+                      enum:
+                        - block
+                        - degrade
+                      type: string
+                      default: block
+                      description: "block: without a majority of the voters there are no writes. degrade: when the majority is known to be gone for quorumLossTimeout, the cluster goes on with the data of a member that is left; acknowledged writes can be lost."
+                    quorumLossTimeout:
+                      type: string
+                      maxLength: 32
+                      default: "10m"
+                      description: "How long quorumLossPolicy: degrade waits for the majority. Choose more than a pod needs to start on another node."
+                      x-kubernetes-validations:
+                        - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
+                          message: "must be a duration like 30s, 1m30s or 10m"
+                          reason: FieldValueInvalid
+                        - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
+                          message: "must be at least 30s: members that only restart must not be given up"
+                          reason: FieldValueInvalid
                     durability:
                       enum:
                         - standard
@@ -1710,7 +1729,6 @@ spec:
                     - to
                     - cause
                     - unavailableMs
-                    - lostTransactions
                   description: The latest change of primary.
                   properties:
                     at:
@@ -1730,7 +1748,20 @@ spec:
                       description: Milliseconds without writes.
                     lostTransactions:
                       type: integer
-                      description: Acknowledged transactions lost.
+                      description: "Acknowledged transactions lost. Absent after a recovery from a lost majority: nobody knows how many."
+                quorumLoss:
+                  type: object
+                  required:
+                    - since
+                    - term
+                  description: "Only while quorumLossPolicy: degrade waits for a majority that is known to be gone."
+                  properties:
+                    since:
+                      type: string
+                      description: "From when spec.ha.quorumLossTimeout counts (RFC 3339)."
+                    term:
+                      type: integer
+                      description: "Raft's term at the members that are left: with another one the time begins anew."
                 endpoints:
                   type: object
                   required:
@@ -1824,7 +1855,7 @@ spec:
                       id:
                         type: string
                         maxLength: 63
-                        description: "Which request: the ID in its annotation."
+                        description: "Which request: the ID in its annotation, or degrade/TIME where quorumLossPolicy has asked."
                       state:
                         enum:
                           - Running

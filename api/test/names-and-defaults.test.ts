@@ -36,7 +36,13 @@ describe('defaults', () => {
       ...DEFAULT_MYSQL_CLUSTER_SPEC,
       ...before.spec,
       mysql: { ...DEFAULT_MYSQL_CLUSTER_SPEC.mysql, ...before.spec.mysql },
-      ha: { failover: { enabled: false, delay: '0s' }, durability: 'strict', maxLag: '30s' },
+      ha: {
+        failover: { enabled: false, delay: '0s' },
+        durability: 'strict',
+        maxLag: '30s',
+        quorumLossPolicy: 'block',
+        quorumLossTimeout: '10m',
+      },
     });
     assert.deepEqual(applyDefaults(complete), complete);
   });

@@ -255,6 +255,9 @@ describe('the status of a cluster', () => {
       lostTransactions: 0,
     });
     assert.deepEqual(statusOf({ previous: after }).lastFailover, after.lastFailover);
+    const failovers = [{ ...record, recovered: true }];
+    const { lostTransactions: _unknown, ...rest } = after.lastFailover;
+    assert.deepEqual(statusOf({ reports: reportsOf(primary({ failovers })) }).lastFailover, rest);
   });
 
   it('tells what a switchover did before its epoch, also within one millisecond', () => {

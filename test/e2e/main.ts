@@ -17,6 +17,7 @@ import { type Outcome, runScenario } from './run-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenarios/operator.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
@@ -28,6 +29,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
+  ...MAJORITY_SCENARIOS,
 ];
 const NODES = 3;
 const NAMESPACE = 'shop';

@@ -221,13 +221,15 @@ function found(state: ClusterState, entry: FoundEntry): ApplyResult {
   const { epoch, uuid, base, atMs } = entry.recovered;
   const [primary = ''] = entry.voters;
   const lineage = [{ epoch, primary, uuid, base, barrier: '' }];
-  return revoke(
+  const { state: revoked } = revoke(
     { ...founded, epoch, lineage },
     {
       ...{ kind: 'revoke', epoch: epoch + 1, planned: null, noticedAtMs: atMs, atMs },
       cause: `the cluster was recovered from the data of ${primary}`,
     },
   );
+  const failovers = amendLast(revoked.failovers, { recovered: true });
+  return { applied: true, state: { ...revoked, failovers } };
 }
 
 function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {

@@ -111,6 +111,7 @@ export function describeMember(
         ? `${member.why}: ${memory.cloneProgress}`
         : member.why,
     amnesiac: file.record.amnesiaSinceEpoch !== null && !isReader(state, config.member),
+    disk: { hasData: memory.hasData, lastPrimaryEpoch: file.record.lastPrimaryEpoch },
     fenced: isFencedByHand(context) || (current?.primary === config.member && serving === null),
     fencedByHand: isFencedByHand(context),
     promise: file.record.promise,

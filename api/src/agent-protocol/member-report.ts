@@ -46,6 +46,8 @@ export interface FailoverRecord {
   readonly epoch: number;
   readonly kind: 'bootstrap' | 'failover' | 'switchover';
   readonly cause: string;
+  /** The cluster began anew with it, from one disk: acknowledged writes may be lost. */
+  readonly recovered?: boolean;
   /** Null at bootstrap. */
   readonly from: string | null;
   /** Null until somebody is elected. */
@@ -135,6 +137,8 @@ export interface MemberReport {
   readonly why: string;
   /** It may have lost what it acknowledged (I8). */
   readonly amnesiac: boolean;
+  /** Known also while mysqld is down. `lastPrimaryEpoch`: the last that these very data were primary in. Absent: the agent does not tell yet. */
+  readonly disk?: { readonly hasData: boolean; readonly lastPrimaryEpoch: number | null };
   readonly fenced: boolean;
   /** A person keeps clients out of it; absent: the agent cannot do that yet. */
   readonly fencedByHand?: boolean;
@@ -200,6 +204,7 @@ const failoverRecordSchema = Type.Object({
     Type.Literal('switchover'),
   ]),
   cause: text,
+  recovered: Type.Optional(flag),
   from: textOrNull,
   to: textOrNull,
   noticedAtMs: amount,
@@ -266,6 +271,7 @@ const memberReportSchema = Type.Object({
   state: memberStateSchema,
   why: text,
   amnesiac: flag,
+  disk: Type.Optional(Type.Object({ hasData: flag, lastPrimaryEpoch: countOrNull })),
   fenced: flag,
   fencedByHand: Type.Optional(flag),
   promise: count,

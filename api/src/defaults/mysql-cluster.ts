@@ -40,6 +40,8 @@ export interface CompleteMysqlClusterSpec {
     readonly failover: { readonly enabled: boolean; readonly delay: string };
     readonly durability: 'standard' | 'strict';
     readonly maxLag: string;
+    readonly quorumLossPolicy: 'block' | 'degrade';
+    readonly quorumLossTimeout: string;
   };
   readonly accounts: {
     readonly namespaces: {
@@ -94,6 +96,8 @@ export const DEFAULT_MYSQL_CLUSTER_SPEC: CompleteMysqlClusterSpec = Object.freez
     failover: Object.freeze({ enabled: true, delay: '0s' }),
     durability: 'standard',
     maxLag: '30s',
+    quorumLossPolicy: 'block',
+    quorumLossTimeout: '10m',
   }),
   accounts: Object.freeze({ namespaces: Object.freeze({ from: 'Same' }) }),
   routing: Object.freeze({ service: Object.freeze({ type: 'ClusterIP', annotations: NONE }) }),
@@ -137,6 +141,8 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       failover: { ...ha.failover, ...spec.ha?.failover },
       durability: spec.ha?.durability ?? ha.durability,
       maxLag: spec.ha?.maxLag ?? ha.maxLag,
+      quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
+      quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,
     },
     accounts: { namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces } },
     routing: { service: { ...routing.service, ...spec.routing?.service } },

@@ -22,8 +22,8 @@ export function lastFailover(
     to: best.to,
     cause: best.cause,
     unavailableMs: Math.max(0, Math.round(best.openedAtMs - best.noticedAtMs)),
-    // I4: nobody is elected who does not hold every acknowledged transaction.
-    lostTransactions: 0,
+    // I4: nobody is elected who does not hold every acknowledged transaction. A recovery takes what there is.
+    ...(best.recovered === true ? {} : { lostTransactions: 0 }),
   };
 }
 

@@ -79,10 +79,34 @@ const maxLagSchema = Type.String({
   }),
 });
 
+const quorumLossPolicySchema = Type.Enum(['block', 'degrade'], {
+  type: 'string',
+  default: 'block',
+  description:
+    'block: without a majority of the voters there are no writes. degrade: when the majority is known to be gone for quorumLossTimeout, ' +
+    'the cluster goes on with the data of a member that is left; acknowledged writes can be lost.',
+});
+
+const quorumLossTimeoutSchema = Type.String({
+  pattern: DURATION_PATTERN,
+  maxLength: 32,
+  default: '10m',
+  description:
+    'How long quorumLossPolicy: degrade waits for the majority. Choose more than a pod needs to start on another node.',
+  'x-radondb-message': 'must be a duration like 30s, 1m30s or 10m',
+  ...rules({
+    rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('30s')`,
+    message: 'must be at least 30s: members that only restart must not be given up',
+    reason: 'FieldValueInvalid',
+  }),
+});
+
 const haSchema = Type.Object(
   {
     failover: Type.Optional(failoverSchema),
     maxLag: Type.Optional(maxLagSchema),
+    quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
+    quorumLossTimeout: Type.Optional(quorumLossTimeoutSchema),
     durability: Type.Optional(
       Type.Enum(['standard', 'strict'], {
         type: 'string',

@@ -74,9 +74,24 @@ const lastFailoverSchema = Type.Object(
     to: text('The primary after.'),
     cause: text('Why.'),
     unavailableMs: count('Milliseconds without writes.'),
-    lostTransactions: count('Acknowledged transactions lost.'),
+    lostTransactions: Type.Optional(
+      count(
+        'Acknowledged transactions lost. Absent after a recovery from a lost majority: nobody knows how many.',
+      ),
+    ),
   },
   { description: 'The latest change of primary.' },
+);
+
+const quorumLossSchema = Type.Object(
+  {
+    since: text('From when spec.ha.quorumLossTimeout counts (RFC 3339).'),
+    term: count("Raft's term at the members that are left: with another one the time begins anew."),
+  },
+  {
+    description:
+      'Only while quorumLossPolicy: degrade waits for a majority that is known to be gone.',
+  },
 );
 
 const operationSchema = Type.Object(
@@ -85,7 +100,11 @@ const operationSchema = Type.Object(
       maxLength: 63,
       description: 'What was asked for: switchover, restart, restart-member, rebuild or recover.',
     }),
-    id: Type.String({ maxLength: 63, description: 'Which request: the ID in its annotation.' }),
+    id: Type.String({
+      maxLength: 63,
+      description:
+        'Which request: the ID in its annotation, or degrade/TIME where quorumLossPolicy has asked.',
+    }),
     state: Type.Enum(['Running', 'Done', 'Refused', 'Failed'], {
       type: 'string',
       description:
@@ -125,6 +144,7 @@ export const mysqlClusterStatusSchema = Type.Object(
       Type.Array(memberSchema, { ...listMap('name'), description: 'Every member.' }),
     ),
     lastFailover: Type.Optional(lastFailoverSchema),
+    quorumLoss: Type.Optional(quorumLossSchema),
     endpoints: Type.Optional(
       Type.Object(
         { primary: text('For writes: host:port.'), replicas: text('For reads: host:port.') },

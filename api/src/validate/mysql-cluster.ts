@@ -12,6 +12,7 @@ import { checkFixedSettings, warnOfFixedSettings } from './fixed-at-creation.ts'
 import { checkMaxLag } from './max-lag.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
 import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
+import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources } from './resources.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
@@ -22,6 +23,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkFailoverDelay,
   checkReadersDelay,
   checkMaxLag,
+  checkQuorumLossTimeout,
   checkStorageSize,
   checkResources,
   checkAccountNamespaces,
@@ -33,6 +35,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
 const WARNING_RULES: readonly WarningRule[] = [
   warnOfEvenReplicas,
   warnOfFailoverOff,
+  warnOfDegrade,
   warnOfFixedSettings,
   warnOfBufferPool,
 ];

@@ -15,7 +15,7 @@ import type { PodFacts } from '../reconcilers/mysql-cluster/pod-facts.ts';
 import type { RolloutStep } from '../reconcilers/mysql-cluster/rollout.ts';
 import type { KubeObject } from '../runtime/kube-object.ts';
 import { isToBeAsked } from './rebuild.ts';
-import { eventOf } from './record.ts';
+import { eventOf, warningOf } from './record.ts';
 import { settle } from './settle.ts';
 import { takeUp } from './take-up.ts';
 
@@ -70,7 +70,8 @@ export function askedToRestart(cluster: KubeObject): ReadonlySet<string> {
   );
 }
 
-export function planOperations(input: OperationsInput): OperationsPlan {
+/** @param due a recovery that `ha.quorumLossPolicy` asks for now */
+export function planOperations(input: OperationsInput, due?: OperationStatus): OperationsPlan {
   const before = recordsOf(input.cluster);
   const settled = before.map((record) =>
     record.state === 'Running' ? settle(record, requestOf(input, record.operation), input) : record,
@@ -92,12 +93,15 @@ export function planOperations(input: OperationsInput): OperationsPlan {
     const { to, timeoutMs } = request;
     switchover = { record, from: record.from ?? '', to, timeoutMs };
   }
-  const all = remembered([...taken, ...settled], input.cluster);
+  const isOverruled = taken.some(({ operation }) => operation === 'recover');
+  const begun = due === undefined || isOverruled || isKnown(settled, due) ? [] : [due];
+  const all = remembered([...begun, ...taken, ...settled], input.cluster);
   return {
     records: isDeepStrictEqual(all, before) ? null : all,
     events: [...taken, ...settled]
       .filter((record) => !before.includes(record))
-      .flatMap((record) => eventOf(record) ?? []),
+      .flatMap((record) => eventOf(record) ?? [])
+      .concat(begun.map(warningOf)),
     switchover,
     current: all,
     rebuilds: all.filter((it) => isToBeAsked(it, input)),
@@ -126,14 +130,16 @@ function requestOf({ cluster }: OperationsInput, operation: string): OperationRe
   return request === null || 'problem' in request ? null : request;
 }
 
-/** The newest. Never forgotten is what runs, and what its annotation still asks for: it would be carried out again. */
+/** The newest. Never forgotten is what runs; what its annotation still asks for, which would be carried out again; and the last recovery, which may have lost writes. */
 function remembered(
   records: readonly OperationStatus[],
   { metadata }: KubeObject,
 ): readonly OperationStatus[] {
   const requests = OPERATIONS.flatMap((it) => readRequest(it, metadata.annotations) ?? []);
+  const loss = records.find(({ operation, state }) => operation === 'recover' && state === 'Done');
   const lasting = records.filter(
-    (record) => record.state === 'Running' || requests.some((it) => isKnown([record], it)),
+    (record) =>
+      record.state === 'Running' || record === loss || requests.some((it) => isKnown([record], it)),
   );
   let left = REMEMBERED_OPERATIONS - lasting.length;
   return records.filter((record) => lasting.includes(record) || left-- > 0);

@@ -37,3 +37,13 @@ export function eventOf(record: OperationStatus): PlannedEvent | null {
       return { type: 'Warning', reason: EVENT_REASONS.operationFailed, action, note };
   }
 }
+
+/** Of a recovery that no person has asked for, when it begins. */
+export function warningOf({ message }: OperationStatus): PlannedEvent {
+  return {
+    type: 'Warning',
+    reason: EVENT_REASONS.majorityGivenUp,
+    action: 'Recover',
+    note: message,
+  };
+}

@@ -4,9 +4,9 @@
  */
 import {
   containsGtids,
+  type GtidSet,
   type MemberReport,
   type MysqlClusterStatus,
-  type OperationRequest,
   type OperationStatus,
   parseGtidSet,
   unionGtids,
@@ -15,6 +15,7 @@ import { describeMembers, quorumOf } from '@radondb/api/status/view';
 import type { OperationsInput } from './plan.ts';
 import { again } from './rebuild.ts';
 import { ended, saying } from './record.ts';
+import { isStillAsked } from './recovery-request.ts';
 
 /** A majority that is there elects within seconds, and one that starts after an outage within this. Milliseconds. */
 const MAY_STILL_ELECT_MS = 30_000;
@@ -78,7 +79,8 @@ function betterThan(member: string, { view, voters }: OperationsInput): string |
   return better ?? null;
 }
 
-function contentOf(report: MemberReport | null | undefined) {
+/** What a member has executed or received; null: its mysqld does not tell. */
+export function contentOf(report: MemberReport | null | undefined): GtidSet | null {
   if (report?.mysql == null) return null;
   const { gtidExecuted, gtidRetrieved } = report.mysql;
   return unionGtids(parseGtidSet(gtidExecuted), parseGtidSet(gtidRetrieved));
@@ -94,11 +96,7 @@ export function lastEpoch({ view, cluster }: Pick<OperationsInput, 'view' | 'clu
   );
 }
 
-export function settleRecovery(
-  record: OperationStatus,
-  request: OperationRequest | null,
-  input: OperationsInput,
-): OperationStatus {
+export function settleRecovery(record: OperationStatus, input: OperationsInput): OperationStatus {
   const { member = '', epoch = 0 } = record;
   const { view, isPaused, isValid, recovery, pods, voters } = input;
   const isBegun = recovery === record.id;
@@ -118,7 +116,7 @@ export function settleRecovery(
       `${view.log?.primary} has become primary by itself before anything was changed: nothing is lost.`,
       input,
     );
-  if (request?.id !== record.id)
+  if (!isStillAsked(record, input.cluster))
     return ended(
       record,
       'Failed',

@@ -28,7 +28,7 @@ export function settle(
     case 'rebuild':
       return settleRebuild(record, request, input);
     case 'recover':
-      return settleRecovery(record, request, input);
+      return settleRecovery(record, input);
     default:
       return ended(record, 'Failed', 'This version does not know the operation.', input);
   }

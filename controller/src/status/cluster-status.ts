@@ -14,6 +14,7 @@ import {
   replicasServiceName,
 } from '@radondb/api';
 import { memberSelector } from '../desired/metadata.ts';
+import type { QuorumLoss } from '../operations/quorum-loss.ts';
 import type { Kept } from '../reconcilers/mysql-cluster/kept.ts';
 import { type Observation, objectKey } from '../reconcilers/mysql-cluster/observation.ts';
 import type { PodFacts } from '../reconcilers/mysql-cluster/pod-facts.ts';
@@ -28,6 +29,7 @@ export interface ClusterStatusInput {
   readonly kept: Kept | null;
   readonly problems: readonly FieldProblem[];
   readonly isPaused: boolean;
+  readonly quorumLoss: QuorumLoss | null;
   /** Null: it has not come to restarts. */
   readonly rollout: RolloutStep | null;
   readonly pods: readonly PodFacts[];
@@ -41,7 +43,7 @@ const LABEL_WITHIN_MS = 10_000;
 type Draft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
 
 export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterStatus {
-  const { observation, problems } = input;
+  const { observation, problems, quorumLoss } = input;
   const { metadata } = observation.cluster;
   const previous = observation.cluster['status'] as MysqlClusterStatus | undefined;
   const at = (service: string) => `${service}.${metadata.namespace ?? 'default'}.svc:3306`;
@@ -59,6 +61,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   });
   return {
     ...status,
+    ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
     selector: [
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
       `!${READER_LABEL}`,
@@ -85,7 +88,12 @@ function conditions(input: ClusterStatusInput, computed: MysqlClusterStatus): Co
   const { generation } = observation.cluster.metadata;
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
   const drafts = new Map<string, Draft>(computed.conditions?.map((it) => [it.type, it]));
-  const changed = [...unlabelled(input, computed), ...changedOf(input, drafts), ...ownOf(input)];
+  const changed = [
+    ...unlabelled(input, computed),
+    ...withoutMajority(input, drafts),
+    ...changedOf(input, drafts),
+    ...ownOf(input),
+  ];
   for (const draft of changed) drafts.set(draft.type, draft);
   return [...drafts.values()].map(({ type, status, reason, message }) => {
     const known = before?.find((condition) => condition.type === type);
@@ -114,6 +122,17 @@ function unlabelled(
       message: `${primary} accepts writes, but its pod does not have the label ${ROLE_LABEL}=primary, by which the Service ${primaryServiceName(observation.cluster.metadata.name)} finds it: its agent's log says why it cannot write that.`,
     },
   ];
+}
+
+/** Whoever asks why there are no writes is told what the policy will do about it. */
+function withoutMajority(
+  { quorumLoss }: ClusterStatusInput,
+  computed: ReadonlyMap<string, Draft>,
+): readonly Draft[] {
+  if (quorumLoss === null) return [];
+  return ['Ready', 'Available']
+    .flatMap((type) => computed.get(type) ?? [])
+    .map((it) => ({ ...it, message: `${it.message} ${quorumLoss.message}` }));
 }
 
 /** What the members' conditions become by what the controller knows. */

@@ -26,7 +26,7 @@ export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
 
 /** Integration tests of minutes each, of what the others touch only: `npm run test:long`. */
 const LONG =
-  /^test\/integration\/(box-api-conformance|cli-kubernetes|cli-rights|cluster-data-heals|cluster-disk-full|cluster-ha-settings|cluster-heals|cluster-network-faults|cluster-readers|cluster-tails|controller-faults|gitops|gitops-namespaced|images-again|local-kubernetes-kube|mysql-facts-clock|rewind|scale-voters)\.test\.ts$/;
+  /^test\/integration\/(box-api-conformance|cli-kubernetes|cli-rights|cluster-data-heals|cluster-degrade|cluster-disk-full|cluster-ha-settings|cluster-heals|cluster-network-faults|cluster-readers|cluster-tails|controller-faults|gitops|gitops-namespaced|images-again|local-kubernetes-kube|mysql-facts-clock|rewind|scale-voters)\.test\.ts$/;
 
 /** Whole clusters take every processor there is, and what they are asked (is it back?) has deadlines: they run one after the other, after the rest. */
 export function runsAlone(file: string): boolean {

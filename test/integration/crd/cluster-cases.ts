@@ -128,6 +128,12 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.ha.maxLag', message: 'must be at least 1s' }],
   },
   {
+    name: 'a majority that is given up while it restarts',
+    good: { ha: { quorumLossTimeout: '30s' } },
+    bad: { ha: { quorumLossTimeout: '29s' } },
+    refused: [{ field: 'spec.ha.quorumLossTimeout', message: 'must be at least 30s' }],
+  },
+  {
     name: 'more readers than eight',
     good: { readers: { replicas: 8 } },
     bad: { readers: { replicas: 9 } },

@@ -51,6 +51,8 @@ export const EVENT_REASONS = Object.freeze({
   operationRefused: 'OperationRefused',
   /** It was begun and has not succeeded. */
   operationFailed: 'OperationFailed',
+  /** quorumLossPolicy: degrade begins a recovery. */
+  majorityGivenUp: 'MajorityGivenUp',
   /** Another primary was elected. */
   failover: 'Failover',
 });

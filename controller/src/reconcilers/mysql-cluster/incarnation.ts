@@ -1,17 +1,11 @@
 /**
- * A cluster whose majority is lost begins anew from one member's disk, when a person has said so (ADR 49). Here: which incarnation its members are of, and
+ * A cluster whose majority is lost begins anew from one member's disk, when a person or its policy has said so (ADR 49). Here: which incarnation its members are of, and
  * whether they may run. Whoever still runs is of the old one and could go on as a cluster of its own, so all of them end first, and only then the new
  * one is written down. Pure.
  */
-import {
-  type MysqlClusterStatus,
-  type OperationStatus,
-  possibleMembers,
-  readersSetName,
-  readRequest,
-  statefulSetName,
-} from '@radondb/api';
+import { possibleMembers, readersSetName, statefulSetName } from '@radondb/api';
 import { type ClusterRecovery, nextIncarnation } from '@radondb/api/cluster-config';
+import { isStillAsked, runningRecovery } from '../../operations/recovery-request.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
@@ -45,23 +39,18 @@ export function incarnationNow(
 /** It has opened since, and that was told: an old copy of that member's volume must not begin it once more. */
 function isRecovered(observation: Observation, recovery: ClusterRecovery | undefined): boolean {
   const { epoch = 0 } = openPrimary(observation)?.log ?? {};
-  return recovery !== undefined && epoch > recovery.epoch && running(observation.cluster) === null;
+  return (
+    recovery !== undefined &&
+    epoch > recovery.epoch &&
+    runningRecovery(observation.cluster) === null
+  );
 }
 
 /** The recovery that runs, and is still asked for. */
 function orderOf(cluster: KubeObject): ClusterRecovery | null {
-  const record = running(cluster);
-  const asked = readRequest('recover', cluster.metadata.annotations);
-  if (record === null || asked?.id !== record.id) return null;
+  const record = runningRecovery(cluster);
+  if (record === null || !isStillAsked(record, cluster)) return null;
   return { id: record.id, member: record.member ?? '', epoch: record.epoch ?? 0 };
-}
-
-function running(cluster: KubeObject): OperationStatus | null {
-  const status = cluster['status'] as MysqlClusterStatus | undefined;
-  const record = status?.operations?.find(
-    ({ operation, state }) => operation === 'recover' && state === 'Running',
-  );
-  return record ?? null;
 }
 
 function hasStopped({ cluster, objects }: Observation): boolean {

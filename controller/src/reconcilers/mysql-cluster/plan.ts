@@ -11,7 +11,8 @@ import {
 } from '@radondb/api';
 import { clusterConfig, dynamicConfig, haSettings } from '../../desired/config-map.ts';
 import { modelOf } from '../../desired/model-of.ts';
-import { askedToRestart, planOperations } from '../../operations/plan.ts';
+import { askedToRestart, type OperationsInput, planOperations } from '../../operations/plan.ts';
+import { planQuorumLoss } from '../../operations/quorum-loss.ts';
 import { computeClusterStatus } from '../../status/cluster-status.ts';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { type Kept, keptDecisions, namesOf } from './kept.ts';
@@ -53,20 +54,22 @@ export function planMysqlCluster(observation: Observation): Plan {
     cluster === null || kept === null || all.length > 0 || isPaused
       ? { actions: [], claims: [], rollout: null, pods: [], unset: [] }
       : planWork(observation, cluster, kept);
-  const status = computeClusterStatus({
-    ...{ observation, cluster, kept, problems: all, isPaused },
-    rollout: work.rollout,
-    pods: work.pods,
-    unset: work.unset,
-  });
   const events = changes(observation, all).map((event): Action => ({ do: 'event', event }));
   const { voters, members } = namesOf(kept);
-  const operations = planOperations({
+  const seen: OperationsInput = {
     ...{ cluster: observation.cluster, nowMs: observation.nowMs, now: observation.now },
     ...{ members, voters, view: viewOf(observation, kept) },
     ...{ pods: podFacts(observation, members), rollout: work.rollout, isPaused },
     isValid: all.length === 0,
     recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
+  };
+  const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
+  const operations = planOperations(seen, quorumLoss?.recovery);
+  const status = computeClusterStatus({
+    ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
+    rollout: work.rollout,
+    pods: work.pods,
+    unset: work.unset,
   });
   const { records, switchover: order } = operations;
   const asked: readonly Action[] =

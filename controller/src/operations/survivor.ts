@@ -1,0 +1,50 @@
+/** Whose data a cluster without a majority can go on with when no person is asked: only where there is nothing to weigh up. Pure. */
+import { containsGtids, type MemberReport } from '@radondb/api';
+import { contentOf } from './recover.ts';
+
+export type Survivor = { readonly member: string } | { readonly obstacle: string };
+
+/**
+ * @param reports of the voters that answer
+ * @param epoch the latest that the cluster is known to have reached
+ */
+export function chooseSurvivor(reports: readonly MemberReport[], epoch: number): Survivor {
+  const holders = reports.filter(({ disk }) => disk?.hasData !== false);
+  if (holders.length === 0) return { obstacle: 'no voter that answers has data' };
+  const primary = lastPrimary(holders);
+  const best = primary === undefined ? holders.filter((it) => holdsAll(it, holders)) : [primary];
+  const fit = best.find((it) => whyUnfit(it, epoch) === null);
+  if (fit !== undefined) return { member: fit.member };
+  return {
+    obstacle:
+      best.map((it) => whyUnfit(it, epoch)).join('; ') ||
+      `none of ${holders.map(({ member }) => member).join(', ')} is known to have all that the others have`,
+  };
+}
+
+/** The disk of a primary since the last opening has every acknowledged write (I8). Its mysqld may be down and tell nothing (I9). */
+function lastPrimary(holders: readonly MemberReport[]): MemberReport | undefined {
+  const opened = holders
+    .flatMap(({ failovers }) => failovers)
+    .flatMap(({ epoch, openedAtMs }) => (openedAtMs === null ? [] : [epoch]));
+  if (opened.length === 0) return undefined;
+  const servedIn = ({ disk }: MemberReport): number => disk?.lastPrimaryEpoch ?? 0;
+  const latest = Math.max(...opened, ...holders.map(servedIn));
+  return holders.find((it) => servedIn(it) === latest);
+}
+
+function holdsAll(report: MemberReport, holders: readonly MemberReport[]): boolean {
+  const own = contentOf(report);
+  return holders
+    .map(contentOf)
+    .every((other) => own !== null && other !== null && containsGtids(own, other));
+}
+
+function whyUnfit(report: MemberReport, epoch: number): string | null {
+  const { member, log, errant, findings, fencedByHand, state, why } = report;
+  if (log.epoch < epoch) return `${member} knows epoch ${log.epoch} only, of ${epoch}`;
+  if (errant !== null) return `${member} has transactions that the cluster does not have`;
+  if (findings.some(({ type }) => type === 'DataSound')) return `${member} may lack rows`;
+  if (fencedByHand === true) return `${member} is fenced`;
+  return state === 'failed' ? `${member} has failed: ${why}` : null;
+}
