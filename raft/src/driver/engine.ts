@@ -241,10 +241,13 @@ export class Engine {
   #acceptPeer(id: NodeId, incarnation: string, since: number): boolean {
     if (this.#stopped) return false;
     // Taken in by a change that was made while this node was away: what is known here is of the disk before. A wiped one cannot say that.
-    if (since > this.#node.core.log.committed) return true;
+    if (since > this.#node.core.log.committed)
+      return this.#pins.acceptNewer(id, incarnation, since);
     const disk = this.#replica.members.records.get(id)?.disk;
     if (disk === undefined ? this.#pins.accept(id, incarnation) : disk.incarnation === incarnation)
       return true;
+    // The known disk answers at the member's address: this one is left over from before, and must not push it out.
+    if (this.#up.has(id)) return false;
     const replaces =
       disk === undefined ? [this.#pins.of(id) ?? ''] : [disk.incarnation, ...disk.replaces];
     // It tries again every second: told once. One that was replaced and still runs is nobody's news.

@@ -16,6 +16,8 @@ export class PeerPins {
   #pins: Pins;
   readonly #save: (pins: Pins) => void;
   #actedOn: number;
+  /** Pins that are ahead of the log here, with the index that each disk joined by. After a restart its hello says it again. */
+  readonly #joinedBy = new Map<NodeId, number>();
 
   /** @param knownCommit committed before this start: acted on, for all that a log of an earlier version says */
   constructor(pins: Pins, save: (pins: Pins) => void, knownCommit: number) {
@@ -32,8 +34,15 @@ export class PeerPins {
   accept(id: NodeId, incarnation: string): boolean {
     const known = this.#pins[id];
     if (known !== undefined) return known === incarnation;
-    this.#pins = { ...this.#pins, [id]: incarnation };
-    this.#save(this.#pins);
+    this.#pin(id, incarnation);
+    return true;
+  }
+
+  /** For a peer that joined by a change which has not arrived here: its disk takes the place of earlier ones. False for one of those. */
+  acceptNewer(id: NodeId, incarnation: string, since: number): boolean {
+    if (this.#hasJoinedBy(id, since)) return this.accept(id, incarnation);
+    this.#joinedBy.set(id, since);
+    this.#pin(id, incarnation);
     return true;
   }
 
@@ -42,7 +51,7 @@ export class PeerPins {
     const replaced = changes.filter(({ op }) => op === 'remove' || op === 'update');
     if (replaced.length > 0 && index > this.#actedOn)
       this.#forget(
-        replaced.map(({ id }) => id),
+        replaced.map(({ id }) => id).filter((id) => !this.#hasJoinedBy(id, index)),
         index,
       );
   }
@@ -54,9 +63,20 @@ export class PeerPins {
   ): void {
     const replaced = [...before.records.keys()].filter((id) => {
       const after = now.records.get(id);
+      if (this.#hasJoinedBy(id, after?.since ?? now.appliedIndex)) return false;
       return after === undefined || (after.since ?? 0) > before.appliedIndex;
     });
     if (replaced.length > 0) this.#forget(replaced, now.appliedIndex);
+  }
+
+  /** The pinned disk came with that change or a later one. */
+  #hasJoinedBy(id: NodeId, index: number): boolean {
+    return (this.#joinedBy.get(id) ?? 0) >= index;
+  }
+
+  #pin(id: NodeId, incarnation: string): void {
+    this.#pins = { ...this.#pins, [id]: incarnation };
+    this.#save(this.#pins);
   }
 
   #forget(ids: readonly NodeId[], index: number): void {

@@ -142,6 +142,44 @@ describe('a member whose disk is lost', () => {
       );
     });
 
+  it('is refused by one that joined after it', async (t) => {
+    const cluster = await TestCluster.start(t, { size: 1 });
+    const { raft } = cluster.node(await cluster.leader());
+    for (const id of [2, 3]) {
+      const { address } = (await cluster.open(id, { join: true })).transport;
+      await raft.changeMembership([{ op: 'add-learner', id, address }]);
+      await raft.changeMembership([{ op: 'add-voter', id }]);
+    }
+    await raft.transferLeadership(3);
+    await cluster.write(3, 'before');
+    await until('it has that', () => cluster.node(2).journal.entries.length === 1);
+    await cluster.stop(2);
+    await rm(cluster.logDirectory(2), { recursive: true });
+    await cluster.open(2, { join: true });
+    await until('it is refused', () => cluster.node(3).transport.refused.incarnation > 0);
+  });
+
+  it('is not told of while the known disk answers at its address: another one only knocks', async (t) => {
+    const cluster = await TestCluster.start(t);
+    const leader = await cluster.leader();
+    const id = await cluster.follower();
+    await cluster.write(leader, 'before');
+    await until('it has that', () => cluster.node(id).journal.entries.length === 1);
+    const { raft, transport } = cluster.node(leader);
+    const told: RaftEvent[] = [];
+    raft.watch((event) => event.type === 'peer-refused' && told.push(event));
+    const { clusterId, members } = cluster;
+    const directory = `${cluster.logDirectory(id)}-other`;
+    const other = await Raft.open({
+      ...{ id, clusterId, stateMachine: new Journal(), bootstrap: { members } },
+      log: await FileLog.open({ directory, clusterId, nodeId: id }),
+      transport: await TcpTransport.listen({ host: '127.0.0.1', port: 0 }),
+    });
+    t.after(async () => await other.close());
+    await until('it is refused', () => transport.refused.incarnation > 1);
+    assert.deepEqual(told, []);
+  });
+
   it('leads those that were away while it was replaced', async (t) => {
     const cluster = await TestCluster.start(t, { size: 4 });
     const leader = await cluster.leader();

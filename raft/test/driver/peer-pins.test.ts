@@ -30,3 +30,15 @@ it('a snapshot forgets the pins of members that were removed or replaced behind 
     [false, true, true],
   );
 });
+
+it('a disk that joined by a change not known here yet stays pinned through the changes before that one', () => {
+  const pins = new PeerPins({ 3: 'old' }, () => undefined, 10);
+  assert.ok(pins.acceptNewer(3, 'new', 51));
+  assert.ok(!pins.acceptNewer(3, 'in between', 30));
+  pins.membershipChanged(removal, 50);
+  const before = { records: new Map([[3, {}]]), appliedIndex: 50 };
+  pins.snapshotInstalled(before, { records: new Map([[3, { since: 51 }]]), appliedIndex: 60 });
+  assert.ok(!pins.accept(3, 'wiped'));
+  pins.membershipChanged(removal, 70);
+  assert.ok(pins.accept(3, 'next'));
+});
