@@ -151,6 +151,12 @@ describe('a good MysqlCluster', () => {
     assert.match(warningsFor(6).join(), /survive the loss of 2, no more than 5 do/);
   });
 
+  it('is warned that degrade can lose writes', () => {
+    const spec = { ha: { quorumLossPolicy: 'degrade' } };
+    const { warnings } = validateMysqlCluster({ ...aCluster(), spec });
+    assert.match(warnings[0]?.message ?? '', /acknowledged writes can be lost: 10m after/);
+  });
+
   it('is warned when nobody takes over, and of what cannot be changed later', () => {
     const { warnings } = validateMysqlCluster({
       ...aCluster(),

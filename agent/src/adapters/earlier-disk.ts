@@ -42,7 +42,7 @@ export async function comeBack(
     );
   await setRaftAside(directory);
   const since = {
-    ...{ clusterId, promise: 0, configVersion: 0, silence: null, rebooted: false },
+    ...{ clusterId, promise: 0, configVersion: 0, memberSince: 0, silence: null, rebooted: false },
     // Also one that was to found an incarnation before this one.
     founds: null,
   };

@@ -316,6 +316,8 @@ async function receivesMark(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, peers, clock } = context;
+  // Until the primary lets this disk in, the one before it may acknowledge writes that follow the mark (X14).
+  if ((await server.sql.observe(STATUS_MS)).receiver !== 'ON') return false;
   const untilMs = clock.monotonicMs() + BASE_SLICE_MS;
   const { primary, epoch } = primaryship;
   const mark = parseGtidSet(await peers.mark(primary, epoch, { timeoutMs: 5_000, signal }));

@@ -1,6 +1,7 @@
 /** What the elected waits for before it goes on: others that receive what it holds, or that can acknowledge what it writes. */
 import { containsGtids, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api';
 import type { MemberContext } from './context.ts';
+import { admitMembers, replacedMembers } from './replica-account.ts';
 
 const LOOK_EVERY_MS = 100;
 /** A promise may be waiting for this. */
@@ -67,9 +68,11 @@ export async function acknowledgersAreThere(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, cluster, clock, peers } = context;
-  const { w } = cluster.state.config;
+  const { w, voters } = cluster.state.config;
   let untilMs = clock.monotonicMs() + forMs;
   while (w > 0 && (await server.sql.observe()).semiSync.sourceClients < w) {
+    // A disk that came meanwhile has another password: its clone would fail, and be waited for, for ever.
+    if (replacedMembers(context).length > 0) await admitMembers(context, voters);
     const states = await ofOthers(
       context,
       async (name) => (await peers.status(name, { timeoutMs: STATUS_MS })).state,

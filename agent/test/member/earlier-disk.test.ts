@@ -68,13 +68,19 @@ async function openAgain(
 
 suite('a disk from before a recovery', () => {
   test('of the member that it was recovered from: what it holds is the history, under a new uuid', async (t) => {
-    const identity = await aDisk(t, 'demo-1', { promise: 8, inService: 6, amnesiaSinceEpoch: 3 });
+    const identity = await aDisk(t, 'demo-1', {
+      promise: 8,
+      inService: 6,
+      amnesiaSinceEpoch: 3,
+      memberSince: 57,
+    });
     const record = await openAgain(identity);
     const { founds } = record;
     assert.equal(record.clusterId, 'x.1');
     assert.equal(record.promise, 0, 'promised to a cluster that is no more');
     assert.notEqual(record.inService, null, 'its mysqld stays down until it is elected (I9)');
     assert.equal(record.amnesiaSinceEpoch, null);
+    assert.equal(record.memberSince, 0, 'or the new raft group would count as taking it in anew');
     assert.ok(founds);
     const { epoch, uuid, base } = await historyOf(founds, serverOf(identity.directory));
     assert.deepEqual([epoch, base], [9, `${UUID}:1-75`]);

@@ -85,6 +85,19 @@ suite('the elected', () => {
     await rests('primary');
   });
 
+  test('lets a disk in that came while it waits for an acknowledger (X14)', async (t) => {
+    const { raft, rests, server, reports, journal } = await aMember(t, {
+      log: [...REVOKED_2, elect(2, 'C', '1:1-9'), revoke(3)],
+    });
+    await rests('closed');
+    server.replicas = 0;
+    reports.set('C', { state: 'cloning' });
+    raft.commit(elect(3, 'B', '1:1-9'));
+    await eventually('voters are let in', () => server.said('admitReplicas') > 0);
+    raft.members = [1, 2, 3].map((id) => ({ id, voter: true, ...(id === 3 && { since: 57 }) }));
+    await eventually('the new disk too', () => journal.includes('admitReplicas u_1,u_2,u_3@c/57'));
+  });
+
   test('whose recovery undid something refuses only when another voter has all that its binlog holds', async (t) => {
     const { server, raft, context, ask, reports } = await aMember(t, {
       ...{ name: 'A', log: REVOKED_2, record: { inService: 1, lastPrimaryEpoch: 1 } },

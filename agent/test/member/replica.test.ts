@@ -480,6 +480,17 @@ suite('an amnesiac replica (I8)', () => {
     await eventually('whole', () => file.record.amnesiaSinceEpoch === null);
   });
 
+  test('asks for no mark while it is not let in: the disk before it may still acknowledge (X14)', async (t) => {
+    const { server, marks, file, rests } = await aMember(t);
+    await rests('following');
+    server.receiverError = '1045: Access denied';
+    await file.update({ amnesiaSinceEpoch: 1 });
+    await eventually('it has looked twice', () => server.said('observe') > 1 || marks.length > 0);
+    assert.equal(marks.length, 0);
+    server.receiverError = null;
+    await eventually('asked for a mark', () => marks.length > 0);
+  });
+
   test('is whole by the mark in its relay log: one that lags never catches up with it', async (t) => {
     const { server, marks, file } = await aMember(t, {
       record: { amnesiaSinceEpoch: 1, promise: 1 },
