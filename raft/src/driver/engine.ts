@@ -247,7 +247,7 @@ export class Engine {
     if (disk === undefined ? this.#pins.accept(id, incarnation) : disk.incarnation === incarnation)
       return true;
     // The known disk answers at the member's address: this one is left over from before, and must not push it out.
-    if (this.#up.has(id)) return false;
+    if (this.#transport.peer(id).connected) return false;
     const replaces =
       disk === undefined ? [this.#pins.of(id) ?? ''] : [disk.incarnation, ...disk.replaces];
     // It tries again every second: told once. One that was replaced and still runs is nobody's news.
