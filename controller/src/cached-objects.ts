@@ -34,13 +34,15 @@ export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObj
   };
 }
 
-/** Where it is reached, and whether its containers run; what it was made from stands in its annotations. */
+/** Its node, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
 function pod(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
+  const { nodeName } = recordOf(object['spec']);
   const { podIP, containerStatuses } = recordOf(object['status']);
   const statuses = (Array.isArray(containerStatuses) ? containerStatuses : []).map(recordOf);
   return {
     ...{ apiVersion, kind, metadata: metadataOf(object) },
+    ...(nodeName === undefined ? {} : { spec: { nodeName } }),
     status: { podIP, containerStatuses: statuses.map(({ name, state }) => ({ name, state })) },
   };
 }

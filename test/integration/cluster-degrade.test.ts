@@ -1,4 +1,4 @@
-/** Two of three voters lose their disks, and with `quorumLossPolicy: degrade` the cluster heals to three without a person (ADR 49). */
+/** Two of three voters lose their disks, and with `quorumLossPolicy: degrade` the cluster heals to three without a person (ADR 56). */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -31,16 +31,16 @@ describe('quorumLossPolicy: degrade', { skip }, () => {
       for (const { agentPid, mysqldPid } of lost) process.kill(mysqldPid ?? agentPid, 'SIGKILL');
       for (const { dataDir } of lost) rmSync(dataDir, { recursive: true, maxRetries: 20 });
       for (const { agentPid } of lost) process.kill(agentPid, 'SIGKILL');
-      await demo.eventually('the time runs', async () => 'quorumLoss' in (await demo.status()));
+      await demo.eventually('the time runs', async () =>
+        (await demo.ok('status', 'demo')).includes('no majority since'),
+      );
       const isDone = async (): Promise<boolean> =>
         (await demo.status()).operations?.filter(({ state }) => state === 'Done').length ===
         round + 1;
       await demo.eventually('it is recovered', isDone, 180_000);
-      const { operations = [], lastFailover } = await demo.status();
+      const { operations = [] } = await demo.status();
       assert.equal(operations[0]?.member, left?.name);
       assert.match(operations[0]?.message ?? '', /is lost, acknowledged writes too/);
-      assert.match(lastFailover?.cause ?? '', /recovered/);
-      assert.equal(lastFailover?.lostTransactions, undefined);
       await demo.eventually(
         'all vote',
         async () => {
@@ -48,6 +48,10 @@ describe('quorumLossPolicy: degrade', { skip }, () => {
           return conditions.some(({ type, status }) => type === 'Redundant' && status === 'True');
         },
         180_000,
+      );
+      assert.match(
+        await demo.ok('status', 'demo'),
+        /writes may be lost: the cluster was recovered/,
       );
       assert.equal(await demo.sql('select count(*) from app.kept', '--replica'), `${round + 1}`);
     });

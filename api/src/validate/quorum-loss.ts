@@ -19,7 +19,7 @@ export const warnOfDegrade: WarningRule = ({ spec: { ha } }) =>
         {
           field: 'spec.ha.quorumLossPolicy',
           message: ha.failover.enabled
-            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is gone, the cluster goes on with what one member has; remove the line to have it wait`
+            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is gone, the cluster goes on with what one member has, and pods that were deleted by force and still run would serve beside it; remove the line to have it wait`
             : 'has no effect while spec.ha.failover.enabled is false',
         },
       ];

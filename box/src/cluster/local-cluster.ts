@@ -168,7 +168,7 @@ export class LocalCluster {
     const state = this.#state;
     const { history, endpoints } = this.#parts;
     history.add(this.#reports().flatMap((it) => it.failovers));
-    const { status: _stored, ...object } = this.#object;
+    const { status: stored, ...object } = this.#object;
     const status = computeStatus({
       cluster: object,
       reports: new Map(members.map(({ name }) => [name, this.#poller.report(name)])),
@@ -178,7 +178,13 @@ export class LocalCluster {
       endpoints: { primary: endpoints.primary, replicas: endpoints.replicas },
     });
     const portOf = (member: string): number => state.ports.members[member] ?? 0;
-    const whole = { ...withPorts(status, portOf), conditions: conditionsOf(status, this.#object) };
+    const { operations, quorumLoss } = stored ?? {};
+    const whole = {
+      ...withPorts(status, portOf),
+      ...(operations && { operations }),
+      ...(quorumLoss && { quorumLoss }),
+      conditions: conditionsOf(status, this.#object),
+    };
     const seen = withAgents({ ...object, status: whole }, agent, (member) => ({
       mysqlPort: portOf(member),
       dataDir: memberLayout(files, member).root,

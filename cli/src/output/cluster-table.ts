@@ -19,6 +19,7 @@ export function clusterLines(
     summary(view, terminal, isRunning),
     ...renderTable(HEADER, rows),
     ...notes(view, terminal),
+    ...countdownOf(cluster, terminal),
     ...lastChangeOf(view.cluster, terminal),
   ];
 }
@@ -86,6 +87,12 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
   return [...reasons, ...more].flatMap((it) => it.split('\n')).map((line) => `  ${line}`);
 }
 
+function countdownOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
+  if (status?.quorumLoss === undefined) return [];
+  const text = `no majority since ${status.quorumLoss.since}: it is given up after spec.ha.quorumLossTimeout, and acknowledged writes may be lost`;
+  return [`  ${terminal.paint('red', text)}`];
+}
+
 function whyNot(member: MemberStatus, extra: MemberView | undefined): string {
   return extra?.agentFailed === true ? extra.agent : member.why;
 }
@@ -93,6 +100,8 @@ function whyNot(member: MemberStatus, extra: MemberView | undefined): string {
 export function lastChangeOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
   const last = status?.lastFailover;
   if (last === undefined) return [];
+  if (last.lostTransactions === undefined)
+    return [terminal.paint('yellow', `acknowledged writes may be lost: ${last.cause}, ${last.at}`)];
   const who = last.from === undefined ? last.to : `${last.from} → ${last.to}`;
   const text = `last change of primary: ${who}, ${last.unavailableMs} ms without writes (${last.cause}), ${last.at}`;
   return [terminal.paint('dim', text)];

@@ -1,18 +1,16 @@
 /**
- * `ha.quorumLossPolicy: degrade`: the controller begins a recovery by itself (ADR 49). Time proves nothing, as a majority behind a partition
- * is silent too; so it only runs while the missing voters are known to have no process, or no cluster log. Pure.
+ * `ha.quorumLossPolicy: degrade`: the controller begins a recovery by itself (ADR 56). Time proves nothing, as a majority behind a partition
+ * is silent too; so it only runs while the missing voters are on no node, or have lost their cluster log. Pure.
  */
 import {
   type CompleteMysqlClusterSpec,
-  type MemberReport,
   type MysqlClusterStatus,
   type OperationStatus,
   parseDurationMs,
 } from '@radondb/api';
-import { quorumOf } from '@radondb/api/status/view';
 import type { OperationsInput } from './plan.ts';
 import { lastEpoch } from './recover.ts';
-import { BY_POLICY, runningRecovery } from './recovery-request.ts';
+import { BY_POLICY, hasMajority, mayDegrade, runningRecovery } from './recovery-request.ts';
 import { chooseSurvivor } from './survivor.ts';
 
 /** What the policy makes of a cluster without a majority. */
@@ -30,20 +28,17 @@ export function planQuorumLoss(
   spec: CompleteMysqlClusterSpec,
   input: OperationsInput,
 ): QuorumLoss | null {
-  if (!isInForce(spec, input)) return null;
-  const { view, pods } = input;
-  // Also those of the spec: the log of whoever is left may not know of the last joiners.
-  const voters = [...new Set([...(view.log?.voters ?? []), ...input.voters])];
-  const reports = voters.flatMap((name) => view.members.get(name) ?? []);
-  if (!isMinority(reports, view.log?.voters ?? [])) return null;
+  const { view, pods, voters } = input;
+  if (!isInForce(input) || (view.log?.epoch ?? 0) === 0 || hasMajority(view.members)) return null;
+  // What is said of a pod on a node may be as old as the node's silence. Readers too: a recovery waits for the end of every pod.
   const silent = pods
-    .filter(({ name }) => voters.includes(name) && view.members.get(name) == null)
-    .filter(({ isRunning, isTerminating }) => isRunning || isTerminating)
+    .filter(({ name, isPlaced }) => isPlaced && view.members.get(name) == null)
     .map(({ name }) => name);
   if (silent.length > 0)
     return {
-      message: `quorumLossPolicy waits: ${silent.join(', ')} may still run. Taint a lost node with node.kubernetes.io/out-of-service, after you have made sure that it is off.`,
+      message: `quorumLossPolicy waits: ${silent.join(', ')} may still run, or start. Taint a lost node with node.kubernetes.io/out-of-service, after you have made sure that it is off.`,
     };
+  const reports = voters.flatMap((name) => view.members.get(name) ?? []);
   const survivor = chooseSurvivor(reports, lastEpoch(input));
   if ('obstacle' in survivor)
     return {
@@ -53,17 +48,8 @@ export function planQuorumLoss(
   return countDown({ member: survivor.member, term, timeout: spec.ha.quorumLossTimeout }, input);
 }
 
-function isInForce({ ha, replicas }: CompleteMysqlClusterSpec, input: OperationsInput): boolean {
-  const isAsked = ha.quorumLossPolicy === 'degrade' && ha.failover.enabled && replicas > 0;
-  const isFree = input.isValid && !input.isPaused && runningRecovery(input.cluster) === null;
-  return isAsked && isFree && !input.view.open;
-}
-
-/** Whoever hears a raft leader hears a majority, whatever Kubernetes says of its pods. */
-function isMinority(reports: readonly MemberReport[], voters: readonly string[]): boolean {
-  const left = reports.filter(({ member, log }) => voters.includes(member) && log.epoch > 0);
-  const isLed = reports.some(({ raft }) => raft.leader !== null);
-  return left.length > 0 && left.length < quorumOf(voters.length) && !isLed;
+function isInForce({ cluster, isValid, isPaused }: OperationsInput): boolean {
+  return mayDegrade(cluster) && isValid && !isPaused && runningRecovery(cluster) === null;
 }
 
 function countDown(

@@ -15,7 +15,7 @@ import { describeMembers, quorumOf } from '@radondb/api/status/view';
 import type { OperationsInput } from './plan.ts';
 import { again } from './rebuild.ts';
 import { ended, saying } from './record.ts';
-import { isStillAsked } from './recovery-request.ts';
+import { isStillAsked, whyTakenBack } from './recovery-request.ts';
 
 /** A majority that is there elects within seconds, and one that starts after an outage within this. Milliseconds. */
 const MAY_STILL_ELECT_MS = 30_000;
@@ -116,6 +116,9 @@ export function settleRecovery(record: OperationStatus, input: OperationsInput):
       `${view.log?.primary} has become primary by itself before anything was changed: nothing is lost.`,
       input,
     );
+  const takenBack = isBegun ? null : whyTakenBack(record, { ...input, reports: view.members });
+  if (takenBack !== null)
+    return ended(record, 'Failed', `${takenBack}: no data were given up.`, input);
   if (!isStillAsked(record, input.cluster))
     return ended(
       record,
@@ -127,7 +130,11 @@ export function settleRecovery(record: OperationStatus, input: OperationsInput):
     );
   if (!isValid) return saying(record, 'Waits: the stored spec is not valid (condition Stalled).');
   if (isPaused) return saying(record, 'Waits: spec.paused is true (kubectl radondb resume).');
-  if (isBegun) return saying(record, `${member} begins anew. ${describeMembers(view, [member])}.`);
+  if (isBegun)
+    return saying(
+      record,
+      `${member} begins anew. ${describeMembers(view, [member])}. If it cannot start, recover from another member.`,
+    );
   const left = pods.map(({ name }) => name).join(', ');
   return saying(
     record,

@@ -1,4 +1,4 @@
-/** `ha.quorumLossPolicy: degrade` gives a majority up only when it is known to be gone, and has been for the whole time (ADR 49). */
+/** `ha.quorumLossPolicy: degrade` gives a majority up only when it is known to be gone, and has been for the whole time (ADR 56). */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberReport, MysqlClusterStatus } from '@radondb/api';
@@ -143,13 +143,41 @@ suite('quorumLossPolicy: degrade', () => {
     assert.equal(world.status.operations, undefined);
   });
 
-  test('is withdrawn by block before anything was changed', async () => {
+  test('no time runs while a pod that a node has may only be starting', async () => {
+    const world = await withoutMajority();
+    world.edit(PODS, 'demo-0', { spec: { nodeName: 'node-1' } });
+    await world.wait(TIMEOUT_MS);
+    assert.match(world.whyNoWrites, /demo-0 may still run, or start/);
+    assert.equal(world.status.operations, undefined);
+  });
+
+  for (const [when, happen] of Object.entries<(world: LeaderlessWorld) => unknown>({
+    'the policy becomes block': (world) => world.change({ ha: { quorumLossPolicy: 'block' } }),
+    'failover is switched off': (world) => world.change({ ha: { failover: { enabled: false } } }),
+    'the cluster hibernates': (world) => world.change({ replicas: 0 }),
+    'the majority answers again': (world) => world.tick('kubelet-start'),
+    'stopping takes an hour': (world) => (world.nowMs += 3_600_000),
+  })) {
+    test(`is taken back when ${when} before anything was changed`, async () => {
+      const world = await withoutMajority();
+      await world.wait(TIMEOUT_MS);
+      happen(world);
+      await world.stopAll();
+      assert.deepEqual(
+        world.status.operations?.map(({ state }) => state),
+        ['Failed'],
+      );
+      assert.equal(world.recovery, undefined);
+    });
+  }
+
+  test('goes on when a request of a person is refused', async () => {
     const world = await withoutMajority();
     await world.wait(TIMEOUT_MS);
-    world.change({ ha: { quorumLossPolicy: 'block' } });
+    const annotations = { 'radondb.com/recover': 'typo member=demo-7' };
+    world.edit(MYSQL_CLUSTERS, 'demo', { metadata: { annotations } });
     await world.stopAll();
-    assert.equal(world.status.operations?.[0]?.state, 'Failed');
-    assert.equal(world.recovery, undefined);
+    assert.equal(world.recovery?.member, 'demo-2');
   });
 
   test('gives way to a person who names another member', async () => {

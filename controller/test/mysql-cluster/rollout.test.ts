@@ -69,7 +69,16 @@ function reportOf(world: World, name: string, refused: readonly string[]): Membe
 function factsOf(name: string, letter: string): readonly PodFacts[] {
   if (letter === '-') return [];
   const revision = letter === 'n' ? 'new' : 'old';
-  return [{ name, uid: name, revision, isTerminating: letter === 't', isRunning: letter !== 'x' }];
+  return [
+    {
+      name,
+      uid: name,
+      revision,
+      isPlaced: true,
+      isTerminating: letter === 't',
+      isRunning: letter !== 'x',
+    },
+  ];
 }
 
 suite('the next restart', () => {

@@ -5,7 +5,7 @@
  */
 import { possibleMembers, readersSetName, statefulSetName } from '@radondb/api';
 import { type ClusterRecovery, nextIncarnation } from '@radondb/api/cluster-config';
-import { isStillAsked, runningRecovery } from '../../operations/recovery-request.ts';
+import { isStillAsked, runningRecovery, whyTakenBack } from '../../operations/recovery-request.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
@@ -26,7 +26,7 @@ export function incarnationNow(
   const { clusterId, recovery } = found;
   const isOver = isRecovered(observation, recovery);
   const known = { clusterId, ...(recovery === undefined || isOver ? {} : { recovery }) };
-  const order = orderOf(observation.cluster);
+  const order = orderOf(observation);
   if (order === null || order.id === recovery?.id) return { ...known, isHalted: false };
   // It came back by itself, perhaps hours ago while nobody looked: there is nothing to recover any more.
   if (openPrimary(observation) !== null) return { ...known, isHalted: false };
@@ -47,9 +47,11 @@ function isRecovered(observation: Observation, recovery: ClusterRecovery | undef
 }
 
 /** The recovery that runs, and is still asked for. */
-function orderOf(cluster: KubeObject): ClusterRecovery | null {
+function orderOf(observation: Observation): ClusterRecovery | null {
+  const { cluster } = observation;
   const record = runningRecovery(cluster);
   if (record === null || !isStillAsked(record, cluster)) return null;
+  if (whyTakenBack(record, observation) !== null) return null;
   return { id: record.id, member: record.member ?? '', epoch: record.epoch ?? 0 };
 }
 

@@ -9,6 +9,8 @@ export interface PodFacts {
   /** What it was made from; empty: somebody else made it. */
   readonly revision: string;
   readonly isTerminating: boolean;
+  /** A node has it. */
+  readonly isPlaced: boolean;
   /** Its agent's process runs. */
   readonly isRunning: boolean;
 }
@@ -34,6 +36,7 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
     uid: metadata.uid,
     revision: metadata.annotations?.[REVISION_ANNOTATION] ?? '',
     isTerminating: metadata.deletionTimestamp !== undefined,
+    isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,
   };
 }
