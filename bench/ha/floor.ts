@@ -66,12 +66,12 @@ async function write(everyMs: number, isProbe: boolean): Promise<void> {
   connection?.destroy();
 }
 
-/** Its receiver has stopped, and it has applied all it has. */
+/** Its receiver has stopped, and it has applied all it has. Side by side is what agents do side by side: a slower order would be no floor. */
 async function promote(next: SandboxMember, third: SandboxMember, epoch: number): Promise<void> {
   const { sql } = next.server;
+  const followed = third.server.sql.follow(next.source, { acknowledge: true });
   await Promise.all([sql.stopApplier(), sql.configureSource(1)]);
   await sql.allowWrites();
-  const followed = third.server.sql.follow(next.source, { acknowledge: true });
   await sql.barrier(epoch, DEADLINE_MS);
   await sql.open();
   openedAtMs = performance.now();
@@ -92,7 +92,7 @@ async function kill(others: readonly SandboxMember[], epoch: number): Promise<vo
     deadlineMs: DEADLINE_MS,
     signal: NEVER,
   });
-  await promote(next, third, epoch);
+  await Promise.all([next.server.sql.beginBinlog(), promote(next, third, epoch)]);
   // It may hold what nobody acknowledged.
   await old.server.clone(next.source, { signal: NEVER, beforeSwap: async () => {} });
   await old.server.start(NEVER);
@@ -102,11 +102,12 @@ async function kill(others: readonly SandboxMember[], epoch: number): Promise<vo
 async function switchOver(others: readonly SandboxMember[], epoch: number): Promise<void> {
   const old = primary;
   const [next, third] = others as [SandboxMember, SandboxMember];
+  await next.server.sql.beginBinlog();
   await old.server.sql.shut(DEADLINE_MS);
   await old.server.sql.denyWrites(DEADLINE_MS);
   const { executed } = await old.server.sql.content();
   await next.server.sql.waitExecuted(executed, { deadlineMs: DEADLINE_MS, signal: NEVER });
-  await next.server.sql.stopReceiver(DEADLINE_MS);
+  await Promise.all(others.map((it) => it.server.sql.stopReceiver(DEADLINE_MS)));
   await promote(next, third, epoch);
   await old.server.sql.follow(next.source, { acknowledge: true });
 }

@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { seededRandom } from '../checker/random.ts';
+import { measureBareServers } from './bare-servers.ts';
 import { keepBusy } from './busy.ts';
 import { needsInterposer, needsOwnNetwork, planFaults } from './fault-plan.ts';
 import { Interposer } from './interposer.ts';
@@ -45,9 +46,12 @@ async function main(options: ChaosOptions, signal: AbortSignal): Promise<number>
   });
   let isSound = false;
   try {
+    if (options.bare > 0) print('bare servers, driven by a script:');
+    const bare =
+      options.bare > 0 ? await measureBareServers(options.bare, folder, signal) : undefined;
     const input = await measure(options, { cluster, folder, signal });
     process.stdout.write(describeRun(input));
-    if (options.json !== null) await writeFile(options.json, toJson(options, input));
+    if (options.json !== null) await writeFile(options.json, toJson(options, input, bare));
     isSound = failures(input).length === 0;
     if (!isSound) await showLogs(cluster);
     process.stdout.write(closingLine(input.result.faults));
@@ -116,11 +120,11 @@ async function showLogs(cluster: LocalCluster): Promise<void> {
   if (logs.length > 0) print(`logs were saved:\n  ${logs.join('\n  ')}`);
 }
 
-function toJson(options: ChaosOptions, input: ReportInput): string {
+function toJson(options: ChaosOptions, input: ReportInput, bare: unknown): string {
   const { verdict, ...result } = input.result;
   const { machine, startedAt } = input;
   const value = {
-    ...{ startedAt, node: process.version, options, machine, result, verdict },
+    ...{ startedAt, node: process.version, options, machine, bare, result, verdict },
     failures: failures(input),
   };
   return `${JSON.stringify(value, toTenths, 2)}\n`;

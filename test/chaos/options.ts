@@ -29,6 +29,8 @@ export interface ChaosOptions {
   readonly distanceMs: number;
   /** Processes that take all the time they get, from the first fault to the last. */
   readonly busy: number;
+  /** So many kills, and switchovers, of bare servers come first. */
+  readonly bare: number;
   /** How long a fault may take to heal. */
   readonly healMs: number;
   /** Null: a temporary folder. */
@@ -67,6 +69,7 @@ export const USAGE = `Usage: npm run chaos -- [options]
   --calm MS       longest pause between two faults (3000)
   --distance MS   what one member sends to another arrives so much later, all the time (0; needs root)
   --busy N        processes that compete for the processors all the time (0)
+  --bare N        first N kills and N switchovers without agents, at 300 writes/s on 200 MiB (0)
   --heal SECONDS  how long a fault may take to heal (60)
   --minutes N     no new fault after that, however few there were
   --short         every kind once, within about four minutes
@@ -124,6 +127,7 @@ export function parseOptions(
     megabytes: whole('megabytes', values.megabytes, 0, 0),
     distanceMs: whole('distance', values.distance, 0, 0),
     busy: whole('busy', values.busy, 0, 0),
+    bare: whole('bare', values.bare, 0, 0),
     healMs: whole('heal', values.heal, short ? SHORT_HEAL_S : 60) * 1_000,
     data: values.data ?? null,
     keep: values.keep === true,
@@ -171,6 +175,7 @@ function read(args: readonly string[]) {
         calm: { type: 'string' },
         distance: { type: 'string' },
         busy: { type: 'string' },
+        bare: { type: 'string' },
         heal: { type: 'string' },
         minutes: { type: 'string' },
         short: { type: 'boolean' },

@@ -60,6 +60,9 @@ function renderRun(run: HaRun): string {
     '| fault | n | p50 | p95 | p99 | max | all members back, p50 |',
     '| --- | --- | --- | --- | --- | --- | --- |',
     ...kinds.map(([kind, faults]) => outageRow(kind, faults)),
+    ...Object.entries(run.bare?.outagesMs ?? {}).map(
+      ([kind, times]) => `| ${kind}, bare servers | ${quantiles(times)} | |`,
+    ),
     '',
     `![Share of faults after which writes were back, by time](${run.name}.svg)`,
     '',
@@ -78,11 +81,12 @@ function filesOf({ name, parts = 1 }: HaRun): string {
 }
 
 function commandOf({ options }: HaRun): string {
-  const { kinds, faults, seed, replicas, rate, megabytes = 0 } = options;
+  const { kinds, faults, seed, replicas, rate, megabytes = 0, bare = 0 } = options;
   const more = [
     replicas === 3 ? '' : ` --replicas ${String(replicas)}`,
     rate === 200 ? '' : ` --rate ${String(rate)}`,
     megabytes === 0 ? '' : ` --megabytes ${String(megabytes)}`,
+    bare === 0 ? '' : ` --bare ${String(bare)}`,
   ];
   return `npm run chaos -- --kinds ${kinds.join(',')} --faults ${String(faults)}${more.join('')} --seed ${String(seed)}`;
 }

@@ -14,6 +14,8 @@ export interface HaRun {
   readonly node: string;
   readonly options: { readonly kinds: readonly string[]; readonly [option: string]: unknown };
   readonly machine: { readonly start: Machine; readonly end: Machine };
+  /** Measured at its beginning, with `--bare`. */
+  readonly bare?: BareRun;
   readonly result: {
     readonly mysqlVersion: string;
     readonly faults: readonly HaFault[];
