@@ -134,6 +134,12 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.ha.quorumLossTimeout', message: 'must be at least 30s' }],
   },
   {
+    name: 'a time for the majority without a unit',
+    good: { ha: { quorumLossTimeout: '600s' } },
+    bad: { ha: { quorumLossTimeout: '600' } },
+    refused: [{ field: 'spec.ha.quorumLossTimeout', message: 'must be a duration like 30s' }],
+  },
+  {
     name: 'more readers than eight',
     good: { readers: { replicas: 8 } },
     bad: { readers: { replicas: 9 } },
