@@ -255,8 +255,11 @@ export class Membership {
     const known = this.#raft.status().members.find((m) => this.#nameOf(m) === name);
     const id = known?.id ?? peerNamed(this.#context, name).raftId;
     const disk = op === 'add-learner' ? this.#returning.get(id) : undefined;
-    const more = { context: name, address: this.#raftAddress(name), ...(disk && { disk }) };
-    const change = op === 'remove' ? { op, id } : { op, id, ...more };
+    // The cluster log has forgotten the address of whoever has left.
+    const change =
+      op === 'remove'
+        ? { op, id }
+        : { op, id, context: name, address: this.#raftAddress(name), ...(disk && { disk }) };
     await this.#raft.changeMembership([change], { timeoutMs: RAFT_MS, signal });
   }
 

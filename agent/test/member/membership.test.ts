@@ -179,6 +179,13 @@ test('a replaced disk that raft refuses is remembered when the old one leaves: i
   );
 });
 
+test('whoever has left is removed from raft, though its address is known no more', async (t) => {
+  const { raft } = await aPrimary(t, 'A', 'B', 'C');
+  raft.members = [...raft.members, { id: 101, voter: false, context: 'R' }];
+  raft.changed({ type: 'membership' });
+  await eventually('removed', () => raft.memberships.includes('remove 101'));
+});
+
 test('a disk that raft has removed is locked out, and only the one that came for it gets in (X14)', async (t) => {
   const harness = await aPrimary(t, 'A', 'B', 'C');
   const { raft, journal } = harness;
