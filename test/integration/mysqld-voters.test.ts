@@ -58,6 +58,23 @@ describe('voters that join and leave', { skip }, () => {
     await barrier;
   });
 
+  it('a nudge whose own acknowledgement is lost does not hold up the next one', async () => {
+    await replica.server.sql.follow(primary.source, { acknowledge: false });
+    const before = (await primary.server.sql.content()).executed;
+    const first = primary.server.sql.nudge(7, 3 * DEADLINE_MS);
+    await eventually('the replica has it', async () => {
+      const { executed } = await replica.server.sql.content();
+      return executed.toString() !== before.toString();
+    });
+    await replica.server.sql.follow(primary.source, { acknowledge: true });
+    await eventually('acknowledges', async () => {
+      const { semiSync } = await replica.server.sql.observe();
+      return semiSync.replicaActive;
+    });
+    assert.equal(await isWaiting(), true);
+    await Promise.all([first, primary.server.sql.nudge(7, DEADLINE_MS)]);
+  });
+
   /** The account of the member with that raft id, for the disk that joined by that change. */
   const account = (id: number, joined = ''): ReplicaAccount => {
     const { user, password } = sandbox.credentials.replication;

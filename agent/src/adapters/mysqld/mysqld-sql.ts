@@ -24,6 +24,8 @@ const STATEMENT_MS = 5_000;
 /** Accounts are written while W acknowledgements are waited for, several times. */
 const ACCOUNT_MS = 15_000;
 const READ_ONLY = 1290;
+/** Rows of radondb.epoch that nudges take in turn: all that its TINYINT has after the barrier's. */
+const NUDGE_ROWS = { first: 2, count: 254 };
 /** Not of information_schema.innodb_trx, which is made anew only after a tenth of a second in which nobody has read it. */
 const PROXIED_SESSIONS = `SELECT COUNT(*) AS everybody,
     COUNT(CASE WHEN t.PROCESSLIST_COMMAND = 'Sleep' AND x.STATE = 'ACTIVE' THEN 1 END) AS in_transaction,
@@ -52,6 +54,7 @@ export class MysqldSqlAdapter implements MysqldSql {
   readonly #ownUsers: readonly string[];
   readonly #replicationUser: string;
   #hasAdmitted = true;
+  #nudges = 0;
 
   constructor(options: MysqldSqlOptions) {
     this.#sessions = new Sessions(options.target);
@@ -199,10 +202,13 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async nudge(epoch: number, deadlineMs: number): Promise<void> {
+    // One whose acknowledgement was lost keeps its row locked until a later write is acknowledged: this one.
+    const row = NUDGE_ROWS.first + (this.#nudges % NUDGE_ROWS.count);
+    this.#nudges += 1;
     await this.#sessions.use({ what: 'nudge', deadlineMs, keep: false }, async (session) => {
       await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
       await session.execute(
-        `REPLACE INTO radondb.epoch (id, epoch, server_uuid) VALUES (2, ${Math.trunc(epoch)}, @@server_uuid)`,
+        `REPLACE INTO radondb.epoch (id, epoch, server_uuid) VALUES (${row}, ${Math.trunc(epoch)}, @@server_uuid)`,
       );
     });
   }
