@@ -159,20 +159,21 @@ describe('sessions in the proxy', { skip }, () => {
     client.destroy();
   });
 
-  it('what the last statement did is never answered for one of the proxy’s own while a prepared statement may still be closed', async () => {
-    if (at !== 0) await switchOver();
-    const client = await aClient();
-    const write = await client.prepare('INSERT INTO t (v) VALUES (3), (4)');
-    const count = await client.prepare('SELECT ROW_COUNT() AS value');
-    const ended = new Promise((resolve) => client.once('error', resolve));
-    routes.set({ ...routeTo(at), handsOver: true });
-    const answered = write.execute([]).then(async () => await count.execute([]));
-    // On a busy machine its time is over before it has asked.
-    const rows = await answered.then(([found]) => found as RowDataPacket[]).catch(() => null);
-    if (rows !== null) assert.equal(Number(rows[0]?.['value']), 2);
-    await ended;
-    routes.set(routeTo(at));
-  });
+  for (const seconds of [0, 0.1])
+    it(`what a statement of ${seconds} s did is never answered for one of the proxy’s own while a prepared statement may still be closed`, async () => {
+      if (at !== 0) await switchOver();
+      const client = await aClient();
+      const write = await client.prepare(`INSERT INTO t (v) VALUES (3), (SLEEP(${seconds}))`);
+      const count = await client.prepare('SELECT ROW_COUNT() AS value');
+      routes.set({ ...routeTo(at), handsOver: true });
+      const answered = write.execute([]).then(async () => await count.execute([]));
+      // Its time may be over before it has asked. The driver tells the statement then, and emits no 'error'.
+      const rows = await answered.then(([found]) => found as RowDataPacket[]).catch(() => null);
+      if (rows !== null) assert.equal(Number(rows[0]?.['value']), 2);
+      await eventually('it has left', async () => (await proxied()) === 0);
+      await assert.rejects(client.query('DO 0'));
+      routes.set(routeTo(at));
+    });
 
   it('a reset brings the server’s character set, there and on the next primary', async () => {
     const client = await aClient({ charset: 'LATIN1_SWEDISH_CI' });

@@ -45,8 +45,14 @@ describe('three nodes over TCP', () => {
         seen.push('applied');
         return apply(entry);
       };
-      await raft.propose(Buffer.from('a'));
-      assert.equal(seen[0], promptCommits ? 'told' : 'applied');
+      // A heartbeat, or entries for a follower that is late, may carry the news of any one commit by chance.
+      const firsts = new Set<string | undefined>();
+      for (let n = 0; n < 20; n += 1) {
+        seen.length = 0;
+        await raft.propose(Buffer.from('a'));
+        firsts.add(seen[0]);
+      }
+      assert.equal(firsts.has('applied'), !promptCommits, `promptCommits: ${promptCommits}`);
       await cluster.stopAll();
     }
   });
