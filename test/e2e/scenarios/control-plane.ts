@@ -6,6 +6,9 @@ import type { Scenario, Stage } from '../scenario.ts';
 import { losePrimaryNode } from './nodes.ts';
 import { deletePrimary } from './processes.ts';
 
+/** After several outages of the API server, kube-controller-manager's watches back off for up to a minute before it makes any pod. */
+const AVAILABLE_S = 150;
+
 export const CONTROL_PLANE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'API server down, agent of the primary killed',
@@ -75,8 +78,13 @@ async function scaleOperator({ nodes, say, signal }: Stage, replicas: number): P
     const isGone = async () => (await ok(nodes, ['get', 'pods', ...there, '-o', 'name'])) === '';
     await untilTrue('the operator is gone', signal, isGone);
   } else {
-    const available = ['deployment', '--all', '--for=condition=Available', '--timeout=60s'];
-    await ok(nodes, ['wait', ...there, ...available]);
+    const available = [
+      'deployment',
+      '--all',
+      '--for=condition=Available',
+      `--timeout=${AVAILABLE_S}s`,
+    ];
+    await ok(nodes, ['wait', ...there, ...available], (AVAILABLE_S + 10) * 1_000);
   }
   say(`controller and webhook have ${replicas} pods`);
 }
