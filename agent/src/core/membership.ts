@@ -123,6 +123,8 @@ function primaryStep(view: MembershipView): MembershipStep | null {
   const { serves, state, self, members, waitsFor, actedOn, admitted, stuck } = view;
   if (!serves || currentPrimaryship(state)?.primary !== self) return null;
   const { config } = state;
+  // Commits still wait for the last replica, and cutting it off can take a second.
+  if (actedOn < config.version && config.w === 0) return { do: 'adopt', w: 0 };
   // Before anything that counts its acknowledgements: they may be the old disk's (X14).
   const [replaced] = view.replaced;
   if (replaced !== undefined) return { do: 'admit', member: replaced };

@@ -186,6 +186,17 @@ suite('a voter leaves', () => {
     assert.equal(next(shrink, { state: left, actedOn: 2 }), 'raft-remove C');
   });
 
+  test('the last replica is cut off only when no commit waits for it any more', () => {
+    const one = wanted('A');
+    const two = { kind: 'members', epoch: 1, version: 2, voters: ['A', 'B'], w: 1 } as const;
+    const state = anOpenCluster(one, two, { ...two, version: 3, voters: ['A'], w: 0 });
+    const alone = { state, raft: [inRaft('A')], replaced: ['B'], actedOn: 2 };
+    assert.equal(next(one, alone), 'adopt 0');
+    const raft = [inRaft('A'), inRaft('B')];
+    const counts = { state: anOpenCluster(one, two), raft, replaced: ['B'] };
+    assert.equal(next(one, counts), 'admit B', 'first, where acknowledgements count');
+  });
+
   test('a change that is wanted no more ends with an entry of its own (I12)', () => {
     const all = wanted('A', 'B', 'C');
     const told = new Map([
