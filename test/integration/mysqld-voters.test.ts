@@ -1,6 +1,7 @@
 /** What a change of the voters rests on, shown on real servers. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { containsGtids } from '@radondb/api';
 import mysql from 'mysql2/promise';
 import type { ReplicaAccount } from '../../agent/src/ports.ts';
 import {
@@ -64,7 +65,7 @@ describe('voters that join and leave', { skip }, () => {
     const first = primary.server.sql.nudge(7, 3 * DEADLINE_MS);
     await eventually('the replica has it', async () => {
       const { executed } = await replica.server.sql.content();
-      return executed.toString() !== before.toString();
+      return !containsGtids(before, executed);
     });
     await replica.server.sql.follow(primary.source, { acknowledge: true });
     await eventually('acknowledges', async () => {

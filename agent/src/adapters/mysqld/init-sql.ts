@@ -9,7 +9,7 @@ const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];
 /** Everything that the agent does, and nothing that reads the application's secrets beyond what SUPER-like accounts could. */
 const AGENT_PRIVILEGES = ['ALL PRIVILEGES'];
 
-/** Tables: `epoch` is written by barriers (replicated), `ping` by the agent's own pulse (never in the binlog). */
+/** Tables: `epoch` is written by barriers and nudges (replicated), `ping` by the agent's own pulse (never in the binlog). */
 const SCHEMA = [
   'CREATE SCHEMA radondb',
   `CREATE TABLE radondb.epoch (
