@@ -13,7 +13,7 @@ import type {
   SwitchoverRequest,
 } from '@radondb/api';
 import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
-import type { SettingChange } from './settings.ts';
+import type { SettingChange } from './config/settings.ts';
 
 /** Address of a MySQL server. */
 export interface MysqlAddress {

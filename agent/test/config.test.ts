@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { dropMallocSettings } from '../src/config.ts';
+import { dropMallocSettings } from '../src/config/config.ts';
 
 suite('the agent’s environment', () => {
   test('is not handed on to mysqld where it is meant for the agent’s own heap', () => {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberHealth } from '@radondb/api';
-import { HealthSender } from '../src/health-sender.ts';
-import type { HealthTable } from '../src/health-table.ts';
+import { HealthSender } from '../src/cluster/health-sender.ts';
+import type { HealthTable } from '../src/cluster/health-table.ts';
 import { peersOf } from '../src/http/peers-of.ts';
 
 const HEALTH = { member: 'demo-0' } as MemberHealth;

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import type { ClusterConfig } from '@radondb/api/cluster-config';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { keepPodRoles, rolesToWrite } from '../src/adapters/pod-roles.ts';
-import { ConfigError, readSettings } from '../src/config.ts';
+import { ConfigError, readSettings } from '../src/config/config.ts';
+import { keepStarted } from '../src/config/started-with.ts';
 import { EMPTY_CLUSTER } from '../src/core/cluster-log.ts';
+import { keepPodRoles, rolesToWrite } from '../src/kube/pod-roles.ts';
 import { RouteTable } from '../src/proxy/route-table.ts';
-import { keepStarted } from '../src/started-with.ts';
 import { eventually, SILENT } from './member/fakes/a-member.ts';
 
 const CLUSTER: ClusterConfig = {

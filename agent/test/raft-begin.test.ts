@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openRaft } from '../src/adapters/raft-node.ts';
+import { openRaft } from '../src/cluster/raft-node.ts';
 import { Authority, NO_OPENSSL } from './http/certificates.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { maySpeakFor } from '../src/adapters/raft-node.ts';
+import { maySpeakFor } from '../src/cluster/raft-node.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 test('a certificate speaks for its own node of raft, and for one that nobody has heard of yet', () => {

@@ -7,7 +7,7 @@ import {
   SettingsRefusedError,
   settingChanges,
   withSettings,
-} from '../src/settings.ts';
+} from '../src/config/settings.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {

@@ -1,8 +1,8 @@
 /** An agent without a mysqld: it is told what a pod is told, and serves the real API over mutual TLS. The first member is primary. */
 import { parseArgs } from 'node:util';
+import { readPodSettings } from '@radondb/agent/config/pod-settings';
 import { createAgentApi } from '@radondb/agent/http/agent-api';
 import { listenHttps } from '@radondb/agent/http/listen';
-import { readPodSettings } from '@radondb/agent/pod-settings';
 import { RouteTable } from '@radondb/agent/proxy/route-table';
 import type { MemberReport } from '@radondb/api';
 

@@ -2,7 +2,7 @@
  * What is kept of an object in the caches: thousands of them stay in memory. Pure. What is left out here no reconciler can read: a
  * reconciler that looks at something more needs it added, and the test beside this shows that it plans the same as from the whole object.
  */
-import { recordOf } from './reconcilers/mysql-cluster/observation.ts';
+import { recordOf } from './kinds/cluster/observation.ts';
 import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
 import * as resources from './runtime/resources.ts';
 

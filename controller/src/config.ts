@@ -1,6 +1,6 @@
 /** The only reader of the controller's environment and arguments. */
 import { parseArgs } from 'node:util';
-import type { OperatorSettings } from './desired/model-of.ts';
+import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import type { KubeconfigSource } from './runtime/kube/kubeconfig-connection.ts';
 
 /** The controller was started with something that it cannot work with. */

@@ -1,18 +1,18 @@
 /** The controller's work while it leads: reconcilers over shared caches. */
 import type { Logger } from 'pino';
-import { ACCOUNT_EVENT_REASONS } from './accounts/reasons.ts';
+import { createMemberClient } from './agent-client/member-client.ts';
+import { createMysqlDatabaseReconcile } from './kinds/accounts/database/reconcile.ts';
+import { ACCOUNT_EVENT_REASONS } from './kinds/accounts/reasons.ts';
 import {
   databasesOf,
   mysqlDatabaseSources,
   mysqlUserSources,
   usersOf,
-} from './accounts/sources.ts';
-import type { OperatorSettings } from './desired/model-of.ts';
-import { createMemberClient } from './members/member-client.ts';
-import { EVENT_REASONS } from './reconcilers/mysql-cluster/actions.ts';
-import { createMysqlClusterReconcile } from './reconcilers/mysql-cluster/reconcile.ts';
-import { createMysqlDatabaseReconcile } from './reconcilers/mysql-database/reconcile.ts';
-import { createMysqlUserReconcile } from './reconcilers/mysql-user/reconcile.ts';
+} from './kinds/accounts/sources.ts';
+import { createMysqlUserReconcile } from './kinds/accounts/user/reconcile.ts';
+import { EVENT_REASONS } from './kinds/cluster/actions.ts';
+import { createMysqlClusterReconcile } from './kinds/cluster/reconcile.ts';
+import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import { createEventRecorder } from './runtime/events/event-recorder.ts';
 import type { RuntimeMetrics } from './runtime/metrics.ts';
 import type { KubeClient } from './runtime/ports.ts';

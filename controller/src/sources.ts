@@ -1,9 +1,9 @@
 /** The caches that reconcilers read from: one reflector a kind, children by their label. */
 import { CLUSTER_LABEL } from '@radondb/api';
 import type { Logger } from 'pino';
-import { DATABASE_INDICES, USER_INDICES } from './accounts/sources.ts';
 import { cachedPart, onlyVersion } from './cached-objects.ts';
-import type { ReadObject } from './reconcilers/mysql-cluster/observe.ts';
+import { DATABASE_INDICES, USER_INDICES } from './kinds/accounts/sources.ts';
+import type { ReadObject } from './kinds/cluster/observe.ts';
 import { Gate } from './runtime/gate.ts';
 import { changedBeyondStatus, type KeySource, keysFrom } from './runtime/keys-from.ts';
 import { type KubeObject, keyOf, type Resource } from './runtime/kube-object.ts';

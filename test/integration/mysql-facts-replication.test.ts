@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { mysqldLayout } from '@radondb/agent/adapters/mysqld/layout';
-import { spawnMysqld } from '@radondb/agent/adapters/mysqld/mysqld-process';
-import { startArgs } from '@radondb/agent/adapters/mysqld/server-args';
+import { mysqldLayout } from '@radondb/agent/mysqld/layout';
+import { spawnMysqld } from '@radondb/agent/mysqld/mysqld-process';
+import { startArgs } from '@radondb/agent/mysqld/server-args';
 import {
   containsGtids,
   countGtids,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { mysqldLayout } from '@radondb/agent/adapters/mysqld/layout';
+import { mysqldLayout } from '@radondb/agent/mysqld/layout';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import {
   DEADLINE_MS,

@@ -9,10 +9,10 @@ import {
   createMysqldServer,
   MysqldStartError,
   MysqldStateError,
-} from '@radondb/agent/adapters/mysqld/index';
-import { BASE_FILE } from '@radondb/agent/adapters/mysqld/layout';
-import { MYSQLD_NICENESS } from '@radondb/agent/adapters/mysqld/mysqld-process';
-import { RelayWriteback } from '@radondb/agent/adapters/mysqld/relay-writeback';
+} from '@radondb/agent/mysqld/index';
+import { BASE_FILE } from '@radondb/agent/mysqld/layout';
+import { MYSQLD_NICENESS } from '@radondb/agent/mysqld/mysqld-process';
+import { RelayWriteback } from '@radondb/agent/mysqld/relay-writeback';
 import { isEmptyGtids, parseGtidSet } from '@radondb/api';
 import {
   eventually,

@@ -6,8 +6,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { createMysqldServer } from '@radondb/agent/adapters/mysqld/index';
-import { type AgentConfig, type AgentCredentials, HA_TIMES } from '@radondb/agent/agent-config';
+import {
+  type AgentConfig,
+  type AgentCredentials,
+  HA_TIMES,
+} from '@radondb/agent/config/agent-config';
+import { createMysqldServer } from '@radondb/agent/mysqld/index';
 import type { Logger, MysqldServer, ReplicationSource } from '@radondb/agent/ports';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/scripts';
 import mysql, { type Connection } from 'mysql2/promise';

@@ -9,8 +9,8 @@ import type {
   AccountsRequest,
   EnsureAccountRequest,
 } from '@radondb/api';
-import { Turn } from '../member/turn.ts';
 import type { Clock, Logger } from '../ports.ts';
+import { Turn } from '../runtime/turn.ts';
 import { requestProblems } from './check-request.ts';
 import { desiredAccounts, inServersCase } from './desired.ts';
 import {

@@ -1,6 +1,6 @@
 /** What the server has: read from MySQL's own tables, which say it exactly and in one form. */
 import type { EnsureSchemaRequest } from '@radondb/api';
-import { quote } from '../adapters/mysqld/quote.ts';
+import { quote } from '../mysqld/quote.ts';
 import { nameOf, parseAccount, type Row } from './parse-rows.ts';
 import type { ObservedSchemas } from './plan-schema.ts';
 import { CLAIMS_TABLE } from './render.ts';

@@ -1,12 +1,12 @@
 /**
- * Statements as SQL. Every name and value goes through adapters/mysqld/quote.ts, which is right for sessions without
+ * Statements as SQL. Every name and value goes through mysqld/quote.ts, which is right for sessions without
  * NO_BACKSLASH_ESCAPES and ANSI_QUOTES: WriteSession sets its own sql_mode.
  *
  * Schemas are not escaped as patterns: members run with partial_revokes, where `_` and `%` in GRANT are literal and a backslash
  * would be a part of the name.
  */
 import type { AccountLimits, AccountTls } from '@radondb/api';
-import { quote, quoteAccount, quoteName } from '../adapters/mysqld/quote.ts';
+import { quote, quoteAccount, quoteName } from '../mysqld/quote.ts';
 import type { AccountName, MarkChange, Scope, Statement } from './types.ts';
 
 /** Where the agent notes whose a schema is: MySQL's schemas have no attributes. */

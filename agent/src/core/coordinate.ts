@@ -1,6 +1,6 @@
 /**
  * What the raft leader does next for the cluster: found it, revoke an epoch whose primary is lost, choose among the
- * promises, hand leadership to the primary. Pure: the shell (agent/src/coordinator.ts) gathers the view and acts.
+ * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
 import type { MemberHealth } from '@radondb/api';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';

@@ -40,8 +40,8 @@ import express, {
   type RequestHandler,
   type Response,
 } from 'express';
-import type { EventLog } from '../proxy/event-log.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
+import type { EventLog } from '../runtime/event-log.ts';
 import { ApiFailureError, describeFailure } from './api-failure.ts';
 import { type Caller, callerOf } from './caller.ts';
 import { prepareParsers } from './prepare-parsers.ts';

@@ -16,7 +16,7 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
-import type { EventLog } from '../proxy/event-log.ts';
+import type { EventLog } from '../runtime/event-log.ts';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
 import { prepareParsers } from './prepare-parsers.ts';

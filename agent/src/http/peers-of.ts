@@ -1,5 +1,5 @@
 /** The other members by name, wherever they are now. */
-import type { AgentConfig, PeerConfig } from '../agent-config.ts';
+import type { AgentConfig, PeerConfig } from '../config/agent-config.ts';
 import type { Peers } from '../ports.ts';
 import type { PeerClient } from './peer-client.ts';
 

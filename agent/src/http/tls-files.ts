@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import type { EventLog } from '../proxy/event-log.ts';
+import type { EventLog } from '../runtime/event-log.ts';
 
 export interface TlsFilePaths {
   readonly caFile: string;

@@ -1,15 +1,15 @@
 /** What the steps of a member share: its ports, and the little that it remembers between two steps. */
 import { isIP } from 'node:net';
 import type { Finding } from '@radondb/api';
-import { isOnDisk, type MemberFile } from '../adapters/member-file.ts';
-import type { AddressBook } from '../address-book.ts';
-import type { AgentConfig, AgentCredentials, PeerConfig } from '../agent-config.ts';
-import type { Cluster } from '../cluster.ts';
+import type { AddressBook } from '../cluster/address-book.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { HealthTable } from '../cluster/health-table.ts';
+import type { Lease } from '../cluster/lease.ts';
+import type { AgentConfig, AgentCredentials, PeerConfig } from '../config/agent-config.ts';
 import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-log.ts';
 import type { SpaceVerdict } from '../core/disk-space.ts';
 import { acknowledges } from '../core/voter-change.ts';
-import type { HealthTable } from '../health-table.ts';
-import type { Lease } from '../lease.ts';
+import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
 import type {
   Clock,
   Logger,

@@ -9,7 +9,6 @@ import {
   type Route,
 } from '@radondb/api';
 import type { RebuildReport } from '@radondb/api/agent-protocol/member-report';
-import { LOST_BY_CLONE } from '../adapters/member-file.ts';
 import {
   type ClusterState,
   currentPrimaryship,
@@ -17,6 +16,7 @@ import {
   isReader,
   readersOf,
 } from '../core/cluster-log.ts';
+import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { isHandingOver } from './clients-leave.ts';
 import { holdsNow, type MemberContext } from './context.ts';

@@ -10,9 +10,10 @@ import type {
 import { formatGtidSet } from '@radondb/api';
 import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
 import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
-import { boundByLog, type MemberRecord, sinceJoined } from '../adapters/member-file.ts';
 import { currentPrimaryship, lastOpened } from '../core/cluster-log.ts';
 import { type MemberStep, type MemberView, nextMemberStep } from '../core/member-step.ts';
+import { boundByLog, type MemberRecord, sinceJoined } from '../disk/member-file.ts';
+import { Bell, Turn } from '../runtime/turn.ts';
 import { letClientsLeave } from './clients-leave.ts';
 import {
   followsWrongly,
@@ -34,7 +35,6 @@ import { fallSilent } from './silence.ts';
 import type { SpaceGuard } from './space-guard.ts';
 import { SupersededError } from './superseded-error.ts';
 import { answerSwitchover, handOver, planSwitchover } from './switchover.ts';
-import { Bell, Turn } from './turn.ts';
 
 const IDLE_MS = 250;
 /** Milliseconds for a switchover away from a full disk. */

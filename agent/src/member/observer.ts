@@ -10,9 +10,9 @@ import {
   parseGtidSet,
   unionGtids,
 } from '@radondb/api';
-import { LOST_BY_CLONE } from '../adapters/member-file.ts';
 import { currentPrimaryship, isReader, type Primaryship } from '../core/cluster-log.ts';
 import { beyond, skippedIn } from '../core/content.ts';
+import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { noteReplicating } from './lag.ts';

@@ -9,8 +9,8 @@ import {
 } from '@radondb/api';
 import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
+import { everyOne } from '../runtime/every-one.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
-import { everyOne } from './every-one.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
 

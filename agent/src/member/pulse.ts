@@ -2,8 +2,9 @@
  * Whether mysqld lives: it answers a question, and it finishes a small write. A hang costs a failover, so it must not be mistaken for a machine
  * that is slow: a process that is stopped, or whose connections break, counts at once; one that runs gets longer; a disk that stands still, longest.
  */
-import { aborted } from '../aborted.ts';
+
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { aborted } from '../runtime/aborted.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 
 const ANSWER_EVERY_MS = 250;

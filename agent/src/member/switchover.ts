@@ -13,8 +13,8 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { everyOne } from '../runtime/every-one.ts';
 import { holdsNow, type MemberContext, shutOut } from './context.ts';
-import { everyOne } from './every-one.ts';
 import { beginBinlog } from './promote.ts';
 import type { Stopwatch } from './stopwatch.ts';
 

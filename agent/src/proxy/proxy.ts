@@ -4,6 +4,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
+import type { EventLog } from '../runtime/event-log.ts';
 import {
   type Backend,
   backendKey,
@@ -20,7 +21,6 @@ import {
   errorAnswer,
   initialErrorPacket,
 } from './error-packet.ts';
-import type { EventLog } from './event-log.ts';
 import { Introductions, type KnownAccounts } from './known-accounts.ts';
 import { Link } from './link.ts';
 import { Conversation } from './protocol/conversation.ts';

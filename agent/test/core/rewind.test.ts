@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
-import { mysqldLayout } from '../../src/adapters/mysqld/layout.ts';
-import { lookAtTail } from '../../src/adapters/mysqld/rewind.ts';
-import { StartMarker } from '../../src/adapters/mysqld/start-marker.ts';
 import { decideRewind, type RewindDecision, whyNotRewound } from '../../src/core/rewind.ts';
+import { mysqldLayout } from '../../src/mysqld/layout.ts';
+import { lookAtTail } from '../../src/mysqld/rewind.ts';
+import { StartMarker } from '../../src/mysqld/start-marker.ts';
 import { LogBuilder, OTHER_UUID, UUID } from '../binlog/log-builder.ts';
 
 let root: string;

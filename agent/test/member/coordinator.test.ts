@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import type { PromiseAnswer } from '@radondb/api';
-import { Cluster } from '../../src/cluster.ts';
-import { Coordinator, type CoordinatorDeps } from '../../src/coordinator.ts';
+import { Cluster } from '../../src/cluster/cluster.ts';
+import { Coordinator, type CoordinatorDeps } from '../../src/cluster/coordinator.ts';
+import { HealthTable } from '../../src/cluster/health-table.ts';
 import type { ClusterEntry } from '../../src/core/cluster-log.ts';
-import { HealthTable } from '../../src/health-table.ts';
 import type { Clock, Peers } from '../../src/ports.ts';
 import { aHealth, elect, found, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {

@@ -14,10 +14,10 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { parseGtidSet } from '@radondb/api';
 import type { ClusterRecovery } from '@radondb/api/cluster-config';
-import { comeBack, historyOf, NothingToRecoverError } from '../../src/adapters/earlier-disk.ts';
-import { MemberFile, MemberFileError, type MemberRecord } from '../../src/adapters/member-file.ts';
 import { choosePrimary } from '../../src/core/choose.ts';
 import { applyEntry, currentPrimaryship, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
+import { MemberFile, MemberFileError, type MemberRecord } from '../../src/disk/member-file.ts';
+import { comeBack, historyOf, NothingToRecoverError } from '../../src/mysqld/earlier-disk.ts';
 import { SILENT } from './fakes/a-member.ts';
 
 const UUID = '3e11fa47-71ca-11e1-9e33-c80aa9429562';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { Lease } from '../../src/lease.ts';
+import { Lease } from '../../src/cluster/lease.ts';
 import type { RaftNode } from '../../src/ports.ts';
 import { CLOCK, eventually } from './fakes/a-member.ts';
 

@@ -9,7 +9,7 @@ import {
   MemberFile,
   MemberFileError,
   sinceJoined,
-} from '../../src/adapters/member-file.ts';
+} from '../../src/disk/member-file.ts';
 
 const identity = { clusterId: 'c', member: 'B', bootId: 'boot-1' };
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { LOST_BY_CLONE } from '../../src/adapters/member-file.ts';
+import { LOST_BY_CLONE } from '../../src/disk/member-file.ts';
 import { Observer } from '../../src/member/observer.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';

@@ -2,11 +2,7 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite, test } from 'node:test';
-import {
-  isEnding,
-  isEndingProcess,
-  isStoppedProcess,
-} from '../../src/adapters/mysqld/process-state.ts';
+import { isEnding, isEndingProcess, isStoppedProcess } from '../../src/mysqld/process-state.ts';
 import { eventually } from '../member/fakes/a-member.ts';
 
 suite('whether the kernel runs a process', () => {

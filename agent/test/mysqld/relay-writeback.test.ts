@@ -3,7 +3,7 @@ import { appendFile, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, it } from 'node:test';
-import { RelayWriteback } from '../../src/adapters/mysqld/relay-writeback.ts';
+import { RelayWriteback } from '../../src/mysqld/relay-writeback.ts';
 
 const MEBIBYTE = Buffer.alloc(1_048_576);
 

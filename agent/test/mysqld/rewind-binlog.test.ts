@@ -4,16 +4,16 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
-import { type MysqldLayout, mysqldLayout } from '../../src/adapters/mysqld/layout.ts';
+import { scanBinlog } from '../../src/binlog/index.ts';
+import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
 import {
   failRewind,
   type RewindStage,
   recordOfCut,
   rewindBinlog,
-} from '../../src/adapters/mysqld/rewind.ts';
-import { rolledBackIn } from '../../src/adapters/mysqld/rewind-check.ts';
-import { StartMarker } from '../../src/adapters/mysqld/start-marker.ts';
-import { scanBinlog } from '../../src/binlog/index.ts';
+} from '../../src/mysqld/rewind.ts';
+import { rolledBackIn } from '../../src/mysqld/rewind-check.ts';
+import { StartMarker } from '../../src/mysqld/start-marker.ts';
 import { LogBuilder, UUID } from '../binlog/log-builder.ts';
 
 const STAGES: readonly RewindStage[] = ['evidence', 'intent', 'uuid', 'truncated', 'cut'];

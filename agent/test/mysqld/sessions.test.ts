@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Sessions } from '../../src/adapters/mysqld/sessions.ts';
+import { Sessions } from '../../src/mysqld/sessions.ts';
 import { aMysql, PASSWORD, USER } from '../proxy/fake-mysql.ts';
 import { until } from '../proxy/fakes.ts';
 

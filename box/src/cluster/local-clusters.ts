@@ -8,7 +8,7 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
-import { authoritySecretName } from '@radondb/controller/desired/secrets';
+import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
 import {
   type KubeClient,
   type KubeObject,

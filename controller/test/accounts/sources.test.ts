@@ -5,7 +5,7 @@ import {
   mysqlDatabaseSources,
   mysqlUserSources,
   USER_INDICES,
-} from '../../src/accounts/sources.ts';
+} from '../../src/kinds/accounts/sources.ts';
 import type { KeySource } from '../../src/runtime/keys-from.ts';
 import { type KubeObject, keyOf } from '../../src/runtime/kube-object.ts';
 import type { Source, StoreEvent } from '../../src/runtime/ports.ts';

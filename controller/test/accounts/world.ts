@@ -1,16 +1,16 @@
 /** A fake API server with one cluster, and members whose agents answer what a test says. */
 import { type AccountsAnswer, type AccountsRequest, tlsSecretName } from '@radondb/api';
-import type { AccountEventReason } from '../../src/accounts/reasons.ts';
+import { MemberError, type MemberTarget } from '../../src/agent-client/member-client.ts';
+import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/reconcile.ts';
+import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';
 import {
   DATABASE_INDICES,
   databasesOf,
   USER_INDICES,
   usersOf,
-} from '../../src/accounts/sources.ts';
-import { authoritySecretName } from '../../src/desired/secrets.ts';
-import { MemberError, type MemberTarget } from '../../src/members/member-client.ts';
-import { createMysqlDatabaseReconcile } from '../../src/reconcilers/mysql-database/reconcile.ts';
-import { createMysqlUserReconcile } from '../../src/reconcilers/mysql-user/reconcile.ts';
+} from '../../src/kinds/accounts/sources.ts';
+import { createMysqlUserReconcile } from '../../src/kinds/accounts/user/reconcile.ts';
+import { authoritySecretName } from '../../src/kinds/cluster/resources/secrets.ts';
 import {
   type KubeObject,
   keyOf,

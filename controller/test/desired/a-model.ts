@@ -1,6 +1,6 @@
 import { applyDefaults, type MysqlCluster } from '@radondb/api';
-import type { ClusterModel } from '../../src/desired/model.ts';
-import { firstMembers, modelOf, readersOf } from '../../src/desired/model-of.ts';
+import type { ClusterModel } from '../../src/kinds/cluster/resources/model.ts';
+import { firstMembers, modelOf, readersOf } from '../../src/kinds/cluster/resources/model-of.ts';
 
 const CLUSTER_ID = '5d0a4c5e-0d8f-4c7e-9a57-0f6f6b9f2c11';
 

@@ -3,10 +3,14 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { suite, test } from 'node:test';
 import { stringify } from 'yaml';
-import type { ClusterModel, DesiredObject } from '../../src/desired/model.ts';
-import { desiredObjects } from '../../src/desired/objects.ts';
-import { credentialsSecret, internalSecret, tlsSecret } from '../../src/desired/secrets.ts';
-import { volumeClaim } from '../../src/desired/volume-claim.ts';
+import type { ClusterModel, DesiredObject } from '../../src/kinds/cluster/resources/model.ts';
+import { desiredObjects } from '../../src/kinds/cluster/resources/objects.ts';
+import {
+  credentialsSecret,
+  internalSecret,
+  tlsSecret,
+} from '../../src/kinds/cluster/resources/secrets.ts';
+import { volumeClaim } from '../../src/kinds/cluster/resources/volume-claim.ts';
 import { aModel, FULL_SPEC } from './a-model.ts';
 
 const GOLDEN = new URL('golden/', import.meta.url);

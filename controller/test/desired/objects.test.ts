@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MysqlCluster } from '@radondb/api';
-import { covers } from '../../src/desired/covers.ts';
-import { APPLIED_ANNOTATION } from '../../src/desired/metadata.ts';
-import type { ClusterModel } from '../../src/desired/model.ts';
-import { desiredObjects } from '../../src/desired/objects.ts';
-import { podTemplate, readerTemplate, revisionOf } from '../../src/desired/pod-template.ts';
+import { covers } from '../../src/kinds/cluster/resources/covers.ts';
+import { APPLIED_ANNOTATION } from '../../src/kinds/cluster/resources/metadata.ts';
+import type { ClusterModel } from '../../src/kinds/cluster/resources/model.ts';
+import { desiredObjects } from '../../src/kinds/cluster/resources/objects.ts';
+import {
+  podTemplate,
+  readerTemplate,
+  revisionOf,
+} from '../../src/kinds/cluster/resources/pod-template.ts';
 import { parseQuantity, readQuantity } from '../../src/quantity.ts';
 import { aModel, FULL_SPEC } from './a-model.ts';
 

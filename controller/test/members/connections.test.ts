@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { MemberConnections } from '../../src/agent-client/connections.ts';
+import type { MemberTarget } from '../../src/agent-client/member-client.ts';
 import { issueAuthority, issueLeaf } from '../../src/certificates/issue.ts';
-import { MemberConnections } from '../../src/members/connections.ts';
-import type { MemberTarget } from '../../src/members/member-client.ts';
 
 const now = Date.now();
 const authority = await issueAuthority('test', now);

@@ -6,15 +6,15 @@ import { suite, type TestContext, test } from 'node:test';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import {
+  createMemberClient,
+  MemberError,
+  type MemberTarget,
+} from '../../src/agent-client/member-client.ts';
+import {
   type CertificateSecrets,
   planCertificates,
   renewCertificates,
 } from '../../src/certificates/certificates.ts';
-import {
-  createMemberClient,
-  MemberError,
-  type MemberTarget,
-} from '../../src/members/member-client.ts';
 import { converge } from '../mysql-cluster/reconcile-once.ts';
 import { World } from '../mysql-cluster/world.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { MemberSessions } from '../../src/members/sessions.ts';
+import { MemberSessions } from '../../src/agent-client/sessions.ts';
 
 const MINUTE = 60_000;
 const session = Buffer.from('a session');

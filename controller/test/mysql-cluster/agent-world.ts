@@ -9,8 +9,8 @@ import {
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { MemberError, type MemberTarget } from '../../src/members/member-client.ts';
-import { recordOf } from '../../src/reconcilers/mysql-cluster/observation.ts';
+import { MemberError, type MemberTarget } from '../../src/agent-client/member-client.ts';
+import { recordOf } from '../../src/kinds/cluster/observation.ts';
 import type { KubeObject } from '../../src/runtime/kube-object.ts';
 import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
 import { ApiWorld } from './api-world.ts';

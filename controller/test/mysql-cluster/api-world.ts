@@ -3,7 +3,7 @@
  * would, the controller through its caches and its client.
  */
 import { cachedPart } from '../../src/cached-objects.ts';
-import { recordOf } from '../../src/reconcilers/mysql-cluster/observation.ts';
+import { recordOf } from '../../src/kinds/cluster/observation.ts';
 import { ApiError } from '../../src/runtime/kube/api-error.ts';
 import type {
   KubeObject,

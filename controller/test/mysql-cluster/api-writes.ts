@@ -1,5 +1,5 @@
 /** How an API server merges what is written to it, and what it refuses. */
-import { recordOf } from '../../src/reconcilers/mysql-cluster/observation.ts';
+import { recordOf } from '../../src/kinds/cluster/observation.ts';
 import { ApiError } from '../../src/runtime/kube/api-error.ts';
 import type { KubeObject, ObjectToWrite } from '../../src/runtime/kube-object.ts';
 

@@ -1,7 +1,7 @@
 /** A MysqlCluster becomes objects and members, and what is not as planned is put back. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { planMysqlCluster } from '../../src/reconcilers/mysql-cluster/plan.ts';
+import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS, SERVICES } from '../../src/runtime/resources.ts';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';

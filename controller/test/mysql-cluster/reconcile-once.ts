@@ -1,8 +1,8 @@
 /** One reconcile of a `World`, whole or cut off after some of its writes. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import type { Plan } from '../../src/reconcilers/mysql-cluster/actions.ts';
-import { applyActions } from '../../src/reconcilers/mysql-cluster/apply.ts';
-import { planMysqlCluster } from '../../src/reconcilers/mysql-cluster/plan.ts';
+import type { Plan } from '../../src/kinds/cluster/actions.ts';
+import { applyActions } from '../../src/kinds/cluster/apply.ts';
+import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
 import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import type { World } from './world.ts';
 

@@ -1,11 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { pino } from 'pino';
-import { pauseAmong } from '../../src/reconcilers/mysql-cluster/plan.ts';
-import {
-  createMysqlClusterReconcile,
-  isWorthWriting,
-} from '../../src/reconcilers/mysql-cluster/reconcile.ts';
+import { pauseAmong } from '../../src/kinds/cluster/plan.ts';
+import { createMysqlClusterReconcile, isWorthWriting } from '../../src/kinds/cluster/reconcile.ts';
 import type { ReconcileResult } from '../../src/runtime/ports.ts';
 import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import { OPERATOR, World } from './world.ts';

@@ -7,8 +7,8 @@ import {
   type ClusterConfig,
   parseClusterConfig,
 } from '@radondb/api/cluster-config';
-import { CLUSTER_ID_LABEL } from '../../src/desired/metadata.ts';
-import { recordOf } from '../../src/reconcilers/mysql-cluster/observation.ts';
+import { recordOf } from '../../src/kinds/cluster/observation.ts';
+import { CLUSTER_ID_LABEL } from '../../src/kinds/cluster/resources/metadata.ts';
 import {
   CONFIG_MAPS,
   MYSQL_CLUSTERS,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { planMysqlCluster } from '../../src/reconcilers/mysql-cluster/plan.ts';
+import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
 import { PODS } from '../../src/runtime/resources.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberReport } from '@radondb/api';
 import { viewCluster } from '@radondb/api/status/view';
-import type { PodFacts } from '../../src/reconcilers/mysql-cluster/pod-facts.ts';
-import { nextRolloutStep } from '../../src/reconcilers/mysql-cluster/rollout.ts';
+import type { PodFacts } from '../../src/kinds/cluster/pod-facts.ts';
+import { nextRolloutStep } from '../../src/kinds/cluster/rollout.ts';
 import { converge } from './reconcile-once.ts';
 import { World } from './world.ts';
 

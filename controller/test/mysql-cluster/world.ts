@@ -3,11 +3,11 @@
  * agents that elect. Nothing happens by itself: `tick` moves it, in an order that the caller chooses.
  */
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import type { OperatorSettings } from '../../src/desired/model-of.ts';
-import { REVISION_ANNOTATION } from '../../src/desired/pod-template.ts';
-import type { PlannedEvent } from '../../src/reconcilers/mysql-cluster/actions.ts';
-import { type Observation, recordOf } from '../../src/reconcilers/mysql-cluster/observation.ts';
-import { observe } from '../../src/reconcilers/mysql-cluster/observe.ts';
+import type { PlannedEvent } from '../../src/kinds/cluster/actions.ts';
+import { type Observation, recordOf } from '../../src/kinds/cluster/observation.ts';
+import { observe } from '../../src/kinds/cluster/observe.ts';
+import type { OperatorSettings } from '../../src/kinds/cluster/resources/model-of.ts';
+import { REVISION_ANNOTATION } from '../../src/kinds/cluster/resources/pod-template.ts';
 import {
   CONFIG_MAPS,
   MYSQL_CLUSTERS,

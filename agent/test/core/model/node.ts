@@ -1,5 +1,5 @@
 /** One member of the model: an agent, what it remembers on disk and in memory, and its mysqld. */
-import type { MemberRecord } from '../../../src/adapters/member-file.ts';
+
 import type { Promised } from '../../../src/core/choose.ts';
 import {
   type ClusterState,
@@ -8,6 +8,7 @@ import {
 } from '../../../src/core/cluster-log.ts';
 import type { MemberView } from '../../../src/core/member-step.ts';
 import { acknowledges, type VoterChange } from '../../../src/core/voter-change.ts';
+import type { MemberRecord } from '../../../src/disk/member-file.ts';
 import { Mysql, type Tx } from './mysql.ts';
 import type { Rules } from './rules.ts';
 
@@ -63,7 +64,7 @@ export type Job =
       readonly since: number;
     };
 
-/** A change of the voters under way on the primary: beside its steps, as in agent/src/membership.ts. */
+/** A change of the voters under way on the primary: beside its steps, as in agent/src/member/membership.ts. */
 export interface ChangeJob {
   readonly epoch: number;
   readonly generation: number;

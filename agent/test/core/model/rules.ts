@@ -1,11 +1,12 @@
 /** The rules that a run obeys. SOUND are the agent's own functions and the order of its steps; a mutation replaces some. */
-import { amnesiaAfterBoot, boundByLog } from '../../../src/adapters/member-file.ts';
+
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
 import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
 import { decideRewind, whyNotRewound } from '../../../src/core/rewind.ts';
 import { planVoterChange } from '../../../src/core/voter-change.ts';
+import { amnesiaAfterBoot, boundByLog } from '../../../src/disk/member-file.ts';
 
 export interface Rules {
   readonly applyEntry: typeof applyEntry;

@@ -1,6 +1,6 @@
 /** What an agent of the simulation has in memory beside its member: what it knows of others, and what it does as raft leader. */
 
-import { HealthTable } from '../../../src/health-table.ts';
+import { HealthTable } from '../../../src/cluster/health-table.ts';
 import type { Job } from '../model/node.ts';
 
 export class AgentMemory {

@@ -1,4 +1,4 @@
-/** agent/src/coordinator.ts under virtual time: what a raft leader sees of the members, the promises it asks for, and core/coordinate.ts deciding. */
+/** agent/src/cluster/coordinator.ts under virtual time: what a raft leader sees of the members, the promises it asks for, and core/coordinate.ts deciding. */
 import { formatGtidSet, type MemberHealth } from '@radondb/api';
 import type { Choice } from '../../../src/core/choose.ts';
 import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';

@@ -30,7 +30,7 @@ export interface ProtocolShape extends Shape {
 
 export type PlantedBug = NonNullable<ConstructorParameters<typeof SimCluster>[0]['bug']>;
 
-/** As agent-config.ts and adapters/raft-node.ts have them. */
+/** As agent-config.ts and cluster/raft-node.ts have them. */
 const LEASE_MS = 500;
 const BARRIER_MS = 20_000;
 const HAND_OVER_MS = 2_000;

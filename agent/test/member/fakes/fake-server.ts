@@ -8,7 +8,6 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import { aborted } from '../../../src/aborted.ts';
 import type {
   DiskContent,
   MysqldServer,
@@ -18,6 +17,7 @@ import type {
   ReplicationSource,
   RewindOutcome,
 } from '../../../src/ports.ts';
+import { aborted } from '../../../src/runtime/aborted.ts';
 
 type Exit = {
   readonly code: number | null;

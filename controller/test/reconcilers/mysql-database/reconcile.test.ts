@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { FINALIZER } from '../../../src/accounts/plan.ts';
-import { recordOf } from '../../../src/reconcilers/mysql-cluster/observation.ts';
+import { FINALIZER } from '../../../src/kinds/accounts/plan.ts';
+import { recordOf } from '../../../src/kinds/cluster/observation.ts';
 import { MYSQL_DATABASES } from '../../../src/runtime/resources.ts';
 import { conditionsOf, DONE, messageOf, World } from '../../accounts/world.ts';
 

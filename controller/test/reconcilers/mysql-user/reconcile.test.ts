@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ABANDON_AFTER_MS, ABANDON_ANNOTATION, FINALIZER } from '../../../src/accounts/plan.ts';
+import {
+  ABANDON_AFTER_MS,
+  ABANDON_ANNOTATION,
+  FINALIZER,
+} from '../../../src/kinds/accounts/plan.ts';
 import {
   MYSQL_CLUSTERS,
   MYSQL_USERS,

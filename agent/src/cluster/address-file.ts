@@ -1,0 +1,48 @@
+/** Remembers where the members are, for an agent that starts while DNS is away. Never relied on: one that cannot be read or written is as good as none. */
+import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { isIP } from 'node:net';
+import { dirname } from 'node:path';
+import { AddressBook, type Addresses } from './address-book.ts';
+
+export async function openAddressBook(file: string): Promise<AddressBook> {
+  const earlier = await read(file);
+  let newest = earlier;
+  let written = earlier;
+  let isWriting = false;
+  const write = async (): Promise<void> => {
+    if (isWriting) return;
+    isWriting = true;
+    try {
+      await mkdir(dirname(file), { recursive: true });
+      while (written !== newest) {
+        const next = newest;
+        await writeFile(`${file}.new`, JSON.stringify(next));
+        await rename(`${file}.new`, file);
+        written = next;
+      }
+    } catch {
+      // With the next change.
+    } finally {
+      isWriting = false;
+    }
+  };
+  return new AddressBook({
+    earlier,
+    onChange: (known) => {
+      newest = known;
+      void write();
+    },
+  });
+}
+
+async function read(file: string): Promise<Addresses> {
+  try {
+    const content: unknown = JSON.parse(await readFile(file, 'utf8'));
+    const entries = Object.entries(content ?? {});
+    return Object.fromEntries(
+      entries.filter(([, address]) => typeof address === 'string' && isIP(address) !== 0),
+    );
+  } catch {
+    return {};
+  }
+}

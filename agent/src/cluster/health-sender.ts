@@ -1,0 +1,92 @@
+/**
+ * Tells every peer how this member is: at once when something changed that they act on, and everything at an interval. One report under way per
+ * peer; the newest follows. Each costs both sides a millisecond, and most changes come while a primary is being elected.
+ */
+import type { MemberHealth } from '@radondb/api';
+import type { Logger, Peers } from '../ports.ts';
+import { aborted } from '../runtime/aborted.ts';
+import type { HealthTable } from './health-table.ts';
+
+const INTERVAL_MS = 400;
+
+export class HealthSender {
+  readonly #peers: Peers;
+  readonly #names: () => readonly string[];
+  readonly #table: HealthTable;
+  readonly #describe: () => MemberHealth;
+  readonly #log: Logger;
+  readonly #busy = new Map<string, boolean>();
+  #scheduled = false;
+  /** What was told last, of all that peers act on. */
+  #told = '';
+  #stopped = false;
+
+  constructor(deps: {
+    readonly peers: Peers;
+    /** Everybody else, now. */
+    readonly names: () => readonly string[];
+    readonly table: HealthTable;
+    readonly describe: () => MemberHealth;
+    readonly log: Logger;
+  }) {
+    this.#peers = deps.peers;
+    this.#names = deps.names;
+    this.#table = deps.table;
+    this.#describe = deps.describe;
+    this.#log = deps.log;
+  }
+
+  /** Something may have changed: if so, send in this turn of the event loop, once. */
+  changed(): void {
+    if (this.#scheduled || this.#stopped) return;
+    this.#scheduled = true;
+    setImmediate(() => {
+      this.#scheduled = false;
+      if (!this.#stopped && urgent(this.#describe()) !== this.#told) this.#send();
+    });
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const timer = setInterval(() => this.#send(), INTERVAL_MS);
+    await aborted(signal);
+    this.#stopped = true;
+    clearInterval(timer);
+  }
+
+  #send(): void {
+    const health = this.#describe();
+    this.#told = urgent(health);
+    this.#table.hear(health);
+    for (const name of this.#names()) this.#sendTo(name);
+  }
+
+  #sendTo(name: string): void {
+    const busy = this.#busy.get(name);
+    if (busy !== undefined) {
+      this.#busy.set(name, true);
+      return;
+    }
+    this.#busy.set(name, false);
+    const health = this.#describe();
+    this.#peers
+      .health(name, health)
+      .catch((error: unknown) =>
+        this.#log.debug({ peer: name, error: String(error) }, 'health not delivered'),
+      )
+      .finally(() => {
+        const again = this.#busy.get(name) === true;
+        this.#busy.delete(name);
+        // It may have left the cluster meanwhile.
+        if (again && !this.#stopped && this.#names().includes(name)) this.#sendTo(name);
+      });
+  }
+}
+
+/** What a leader or a proxy acts on. Why somebody is as he is, how late he was and how far he has come can wait for the next report. */
+function urgent(health: MemberHealth): string {
+  const { epoch, serving, handsOver, mysqld, candidate, why, bootId, synced } = health;
+  return JSON.stringify([
+    ...[epoch, serving, handsOver, mysqld, candidate, bootId, synced],
+    candidate ? null : why,
+  ]);
+}

@@ -1,0 +1,108 @@
+/** Opens the member's raft node: its log in `raft/`, its network with the cluster's certificates, the cluster log as state machine. */
+import { readFileSync } from 'node:fs';
+import type { LookupFunction } from 'node:net';
+import { join } from 'node:path';
+import { Raft, type StateMachine } from '@radondb/raft';
+import { FileLog, FileLogError, TcpTransport } from '@radondb/raft/node';
+import type { AgentConfig } from '../config/agent-config.ts';
+import { setRaftAside } from '../mysqld/earlier-disk.ts';
+import type { Logger } from '../ports.ts';
+import { spokenFrom } from './local-address.ts';
+
+/**
+ * @param config with living peers: a joiner's certificate is checked by what the log says of it
+ * @param mayBegin whether a log that does not exist may be begun: one whose disk has had data, and lost that log, has forgotten its votes
+ * @param lookup finds members by name
+ * @throws FileLogError (names file and offset), ConfigError of raft, or the system's error when the port is taken
+ */
+export async function openRaft(
+  config: AgentConfig,
+  stateMachine: StateMachine,
+  {
+    mayBegin,
+    logger,
+    lookup,
+  }: {
+    readonly mayBegin: boolean;
+    readonly logger: Logger;
+    readonly lookup?: LookupFunction;
+  },
+): Promise<Raft> {
+  const log = await openLog(config, logger);
+  const transport = await TcpTransport.listen({
+    host: config.listen.raft.host,
+    port: config.listen.raft.port,
+    ...advertised(config),
+    ...spokenFrom(config.listen.raft),
+    ...(lookup === undefined ? {} : { lookup }),
+    tls: {
+      key: readFileSync(config.tls.keyFile),
+      cert: readFileSync(config.tls.certFile),
+      ca: readFileSync(config.tls.caFile),
+      checkPeer: (nodeId, certificate) => {
+        const name = String(certificate.subject.CN);
+        if (maySpeakFor(nodeId, name, config.peers)) return undefined;
+        return new Error(`certificate of ${name} may not speak for node ${nodeId}`);
+      },
+    },
+  });
+  const members = config.peers.map((p) => ({
+    id: p.raftId,
+    address: `${p.host}:${p.raftPort}`,
+    context: p.name,
+  }));
+  return await Raft.open({
+    id: config.raftId,
+    clusterId: config.clusterId,
+    log,
+    transport,
+    stateMachine,
+    ...(config.bootstrap && mayBegin ? { bootstrap: { members } } : {}),
+    config: {
+      heartbeatIntervalMs: config.times.heartbeatMs,
+      electionTimeoutMs: [config.times.electionTimeoutMinMs, config.times.electionTimeoutMaxMs],
+      snapshotEveryEntries: 1_000,
+      keepEntries: 200,
+      // Each entry is a step of a failover.
+      promptCommits: true,
+    },
+  });
+}
+
+/**
+ * Whether the bearer of a certificate of the cluster's authority may be that node of raft. One that nobody here has heard of may: it can be a leader that joined
+ * while this member was cut off, and only its log says who it is.
+ */
+export function maySpeakFor(nodeId: number, subject: string, peers: AgentConfig['peers']): boolean {
+  const known = peers.find((p) => p.raftId === nodeId);
+  if (known !== undefined) return subject === `member/${known.name}`;
+  return /^member\/./u.test(subject) && !peers.some((p) => subject === `member/${p.name}`);
+}
+
+/**
+ * A damaged log is worth nothing here when the others have it: it is kept as evidence, and the leader takes this member into raft anew, as after the
+ * loss of the whole folder. Where fewer than three are known, nobody could let it in again: it stops, as does one of a cluster that has never been open.
+ */
+async function openLog(config: AgentConfig, logger: Logger): Promise<FileLog> {
+  const directory = join(config.directory, 'raft');
+  const open = async (): Promise<FileLog> =>
+    await FileLog.open({ directory, clusterId: config.clusterId, nodeId: config.raftId });
+  try {
+    return await open();
+  } catch (error) {
+    const isDamaged = error instanceof FileLogError && error.code === 'RAFT_LOG_CORRUPT';
+    if (!isDamaged || config.bootstrap || config.peers.length < 3) throw error;
+    const folder = await setRaftAside(config.directory);
+    logger.warn(
+      { error: error.message, folder },
+      'the raft log was damaged: this member joins anew',
+    );
+    return await open();
+  }
+}
+
+/** A pod listens on every address: its peers know it by its name. */
+function advertised({ peers, member }: AgentConfig): { advertise?: string } {
+  const me = peers.find((p) => p.name === member);
+  return me === undefined ? {} : { advertise: `${me.host}:${me.raftPort}` };
+}

@@ -1,0 +1,97 @@
+/**
+ * Keeps the role label on the pods, which the Services select by. Best effort and beside everything else: no failover waits for it,
+ * and where the Kubernetes API is away the proxies route without it.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { ROLE_LABEL, type Route } from '@radondb/api';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { PodIdentity } from '../config/pod-settings.ts';
+import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';
+import type { Logger } from '../ports.ts';
+import type { RouteTable } from '../proxy/route-table.ts';
+import { patchPod } from './patch-pod.ts';
+
+/** Somebody may have edited a label, or a pod may have been made anew. Milliseconds. */
+const REPEAT_MS = 30_000;
+const RETRY_MS = 2_000;
+const DOUBT_MS = 100;
+
+/** Services select by the first two. */
+export type PodRole = 'primary' | 'replica' | 'delayed';
+
+/**
+ * The labels that this member writes: its own, and as primary everybody's, since a former primary may be unable to. Empty while no
+ * primary is open and serves, as far as this member knows: then the last labels stay. So nobody writes who is cut off with an old epoch,
+ * or reads the log of old days after its start.
+ */
+export function rolesToWrite(
+  state: ClusterState,
+  member: string,
+  route: Pick<Route, 'open' | 'epoch'>,
+): ReadonlyMap<string, PodRole> {
+  const primary = currentPrimaryship(state)?.primary;
+  const serves = route.open && route.epoch === state.epoch;
+  if (state.phase !== 'open' || primary === undefined || !serves) return new Map();
+  const names = primary === member ? state.config.voters : [member];
+  // The new primary's label comes first: clients that come through a Service wait for nothing else.
+  const ordered = [...names].sort((a, b) => Number(b === member) - Number(a === member));
+  const roleOf = (name: string): PodRole => {
+    if (name === primary) return 'primary';
+    return delayOf(state, name) > 0 ? 'delayed' : 'replica';
+  };
+  return new Map(ordered.map((name) => [name, roleOf(name)]));
+}
+
+/** Resolves when the signal aborts. */
+export async function keepPodRoles(options: {
+  readonly cluster: Pick<Cluster, 'state'>;
+  readonly routes: Pick<RouteTable, 'current' | 'subscribe'>;
+  readonly member: string;
+  /** Whether this member, as primary, may still believe that it is. */
+  readonly holdsLease: () => boolean;
+  readonly identity: PodIdentity;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly patch?: typeof patchPod;
+}): Promise<void> {
+  const { cluster, routes, member, holdsLease, identity, log, signal } = options;
+  const { patch = patchPod } = options;
+  const wantedNow = () => rolesToWrite(cluster.state, member, routes.current());
+  const isPrimary = () => currentPrimaryship(cluster.state)?.primary === member;
+  let wake = new AbortController();
+  let shown = '';
+  let wasWritten = true;
+  const stop = routes.subscribe(() => {
+    const wanted = JSON.stringify([...wantedNow()]);
+    if (wanted === shown) return;
+    shown = wanted;
+    wake.abort();
+  });
+  try {
+    while (!signal.aborted) {
+      wake = new AbortController();
+      // One that was frozen wakes with an old epoch in its mind, and would take the label from the next primary.
+      const isInDoubt = isPrimary() && !holdsLease();
+      const roles = isInDoubt ? new Map<string, PodRole>() : wantedNow();
+      const results = await Promise.allSettled(
+        [...roles].map(([pod, role]) => {
+          const value = { metadata: { labels: { [ROLE_LABEL]: role } } };
+          return patch(identity, { pod, value }, signal);
+        }),
+      );
+      const failed = results.find((result) => result.status === 'rejected');
+      if (failed !== undefined && !signal.aborted)
+        log[wasWritten ? 'warn' : 'debug'](
+          { error: String(failed.reason) },
+          'a role label was not written, so Services may send clients elsewhere or nowhere; tried again',
+        );
+      wasWritten = failed === undefined;
+      const againMs = failed === undefined ? REPEAT_MS : RETRY_MS;
+      await pause(isInDoubt ? DOUBT_MS : againMs, undefined, {
+        signal: AbortSignal.any([signal, wake.signal]),
+      }).catch(() => {});
+    }
+  } finally {
+    stop();
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Takes members that nobody hears out of the Services. When a node is lost its kubelet says nothing more, and Kubernetes goes on sending clients
+ * there for most of a minute. The primary knows after seconds, and does then what Kubernetes does later: the pod is not ready. A kubelet that is well
+ * says otherwise at once, and is right.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { PodIdentity } from '../config/pod-settings.ts';
+import type { Logger } from '../ports.ts';
+import { type PodPatch, patchPod } from './patch-pod.ts';
+
+const LOOK_EVERY_MS = 500;
+
+/** @param now ISO 8601 */
+export function notReady(pod: string, now: string): PodPatch {
+  const condition = {
+    ...{ type: 'Ready', status: 'False', reason: 'MemberSilent', lastTransitionTime: now },
+    message: 'The primary does not hear this member.',
+  };
+  return { pod, of: 'status', value: { status: { conditions: [condition] } } };
+}
+
+/** Resolves when the signal aborts. Best effort, as with the role labels. */
+export async function keepSilentPodsOut(options: {
+  /** Members that this primary does not hear; none while it is not the primary. */
+  readonly silent: () => readonly string[];
+  readonly identity: PodIdentity;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly patch?: typeof patchPod;
+}): Promise<void> {
+  const { silent, identity, log, signal, patch = patchPod } = options;
+  let told: ReadonlySet<string> = new Set();
+  let before: readonly string[] = [];
+  while (!signal.aborted) {
+    const now = silent();
+    // Twice: a process that stood still itself has words of the others that it has not read yet.
+    const lasting = now.filter((member) => before.includes(member));
+    before = now;
+    const done = await Promise.all(
+      lasting.map(async (member) => {
+        if (told.has(member)) return [member];
+        try {
+          await patch(identity, notReady(member, new Date().toISOString()), signal);
+          log.info({ peer: member }, 'a member is silent: its pod is taken out of the Services');
+          return [member];
+        } catch (error) {
+          log.debug({ peer: member, error: String(error) }, 'a pod was not changed; tried again');
+          return [];
+        }
+      }),
+    );
+    told = new Set(done.flat());
+    await pause(LOOK_EVERY_MS, undefined, { signal }).catch(() => {});
+  }
+}

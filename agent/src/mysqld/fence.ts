@@ -1,0 +1,278 @@
+import { equalGtids, parseGtidSet, unionGtids } from '@radondb/api/gtid';
+import type { RowDataPacket } from 'mysql2/promise';
+import { BinlogTail } from '../binlog/index.ts';
+import { readBase } from './disk-content.ts';
+import { MysqlStatementError, MysqlUnreachableError, UnsafeServerError } from './errors.ts';
+import { BINLOG_INDEX } from './layout.ts';
+import { isClient, isOn, text } from './observe.ts';
+import { quote } from './quote.ts';
+import { only, type Session, type Sessions } from './sessions.ts';
+import { waitFor } from './wait-for.ts';
+
+const STATEMENT_MS = 5_000;
+const LOCK_WAIT_TIMEOUT = 1205;
+const QUERY_INTERRUPTED = 1317;
+const OPTION_PREVENTS = 1290;
+const WRITABLE = 'GLOBAL super_read_only=OFF, GLOBAL read_only=OFF';
+const CONNECTED = `SELECT @@GLOBAL.max_connections AS most,
+  (SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Threads_connected') AS connected`;
+/** Looked at twice, so long after each other: each commit passes through that state. */
+const STANDING_MS = 1_000;
+const COMMITTING = `SELECT @@GLOBAL.gtid_executed AS executed, GROUP_CONCAT(THREAD_ID) AS threads,
+  (SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions') AS waiting,
+  (SELECT SUM_NUMBER_OF_BYTES_WRITE FROM performance_schema.file_summary_by_event_name WHERE EVENT_NAME = 'wait/io/file/sql/binlog') AS written
+  FROM performance_schema.threads WHERE TYPE = 'FOREGROUND' AND PROCESSLIST_STATE = 'waiting for handler commit'`;
+/** Threads of the server itself, and who has not said yet who he is: offline_mode is asked about after that. */
+const NO_CLIENTS = ['system user', 'event_scheduler', 'mysql.session', 'unauthenticated user'];
+
+/** What keeps clients out of a server and lets them in. */
+export class Fence {
+  readonly #sessions: Sessions;
+  readonly #ownUsers: readonly string[];
+  readonly #dataFolder: string;
+  readonly #binlog: BinlogTail;
+
+  constructor(sessions: Sessions, ownUsers: readonly string[], dataFolder: string) {
+    this.#sessions = sessions;
+    this.#ownUsers = ownUsers;
+    this.#dataFolder = dataFolder;
+    this.#binlog = new BinlogTail(dataFolder, BINLOG_INDEX);
+  }
+
+  async allowWrites(): Promise<void> {
+    await this.#use('allow writes', async (session) => {
+      await session.execute(`SET ${WRITABLE}`);
+    });
+  }
+
+  /** One statement: every client waits for it. */
+  async open(): Promise<void> {
+    const open = `SET ${WRITABLE}, GLOBAL offline_mode=OFF`;
+    await this.#use('open', async (session) => {
+      try {
+        await session.execute(`${open}, GLOBAL event_scheduler=ON`);
+      } catch (error) {
+        // The scheduler was disabled in my.cnf, which cannot be changed while it runs; then nothing was set.
+        if (!(error instanceof MysqlStatementError && error.errno === OPTION_PREVENTS)) throw error;
+        await session.execute(open);
+      }
+    });
+  }
+
+  async letReadersIn(): Promise<void> {
+    await this.#use('let readers in', async (session) => {
+      const scheduler = only(
+        await session.rows('SELECT @@GLOBAL.event_scheduler AS value'),
+        'let readers in',
+      );
+      if (isOn(scheduler['value'])) await session.execute('SET GLOBAL event_scheduler=OFF');
+      const row = only(
+        await session.rows('SELECT @@GLOBAL.super_read_only AS value'),
+        'let readers in',
+      );
+      if (!isOn(row['value']))
+        throw new UnsafeServerError('super_read_only is off: clients of a replica must not write');
+      await session.execute('SET GLOBAL offline_mode=OFF');
+    });
+  }
+
+  /**
+   * offline_mode does not wait for running statements, super_read_only does (fact 6): so this is the fence. Sessions with
+   * CONNECTION_ADMIN, which it spares, are killed one by one: only the agents and replicas stay.
+   */
+  async shut(deadlineMs: number): Promise<void> {
+    const use = { what: 'shut clients out', deadlineMs };
+    await this.#sessions.use(use, async (session) => {
+      const now = only(
+        await session.rows(
+          'SELECT @@GLOBAL.offline_mode AS offline, @@GLOBAL.event_scheduler AS scheduler',
+        ),
+        'shut',
+      );
+      const changes = [
+        // First: an event that begins now would be one more to end.
+        ...(isOn(now['scheduler']) ? ['GLOBAL event_scheduler=OFF'] : []),
+        // Switched on again it would cut off who is logging in: a replica among them comes back only after a second.
+        ...(isOn(now['offline']) ? [] : ['GLOBAL offline_mode=ON']),
+      ];
+      // In one statement: every client waits for it.
+      if (changes.length > 0) await session.execute(`SET ${changes.join(', ')}`);
+      const isShut = await waitFor(async () => await this.#isShut(session), {
+        deadlineMs,
+        everyMs: 2,
+      });
+      if (isShut !== true)
+        throw new MysqlUnreachableError('shut clients out: some are left at the deadline');
+    });
+  }
+
+  /** SET waits for running statements and commits; the session's own short wait ends it, and a KILL at the deadline or when the signal aborts. */
+  async denyWrites(deadlineMs: number, signal?: AbortSignal): Promise<boolean> {
+    // It turns on only when everything has ended: on a replica there is nothing to wait for, and no connection to make.
+    if (await this.#readOnlyIs(true)) return true;
+    const deadline = AbortSignal.timeout(deadlineMs);
+    const within = signal === undefined ? deadline : AbortSignal.any([deadline, signal]);
+    let id = 0;
+    const deny = this.#sessions
+      .use(
+        { what: 'deny writes', deadlineMs: deadlineMs + STATEMENT_MS, keep: false },
+        async (session) => {
+          id = session.id;
+          if (within.aborted) return false;
+          // In this order: the second waits no longer than the first says.
+          await session.execute(
+            `SET SESSION lock_wait_timeout=${Math.max(1, Math.ceil(deadlineMs / 1_000))}, GLOBAL super_read_only=ON`,
+          );
+          return true;
+        },
+      )
+      .catch((error: unknown) => {
+        if (
+          error instanceof MysqlStatementError &&
+          [LOCK_WAIT_TIMEOUT, QUERY_INTERRUPTED].includes(error.errno)
+        )
+          return false;
+        throw error;
+      });
+    const giveUp = (): void => {
+      this.#use('deny writes', async (session) => await session.execute(`KILL QUERY ${id}`)).catch(
+        () => {},
+      );
+    };
+    within.addEventListener('abort', giveUp, { once: true });
+    try {
+      if (await deny) return await this.#readOnlyIs(true);
+    } finally {
+      within.removeEventListener('abort', giveUp);
+    }
+    // It sets read_only first and leaves that behind when it gives up.
+    await this.#use(
+      'deny writes',
+      async (session) => await session.execute('SET GLOBAL read_only=OFF'),
+    );
+    return await this.#readOnlyIs(true);
+  }
+
+  /**
+   * A commit in doubt is in the binlog and not in gtid_executed. Read in this order, a commit in between shows as one more in the
+   * binlog: "not quiet", and the caller asks again.
+   */
+  async isQuiet(): Promise<boolean> {
+    const row = await this.#use('is it quiet', async (session) =>
+      only(
+        await session.rows(`SELECT @@GLOBAL.gtid_executed AS executed,
+          (SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions') AS waiting`),
+        'quiet',
+      ),
+    );
+    if (Number(row['waiting'] ?? 0) !== 0) return false;
+    const { content, whole } = await this.#binlog.read();
+    if (!whole) return false;
+    const known = unionGtids(await readBase(this.#dataFolder), content);
+    return equalGtids(known, parseGtidSet(text(row['executed'])));
+  }
+
+  async makeWay(places: number): Promise<boolean> {
+    return await this.#use('make way', async (session) => {
+      const row = only(await session.rows(CONNECTED), 'make way');
+      const most = Number(row['most']);
+      if (Number(row['connected']) < most) return false;
+      await session.execute(`SET GLOBAL max_connections=${most + places}`);
+      return true;
+    });
+  }
+
+  async commitsStand(): Promise<boolean> {
+    return await this.#use('do commits stand', async (session) => {
+      const before = committingIn(only(await session.rows(COMMITTING), 'commits'));
+      if (before.threads.length === 0 || before.waiting) return false;
+      await new Promise((resolve) => setTimeout(resolve, STANDING_MS));
+      const after = committingIn(only(await session.rows(COMMITTING), 'commits'));
+      const isStill = after.progress === before.progress && !after.waiting;
+      return isStill && before.threads.some((it) => after.threads.includes(it));
+    });
+  }
+
+  async #isShut(session: Session): Promise<true | null> {
+    // Of all the process lists only this one tells that a session is cut off and nobody hears it any more: one that waits for
+    // acknowledgements lives on, in doubt, until it gets them.
+    const all = await session.rows('SHOW PROCESSLIST');
+    const left = all.filter((row) => this.#isClient(row) && row['Command'] !== 'Killed');
+    for (const client of left) {
+      // It may have ended in between.
+      await session.execute(`KILL CONNECTION ${Number(client['Id'])}`).catch(() => {});
+    }
+    return left.length === 0 ? true : null;
+  }
+
+  #isClient(row: RowDataPacket): boolean {
+    const user = text(row['User']);
+    return (
+      !NO_CLIENTS.includes(user) && !this.#ownUsers.includes(user) && row['Command'] !== 'Daemon'
+    );
+  }
+
+  async #readOnlyIs(wanted: boolean): Promise<boolean> {
+    return await this.#use('deny writes', async (session) => {
+      const row = only(
+        await session.rows('SELECT @@GLOBAL.super_read_only AS value'),
+        'super_read_only',
+      );
+      return isOn(row['value']) === wanted;
+    });
+  }
+
+  async #use<T>(what: string, work: (session: Session) => Promise<T>): Promise<T> {
+    return await this.#sessions.use({ what, deadlineMs: STATEMENT_MS }, work);
+  }
+}
+
+/** Privileges that pass the fence or break what the agent set up (fact 6). */
+const DANGEROUS = [
+  'CONNECTION_ADMIN',
+  'SUPER',
+  'SYSTEM_VARIABLES_ADMIN',
+  'REPLICATION_SLAVE_ADMIN',
+  'BINLOG_ADMIN',
+];
+
+/** Unlocked accounts that have one of those, directly or through a role, other than the agents' own. */
+export function bypassQuery(ownUsers: readonly string[]): string {
+  const dangerous = DANGEROUS.map(quote).join(', ');
+  return `WITH RECURSIVE powers (user, host) AS (
+      SELECT USER, HOST FROM mysql.user WHERE Super_priv = 'Y'
+      UNION SELECT USER, HOST FROM mysql.global_grants WHERE PRIV IN (${dangerous})
+      UNION SELECT e.TO_USER, e.TO_HOST FROM mysql.role_edges e JOIN powers p ON e.FROM_USER = p.user AND e.FROM_HOST = p.host)
+    SELECT DISTINCT CONCAT(QUOTE(u.USER), '@', QUOTE(u.HOST)) AS account FROM powers p
+      JOIN mysql.user u ON u.USER = p.user AND u.HOST = p.host
+      WHERE u.account_locked = 'N' AND u.USER NOT IN (${ownUsers.map(quote).join(', ')}) ORDER BY account`;
+}
+
+/** Transactions and DDL that run for longer than that, and clones. */
+export function longTransactionsQuery(
+  olderThanSeconds: number,
+  ownUsers: readonly string[],
+): string {
+  const age = Number(olderThanSeconds);
+  return `SELECT t.trx_mysql_thread_id AS id, TIMESTAMPDIFF(MICROSECOND, t.trx_started, NOW(6)) / 1000000 AS age, 'transaction' AS what
+      FROM information_schema.innodb_trx t JOIN performance_schema.processlist p ON p.ID = t.trx_mysql_thread_id
+      WHERE ${isClient(ownUsers)} AND TIMESTAMPDIFF(MICROSECOND, t.trx_started, NOW(6)) / 1000000 > ${age}
+    UNION ALL SELECT p.ID, p.TIME, 'DDL' FROM performance_schema.processlist p
+      WHERE ${isClient(ownUsers)} AND p.TIME > ${age} AND p.INFO REGEXP '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|RENAME|TRUNCATE|ANALYZE|REPAIR)[[:space:]]'
+    UNION ALL SELECT p.ID, p.TIME, 'clone' FROM performance_schema.processlist p WHERE p.COMMAND LIKE '%clone%'`;
+}
+
+function committingIn(row: RowDataPacket): {
+  readonly threads: readonly string[];
+  /** Whether any waits for an acknowledgement: others wait behind it. */
+  readonly waiting: boolean;
+  /** Another one when anything was committed or written. */
+  readonly progress: string;
+} {
+  const threads = text(row['threads'] ?? '').split(',');
+  return {
+    threads: threads.filter((it) => it !== ''),
+    waiting: Number(row['waiting'] ?? 0) !== 0,
+    progress: `${text(row['executed'])} ${Number(row['written'] ?? 0)}`,
+  };
+}

@@ -1,0 +1,494 @@
+import { constants, copyFile, mkdir, rm, rmdir, truncate } from 'node:fs/promises';
+import path from 'node:path';
+import {
+  formatGtidSet,
+  type GtidSet,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api/gtid';
+import { readLogIndex } from '../binlog/index.ts';
+import { spokenFrom } from '../cluster/local-address.ts';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import type {
+  DiskContent,
+  Logger,
+  MysqldServer,
+  MysqldSql,
+  RecoveryFindings,
+  ReplicationSource,
+  RewindOutcome,
+} from '../ports.ts';
+import { fetchClone, removeUnfinished } from './clone.ts';
+import { finishSwap, previousFolders, setAside, swapIn } from './data-swap.ts';
+import { readDiskContent, readNewestRelayed, recordBase } from './disk-content.ts';
+import { exists, removeDurably, renameDurably, syncTree } from './durable-files.ts';
+import { MysqldStateError, RewindFailedError } from './errors.ts';
+import { saveEvidence } from './evidence.ts';
+import { isClosing } from './foreign-end.ts';
+import { createEmptyServer } from './initialise.ts';
+import { BINLOG_INDEX, type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
+import { killServersOf } from './leftover.ts';
+import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
+import type { MysqldProcess } from './mysqld-process.ts';
+import { MysqldSqlAdapter } from './mysqld-sql.ts';
+import { isEndingProcess, isStoppedProcess } from './process-state.ts';
+import { whyUnsound } from './recovery-check.ts';
+import { RelayWriteback } from './relay-writeback.ts';
+import {
+  failRewind,
+  forgetRewind,
+  type RewindRecord,
+  recordOfCut,
+  renewServerUuid,
+  rewindBinlog,
+} from './rewind.ts';
+import { checkRewound } from './rewind-check.ts';
+import { runServer } from './run-server.ts';
+import { startArgs } from './server-args.ts';
+import { type RecoveryBegin, StartMarker } from './start-marker.ts';
+
+/** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
+const START_MS = 600_000;
+const KILL_MS = 10_000;
+const ENDS_APART_MS = 3_600_000;
+/** What leaves the files of a server that is down as they are. */
+const READ_ONLY: ReadonlySet<string> = new Set(['look', 'scan', 'save evidence']);
+/** Each connection that breaks is a line. */
+const MOST_LOG_BYTES = 128 * 1024 ** 2;
+
+const NOBODY_LISTENS: RecoveryFindings = {
+  onLoss: async () => {},
+  onUnsound: async () => {},
+};
+
+type ExitListener = Parameters<MysqldServer['onExit']>[0];
+
+/**
+ * The mysqld below `config.directory`. Nothing is started by making it.
+ * Call it from the main thread: with setpriv, mysqld dies with the thread that spawned it.
+ */
+export function createMysqldServer(
+  config: AgentConfig,
+  credentials: AgentCredentials,
+  log: Logger,
+  writeback: RelayWriteback = new RelayWriteback(mysqldLayout(config.directory).data),
+): MysqldServer {
+  return new MysqldServerAdapter(config, credentials, log, writeback);
+}
+
+class MysqldServerAdapter implements MysqldServer {
+  readonly #config: AgentConfig;
+  readonly #credentials: AgentCredentials;
+  readonly #log: Logger;
+  readonly #layout: MysqldLayout;
+  readonly #marker: StartMarker;
+  readonly #sql: MysqldSqlAdapter;
+  readonly #writeback: RelayWriteback;
+  readonly #listeners: ExitListener[] = [];
+  #child: MysqldProcess | null = null;
+  #state: 'down' | 'starting' | 'up' = 'down';
+  #generation = 0;
+  /** By this agent. */
+  #isAskedToEnd = false;
+  /** Where the log of the one that runs begins. */
+  #logFrom = 0;
+  /** Where the log of a mysqld begins that has ended by itself, not well. */
+  #failedLogFrom: number | null = null;
+  /** Of a server that has been down since, with the same files: a leader asks again and again, and gigabytes take longer than it waits for an answer. */
+  #scanned: DiskContent | null = null;
+  /** When one that was up ended by itself. */
+  #endedUpAtMs: number | null = null;
+  /** An initialise, start, scan, clone … in progress: the files have one user at a time, the others wait. */
+  #turn: Promise<unknown> | null = null;
+
+  constructor(
+    config: AgentConfig,
+    credentials: AgentCredentials,
+    log: Logger,
+    writeback: RelayWriteback,
+  ) {
+    this.#config = config;
+    this.#credentials = credentials;
+    this.#log = log;
+    this.#layout = mysqldLayout(config.directory);
+    this.#marker = new StartMarker(this.#layout.startsFile);
+    this.#sql = this.#connection(this.#layout.data);
+    this.#writeback = writeback;
+  }
+
+  get state(): 'down' | 'starting' | 'up' {
+    return this.#state;
+  }
+
+  get pid(): number | null {
+    return this.#child?.pid ?? null;
+  }
+
+  get generation(): number {
+    return this.#generation;
+  }
+
+  get sql(): MysqldSql {
+    return this.#sql;
+  }
+
+  onExit(listener: ExitListener): void {
+    this.#listeners.push(listener);
+  }
+
+  async hasData(): Promise<boolean> {
+    if (this.#child === null && this.#turn === null) await this.#whileDown('look', async () => {});
+    // Written by the server itself at the end of its creation; folders only get their name when they are complete.
+    return await exists(path.join(this.#layout.data, 'mysql.ibd'));
+  }
+
+  async initialise(signal: AbortSignal): Promise<void> {
+    await this.#whileDown('initialise', async () => {
+      const { data, initialising, log } = this.#layout;
+      // An empty folder may have been made for a volume; anything in it may be somebody's data.
+      await rmdir(data).catch(() => {});
+      if (await exists(data)) throw new MysqldStateError(`${data} exists already`);
+      await removeUnfinished(this.#layout);
+      try {
+        await createEmptyServer({
+          config: this.#config,
+          credentials: this.#credentials,
+          folder: initialising,
+          logFile: log,
+          signal,
+        });
+        await syncTree(initialising);
+      } catch (error) {
+        await removeUnfinished(this.#layout);
+        throw error;
+      }
+      await renameDurably(initialising, data);
+      this.#log.info({ folder: data }, 'created an empty server');
+    });
+  }
+
+  async start(signal: AbortSignal, found: RecoveryFindings = NOBODY_LISTENS): Promise<void> {
+    await this.#whileDown('start', async () => {
+      if (!(await exists(this.#layout.data)))
+        throw new MysqldStateError('there is no data to start');
+      const beganMs = performance.now();
+      await this.#emptyTemporary();
+      const rewound = await recordOfCut(this.#layout);
+      if (rewound?.state === 'failed')
+        throw new RewindFailedError(rewound.why ?? 'an earlier rewind failed');
+      const relayed = await this.#newestRelayed();
+      const logFrom = await logSize(this.#layout.log);
+      const binlog = (await readLogIndex(this.#layout.data, BINLOG_INDEX)).at(-1) ?? null;
+      // An earlier start may have cut them already, and died before anybody was told.
+      const began = await this.#marker.beforeStart({ logFrom, binlog, relayed });
+      // A killed mysqld leaves its number there. In a container that starts anew some thread has that number again, and no start would ever
+      // succeed. The data have InnoDB's own lock.
+      await rm(path.join(this.#layout.data, `${SOCKET_FILE}.lock`), { force: true });
+      this.#state = 'starting';
+      try {
+        const child = await runServer({
+          config: this.#config,
+          args: startArgs(this.#config, this.#layout.data, 'closed'),
+          logFile: this.#layout.log,
+          deadlineMs: START_MS,
+          signal,
+          onSpawn: (spawned) => this.#adopt(spawned, logFrom),
+          connect: async (deadlineMs) => await this.#sql.connect(deadlineMs),
+        });
+        if (rewound !== null) await this.#verify(rewound, child);
+        await this.#tell(found, began, rewound?.voidXids.length ?? 0);
+        await this.#marker.afterStart();
+        if (child.ended) throw new MysqldStateError('mysqld ended right after its start');
+        this.#state = 'up';
+        this.#log.info(
+          { pid: child.pid, tookMs: Math.round(performance.now() - beganMs) },
+          'mysqld is up, closed',
+        );
+      } catch (error) {
+        // Whatever failed after it came up: a mysqld that runs while it counts as down would be in everybody's way.
+        await this.kill();
+        throw error;
+      } finally {
+        if (this.#state === 'starting') this.#state = 'down';
+      }
+    });
+  }
+
+  /** What this start has cost the data, before anybody hears that it is up. */
+  async #tell(found: RecoveryFindings, began: RecoveryBegin, cut: number): Promise<void> {
+    const { executed, retrieved } = await this.#sql.content();
+    await recordBase(this.#layout.data, executed);
+    const held = unionGtids(executed, retrieved);
+    const gone = subtractGtids(parseGtidSet(began.relayed ?? ''), held);
+    if (!isEmptyGtids(gone) || began.relayed === null) {
+      this.#log.error({ gone: formatGtidSet(gone) }, 'mysqld dropped what its files held');
+      await found.onLoss(gone);
+    }
+    const unsound = await whyUnsound(this.#sql, { ...began, logFile: this.#layout.log, cut });
+    if (unsound === null) return;
+    this.#log.error({ why: unsound, ...began }, 'recovery may have undone what was committed');
+    await found.onUnsound(unsound);
+  }
+
+  async kill(): Promise<void> {
+    const child = this.#child;
+    if (child === null) return;
+    child.signal('SIGKILL');
+    await child.exited;
+  }
+
+  hold(): void {
+    this.#child?.signal('SIGSTOP');
+  }
+
+  letGoOn(): void {
+    this.#child?.signal('SIGCONT');
+  }
+
+  isEnding(): boolean {
+    return this.#child !== null && isEndingProcess(this.#child.pid);
+  }
+
+  async isClosing(): Promise<boolean> {
+    const child = this.#child;
+    if (this.#state !== 'up' || this.#isAskedToEnd || child === null) return false;
+    const socket = path.join(this.#layout.data, SOCKET_FILE);
+    // It may have ended meanwhile, and another one may start.
+    return (
+      (await isClosing(socket, this.#config.listen.admin)) &&
+      this.#child === child &&
+      !this.#isAskedToEnd
+    );
+  }
+
+  async isStopped(): Promise<boolean> {
+    const child = this.#child;
+    return child !== null && (await isStoppedProcess(child.pid));
+  }
+
+  async stop(deadlineMs: number): Promise<'clean' | 'killed'> {
+    const child = this.#child;
+    if (child === null) return 'clean';
+    this.#isAskedToEnd = true;
+    await this.#sql.partBeforeEnd();
+    child.signal('SIGTERM');
+    const timer = setTimeout(() => child.signal('SIGKILL'), deadlineMs);
+    const exit = await child.exited;
+    clearTimeout(timer);
+    if (exit.code !== 0) return 'killed';
+    // The server closes its relay logs without an fsync; after a clean stop a power loss must not be amnesia (I8).
+    await syncTree(this.#layout.data);
+    return this.#writeback.hasFailed ? 'killed' : 'clean';
+  }
+
+  async keepLogSmall(mostBytes = MOST_LOG_BYTES): Promise<void> {
+    const { log } = this.#layout;
+    // What a start has said is read when it ends, from where it began.
+    if (this.#state !== 'up' || (await logSize(log)) <= mostBytes) return;
+    // mysqld appends, and goes on at the beginning: a log that it is told to open anew may be missing if it ends meanwhile.
+    const generation = this.#generation;
+    await copyFile(log, `${log}.1`, constants.COPYFILE_FICLONE);
+    // Another start has begun to write there, and what its recovery undid is read from where it began.
+    if (this.#state !== 'up' || this.#generation !== generation) return;
+    this.#logFrom = 0;
+    await truncate(log);
+  }
+
+  async damage(): Promise<string | null> {
+    if (this.#failedLogFrom === null) return null;
+    const { hint, lines } = await readLogTail(this.#layout.log, this.#failedLogFrom);
+    return hint === DAMAGED ? (lines.at(-1) ?? hint) : null;
+  }
+
+  async scan(): Promise<DiskContent> {
+    return await this.#whileDown('scan', async () => {
+      this.#scanned ??= await readDiskContent(this.#layout.data);
+      return this.#scanned;
+    });
+  }
+
+  async clone(
+    donor: ReplicationSource,
+    options: {
+      readonly signal: AbortSignal;
+      readonly beforeSwap: (unsound: string | null) => Promise<void>;
+      readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
+    },
+  ): Promise<string | null> {
+    return await this.#whileDown('clone', async () => {
+      const began = performance.now();
+      this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'clone begins');
+      const unsound = await fetchClone(donor, {
+        config: this.#config,
+        credentials: this.#credentials,
+        layout: this.#layout,
+        signal: options.signal,
+        connection: (folder) => this.#connection(folder),
+        onProgress: options.onProgress ?? (() => {}),
+      });
+      await options.beforeSwap(unsound);
+      await swapIn(this.#layout);
+      // The files are new, and their server was stopped cleanly.
+      await this.#marker.afterStart();
+      const tookMs = Math.round(performance.now() - began);
+      this.#log.info({ tookMs, unsound }, 'clone is in place');
+      return unsound;
+    });
+  }
+
+  async removeData(): Promise<void> {
+    await this.#whileDown('remove the data', async () => {
+      await setAside(this.#layout);
+      await this.dropPrevious();
+    });
+  }
+
+  async dropPrevious(): Promise<void> {
+    for (const folder of await previousFolders(this.#layout)) await removeDurably(folder);
+  }
+
+  async saveEvidence({
+    signal,
+    ...evidence
+  }: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string> {
+    return await this.#whileDown(
+      'save evidence',
+      async () => await saveEvidence(this.#layout, evidence, signal),
+    );
+  }
+
+  async renewServerUuid(): Promise<void> {
+    await this.#whileDown(
+      'renew the server uuid',
+      async () => await renewServerUuid(this.#layout.data),
+    );
+  }
+
+  async startedSinceCrash(): Promise<boolean> {
+    return (await this.#marker.unfinishedStarts()) > 0;
+  }
+
+  async rewind(request: {
+    readonly beyond: (content: GtidSet) => GtidSet;
+    readonly epoch: number;
+    readonly reason: string;
+  }): Promise<RewindOutcome> {
+    return await this.#whileDown(
+      'rewind',
+      async () => await rewindBinlog(this.#layout, this.#marker, request),
+    );
+  }
+
+  /**
+   * mysqld reads its relay logs at a start, from the last one back to one with a whole transaction, and cuts off what it takes for unfinished. An older one took a
+   * transaction of another engine than InnoDB for that, with all that came after it: what was acknowledged must not be gone in silence.
+   */
+  async #newestRelayed(): Promise<string | null> {
+    try {
+      return formatGtidSet(await readNewestRelayed(this.#layout.data));
+    } catch (error) {
+      // mysqld starts with such files, and drops what it cannot read: nobody can say what that was.
+      this.#log.warn({ error: String(error) }, 'the relay logs cannot be read before the start');
+      return null;
+    }
+  }
+
+  /** Nothing is let out of a server whose rewind is not exactly right: it ends before anybody hears that it is up. */
+  async #verify(rewound: RewindRecord, child: MysqldProcess): Promise<void> {
+    const why = await checkRewound(this.#sql, rewound, this.#layout.log);
+    if (why === null) {
+      this.#log.info(
+        { epoch: rewound.epoch, void: rewound.void_.toString() },
+        'rewound: what never happened was rolled back',
+      );
+      await forgetRewind(this.#layout);
+      return;
+    }
+    await failRewind(this.#layout, rewound, why);
+    child.signal('SIGKILL');
+    await child.exited;
+    throw new RewindFailedError(why);
+  }
+
+  /** A server that was up may have ended itself for other reasons than its data, as after ten minutes of waiting for a lock: the next start shows it, or the next such end. */
+  #mayTryAgain(): boolean {
+    if (this.#state !== 'up') return false;
+    const before = this.#endedUpAtMs;
+    this.#endedUpAtMs = performance.now();
+    return before === null || this.#endedUpAtMs - before > ENDS_APART_MS;
+  }
+
+  #connection(dataFolder: string): MysqldSqlAdapter {
+    const { agent, replication } = this.#credentials;
+    const { host, port } = this.#config.listen.admin;
+    return new MysqldSqlAdapter({
+      target: { host, port, user: agent.user, password: agent.password },
+      ownUsers: [agent.user, replication.user],
+      replication,
+      ...spokenFrom(this.#config.listen.mysql),
+      dataFolder,
+    });
+  }
+
+  #adopt(child: MysqldProcess, logFrom: number): void {
+    this.#generation += 1;
+    this.#isAskedToEnd = false;
+    this.#scanned = null;
+    const generation = this.#generation;
+    this.#child = child;
+    this.#logFrom = logFrom;
+    const ended = new AbortController();
+    void this.#writeback.follow(ended.signal);
+    void child.exited.then((exit) => {
+      ended.abort();
+      const byItself = exit.signal !== 'SIGKILL' && exit.code !== 0;
+      this.#failedLogFrom = byItself && !this.#mayTryAgain() ? this.#logFrom : null;
+      this.#child = null;
+      this.#state = 'down';
+      this.#sql.reset();
+      this.#log.info({ ...exit, generation }, 'mysqld has ended');
+      for (const listener of this.#listeners) listener({ ...exit, generation });
+    });
+  }
+
+  /** The files belong to one at a time: not to a running mysqld of ours, and not to one that a killed agent left behind. */
+  async #whileDown<T>(what: string, work: () => Promise<T>): Promise<T> {
+    const before = this.#turn ?? Promise.resolve();
+    const turn = before.then(async () => {
+      if (!READ_ONLY.has(what)) this.#scanned = null;
+      if (this.#child !== null) throw new MysqldStateError(`cannot ${what}: mysqld runs`);
+      await this.#prepareFolders();
+      const { data, scratch, incoming, initialising } = this.#layout;
+      // One that was to take a clone would answer in place of the member's own: on the same port, with the same password.
+      const pids = await killServersOf([data, scratch, incoming, initialising], KILL_MS);
+      if (pids.length > 0) this.#log.warn({ pids }, 'killed a mysqld that had outlived its agent');
+      await finishSwap(this.#layout);
+      return await work();
+    });
+    const settled = turn.then(
+      () => {},
+      () => {},
+    );
+    this.#turn = settled;
+    try {
+      return await turn;
+    } finally {
+      if (this.#turn === settled) this.#turn = null;
+    }
+  }
+
+  /** A killed mysqld leaves its files there. */
+  async #emptyTemporary(): Promise<void> {
+    const { temporary } = this.#layout;
+    await rm(temporary, { recursive: true, force: true });
+    await mkdir(temporary, { mode: 0o750 });
+  }
+
+  async #prepareFolders(): Promise<void> {
+    for (const folder of ['agent', 'logs', 'evidence', 'tmp']) {
+      await mkdir(path.join(this.#layout.root, folder), { recursive: true, mode: 0o750 });
+    }
+  }
+}

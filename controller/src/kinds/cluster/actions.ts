@@ -1,0 +1,127 @@
+/** What a plan consists of. Data: it can be printed, compared and carried out. */
+import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
+import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
+import type { MembersRequest } from '@radondb/api/agent-protocol/members';
+import type { CertificateDecision } from '../../certificates/decide.ts';
+import type { ObjectToWrite, OwnerReference } from '../../runtime/kube-object.ts';
+import type { SwitchoverOrder } from './operations/plan.ts';
+import type { DesiredObject } from './resources/model.ts';
+import type { SecretOwner } from './resources/secrets.ts';
+
+/** Reasons of the events, for good: programs may key on them. */
+export const EVENT_REASONS = Object.freeze({
+  /** The first objects of a cluster were made. */
+  created: 'Created',
+  /** A member is restarted because its configuration or image is another one. */
+  memberRestarting: 'MemberRestarting',
+  /** The primary hands over so that it can be restarted. */
+  switchover: 'Switchover',
+  /** A switchover was asked for and refused or failed. */
+  switchoverFailed: 'SwitchoverFailed',
+  /** Certificates were issued or an authority was changed. */
+  certificatesRenewed: 'CertificatesRenewed',
+  /** Passwords were generated. */
+  credentialsGenerated: 'CredentialsGenerated',
+  /** The application's account has a new password. */
+  credentialsRotated: 'CredentialsRotated',
+  /** The StatefulSet was made anew around its running pods. */
+  statefulSetRecreated: 'StatefulSetRecreated',
+  /** A member did not take settings that need no restart. */
+  settingsFailed: 'SettingsFailed',
+  /** The members were told who should vote. */
+  scaling: 'Scaling',
+  /** The members did not take it. */
+  scalingFailed: 'ScalingFailed',
+  /** A volume was asked to grow. */
+  volumeResized: 'VolumeResized',
+  /** The API server refused an object of the cluster. */
+  applyFailed: 'ApplyFailed',
+  /** Somebody else has an object of a name that the cluster needs. */
+  nameTaken: 'NameTaken',
+  /** The stored spec is not valid: nothing is changed. */
+  invalidSpec: 'InvalidSpec',
+  /** Clients are kept out of a member, or let in again, because somebody asked for it. */
+  memberFenced: 'MemberFenced',
+  memberUnfenced: 'MemberUnfenced',
+  /** It was asked for and is not so: the note says why. */
+  fenceFailed: 'FenceFailed',
+  /** A planned operation that was asked for by annotation has succeeded. */
+  operationDone: 'OperationDone',
+  /** It was not begun: the note says why and what to do. */
+  operationRefused: 'OperationRefused',
+  /** It was begun and has not succeeded. */
+  operationFailed: 'OperationFailed',
+  /** quorumLossPolicy: degrade begins a recovery. */
+  majorityGivenUp: 'MajorityGivenUp',
+  /** Another primary was elected. */
+  failover: 'Failover',
+});
+export type EventReason = (typeof EVENT_REASONS)[keyof typeof EVENT_REASONS];
+
+export interface PlannedEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: EventReason;
+  /** UpperCamelCase: what was done. */
+  readonly action: string;
+  readonly note: string;
+}
+
+export type Action =
+  /** Random passwords in a Secret that does not exist yet. */
+  | { readonly do: 'generate-internal'; readonly owner: SecretOwner }
+  | { readonly do: 'generate-credentials'; readonly owner: SecretOwner; readonly rotation: string }
+  /** A new password in the Secret of the application's account; the rest is kept. */
+  | { readonly do: 'rotate-credentials'; readonly owner: SecretOwner; readonly rotation: string }
+  | {
+      readonly do: 'renew-certificates';
+      readonly owner: SecretOwner;
+      readonly members: readonly string[];
+      readonly decision: CertificateDecision;
+    }
+  /** Whom a Secret goes with: the MysqlCluster, or nobody while the volumes are retained. Argo CD leaves it alone. */
+  | {
+      readonly do: 'own-secret';
+      readonly name: string;
+      readonly uid: string;
+      readonly owners: readonly OwnerReference[];
+    }
+  | { readonly do: 'apply'; readonly desired: DesiredObject }
+  | {
+      readonly do: 'apply-claim';
+      readonly claim: ObjectToWrite;
+      /** Said when the API server has taken it. */
+      readonly event: PlannedEvent | null;
+    }
+  /** Deletes it and leaves its pods; the next plan makes it anew. */
+  | { readonly do: 'recreate-stateful-set'; readonly name: string; readonly uid: string }
+  | { readonly do: 'delete-pod'; readonly name: string; readonly uid: string }
+  /** Settings that a running member takes without a restart. */
+  | { readonly do: 'configure'; readonly member: string; readonly request: ConfigureRequest }
+  /** Who should vote: kept in the members' own log, carried out by them. */
+  | { readonly do: 'set-members'; readonly member: string; readonly request: MembersRequest }
+  | { readonly do: 'switchover'; readonly from: string }
+  | { readonly do: 'fence'; readonly member: string; readonly fenced: boolean }
+  /** `status.operations`: requests that were taken up, or have ended. */
+  | { readonly do: 'store-operations'; readonly records: readonly OperationStatus[] }
+  /** A switchover that somebody asked for, and that stands in `records` as running. */
+  | {
+      readonly do: 'order-switchover';
+      readonly order: SwitchoverOrder;
+      readonly records: readonly OperationStatus[];
+    }
+  /** A rebuild that stands in `records` as running, and that the member does not know of. */
+  | {
+      readonly do: 'order-rebuild';
+      readonly record: OperationStatus;
+      readonly records: readonly OperationStatus[];
+    }
+  | { readonly do: 'event'; readonly event: PlannedEvent };
+
+export interface Plan {
+  /** In this order; what comes after one that fails is left to the next plan. */
+  readonly actions: readonly Action[];
+  readonly status: MysqlClusterStatus;
+  /** In words, for the log. */
+  readonly outcome: string;
+  readonly requeueAfterMs: number;
+}

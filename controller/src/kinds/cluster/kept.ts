@@ -1,0 +1,149 @@
+/** What was decided once for a cluster, read back from where it is kept. Pure. */
+import {
+  type CompleteMysqlClusterSpec,
+  configMapName,
+  MOST_VOTERS,
+  type MysqlClusterStatus,
+  memberNames,
+  readersSetName,
+  statefulSetName,
+} from '@radondb/api';
+import {
+  CLUSTER_CONFIG_FILE,
+  type ClusterConfig,
+  parseClusterConfig,
+} from '@radondb/api/cluster-config';
+import { incarnationNow } from './incarnation.ts';
+import { type Observation, objectKey, recordOf } from './observation.ts';
+import { openPrimary } from './open-primary.ts';
+import { CLUSTER_ID_LABEL } from './resources/metadata.ts';
+import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
+import { claimName } from './resources/volume-claim.ts';
+
+export interface Kept extends KeptDecisions {
+  /** Series that the data was last run with; null: it has not been run. */
+  readonly version: string | null;
+}
+
+/**
+ * The ConfigMap is the record. Without it (a new cluster, one that takes over retained volumes, a ConfigMap that somebody has
+ * deleted) the identity and the number of members are read from the volumes, then from the StatefulSet, and only then from the spec.
+ * Null: nothing was ever made and nothing is to be made (`replicas: 0` from the start).
+ *
+ * @param spec what is asked for; null when it cannot be read
+ */
+export function keptDecisions(
+  observation: Observation,
+  spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers'> | null,
+): Kept | null {
+  const replicas = spec?.replicas ?? 0;
+  const { metadata } = observation.cluster;
+  const found = readConfig(observation);
+  const opened = hasOpened(observation);
+  if (found !== null) {
+    const bootstrap = found.bootstrap && !opened;
+    return {
+      ...incarnationNow(observation, found),
+      // Before the first opening all must begin with the same members.
+      members: bootstrap ? found.members : scaled(observation, found, replicas),
+      readers: readersNow(observation, found, spec?.readers.replicas ?? null),
+      bootstrap,
+      version: found.mysql.version,
+    };
+  }
+  const volumes = volumesOf(observation);
+  const set = observation.objects.get(objectKey('StatefulSet', statefulSetName(metadata.name)));
+  const running = Number(recordOf(set?.['spec'])['replicas'] ?? 0);
+  const count = Math.max(volumes.count, running) || replicas;
+  if (count === 0) return null;
+  const clusterId = volumes.clusterId ?? metadata.uid;
+  const namespace = metadata.namespace ?? 'default';
+  const identity = { clusterId, members: [] };
+  return {
+    ...incarnationNow(observation, { clusterId }),
+    members: firstMembers({ name: metadata.name, namespace, clusterId }, count),
+    readers: readersNow(observation, identity, spec?.readers.replicas ?? null),
+    // Whoever has lost its volume must not begin a raft log, and vote as if it had never acknowledged anything (I8): it joins.
+    bootstrap: !opened && !volumes.hasGap,
+    version: null,
+  };
+}
+
+/** Everybody is a voter or a reader. */
+export function namesOf(
+  kept: Kept | null,
+): Readonly<Record<'voters' | 'readers' | 'members', readonly string[]>> {
+  const voters = kept?.members.map(({ name }) => name) ?? [];
+  const readers = kept?.readers?.map(({ name }) => name) ?? [];
+  return { voters, readers, members: [...voters, ...readers] };
+}
+
+/** As with voters: a pod goes when its member is none to the others any more. Nothing of theirs has to be kept. */
+function readersNow(
+  observation: Observation,
+  { readers, clusterId }: Pick<ClusterConfig, 'readers' | 'clusterId'>,
+  asked: number | null,
+): KeptDecisions['readers'] {
+  const { name, namespace = 'default' } = observation.cluster.metadata;
+  const there = readers?.members ?? [];
+  const raftMembers = openPrimary(observation)?.log.raftMembers;
+  const last = there.findLastIndex((it) => raftMembers?.includes(it.name) !== false);
+  const count = asked === null ? there.length : Math.max(asked, last + 1);
+  const hasSet = observation.objects.has(objectKey('StatefulSet', readersSetName(name)));
+  return count === 0 && !hasSet ? null : readersOf({ name, namespace, clusterId }, count);
+}
+
+/** As many as are asked for; more as long as somebody beyond that is a member to the others. */
+function scaled(
+  observation: Observation,
+  { members, clusterId }: ClusterConfig,
+  replicas: number,
+): KeptDecisions['members'] {
+  // 0 hibernates: all of them come back.
+  if (replicas === 0 || replicas === members.length) return members;
+  const { metadata } = observation.cluster;
+  const { name, namespace = 'default' } = metadata;
+  if (replicas > members.length) {
+    const all = firstMembers({ name, namespace, clusterId }, replicas);
+    return [...members, ...all.slice(members.length)];
+  }
+  const log = openPrimary(observation)?.log;
+  if (log?.raftMembers === undefined) return members;
+  const there = new Set([...log.voters, ...log.raftMembers]);
+  const last = members.findLastIndex((member) => there.has(member.name));
+  return members.slice(0, Math.max(replicas, last + 1));
+}
+
+function readConfig({ cluster, objects }: Observation): ClusterConfig | null {
+  const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
+  try {
+    return parseClusterConfig(JSON.parse(String(recordOf(map?.['data'])[CLUSTER_CONFIG_FILE])));
+  } catch {
+    return null;
+  }
+}
+
+/** From the first opened epoch on a member without a raft log joins; it must not begin one. */
+function hasOpened({ cluster, reports }: Observation): boolean {
+  const status = cluster['status'] as MysqlClusterStatus | undefined;
+  if ((status?.epoch ?? 0) > 0) return true;
+  return [...reports.values()].some((report) => report !== null && report.log.phase === 'open');
+}
+
+/** What the voters' volumes say. Any of them may have been lost: the identity is on each, the number follows from the last. */
+function volumesOf({ cluster, objects }: Observation): {
+  readonly clusterId: string | undefined;
+  readonly count: number;
+  readonly hasGap: boolean;
+} {
+  const claims = memberNames(cluster.metadata.name, MOST_VOTERS).map((member) =>
+    objects.get(objectKey('PersistentVolumeClaim', claimName(member))),
+  );
+  const ids = claims.map((claim) => claim?.metadata.labels?.[CLUSTER_ID_LABEL]);
+  const count = claims.findLastIndex((claim) => claim !== undefined) + 1;
+  return {
+    clusterId: ids.find((id) => id !== undefined && id !== ''),
+    count,
+    hasGap: claims.slice(0, count).includes(undefined),
+  };
+}

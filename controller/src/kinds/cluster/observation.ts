@@ -1,0 +1,61 @@
+/** What a plan is made from: everything that was seen of one cluster, and the time. Data only. */
+import type { MemberReport } from '@radondb/api';
+import type { SecretTexts } from '../../certificates/certificates.ts';
+import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { OperatorSettings } from './resources/model-of.ts';
+
+export interface Observation {
+  readonly nowMs: number;
+  /** RFC 3339. */
+  readonly now: string;
+  /** The MysqlCluster as it is stored: it may have got past a webhook that was away. */
+  readonly cluster: KubeObject;
+  /** Objects of the cluster that exist, by `KIND/NAME`. */
+  readonly objects: ReadonlyMap<string, KubeObject>;
+  /** What the members say; null: asked, and no answer. Only of pods that exist. */
+  readonly reports: ReadonlyMap<string, MemberReport | null>;
+  readonly operator: OperatorSettings;
+}
+
+export function objectKey(kind: string, name: string): string {
+  return `${kind}/${name}`;
+}
+
+/** Names of those of a kind that are there to stay: none that is being deleted. */
+export function staying(
+  { objects }: Pick<Observation, 'objects'>,
+  kind: string,
+): readonly string[] {
+  return [...objects.values()]
+    .filter((it) => it.kind === kind && it.metadata.deletionTimestamp === undefined)
+    .map(({ metadata }) => metadata.name);
+}
+
+/** Decoded `data` of a Secret; null when it does not exist. */
+export function secretTexts(
+  observation: Pick<Observation, 'objects'>,
+  name: string,
+): SecretTexts | null {
+  const secret = observation.objects.get(objectKey('Secret', name));
+  if (secret === undefined) return null;
+  const known = decoded.get(secret);
+  if (known !== undefined) return known;
+  const texts = Object.fromEntries(
+    Object.entries(recordOf(secret['data'])).map(([key, text]) => [
+      key,
+      Buffer.from(String(text), 'base64').toString('utf8'),
+    ]),
+  );
+  decoded.set(secret, texts);
+  return texts;
+}
+
+/** One look at a cluster asks for each of them a dozen times. Objects are never changed. */
+const decoded = new WeakMap<KubeObject, SecretTexts>();
+
+/** An object's fields, none when it is something else. */
+export function recordOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? (value as Readonly<Record<string, unknown>>)
+    : {};
+}

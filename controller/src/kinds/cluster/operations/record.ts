@@ -1,0 +1,49 @@
+/** What stands in `status.operations` about one operation, and the event of its end. Pure. */
+import type { OperationStatus } from '@radondb/api';
+import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+
+export function saying(record: OperationStatus, message: string): OperationStatus {
+  return record.message === message ? record : { ...record, message };
+}
+
+export function ended(
+  record: OperationStatus,
+  state: 'Done' | 'Refused' | 'Failed',
+  message: string,
+  { now }: { readonly now: string },
+): OperationStatus {
+  return { ...record, state, message, finishedAt: now };
+}
+
+const ACTION_OF: Readonly<Record<string, string>> = Object.freeze({
+  switchover: 'Switchover',
+  rebuild: 'Rebuild',
+  recover: 'Recover',
+});
+
+/** Of one that has ended. */
+export function eventOf(record: OperationStatus): PlannedEvent | null {
+  const { operation, id, state, message } = record;
+  const note = `${operation} ${id}: ${message}`;
+  const action = ACTION_OF[operation] ?? 'Restart';
+  switch (state) {
+    case 'Running':
+      return null;
+    case 'Done':
+      return { type: 'Normal', reason: EVENT_REASONS.operationDone, action, note };
+    case 'Refused':
+      return { type: 'Warning', reason: EVENT_REASONS.operationRefused, action, note };
+    case 'Failed':
+      return { type: 'Warning', reason: EVENT_REASONS.operationFailed, action, note };
+  }
+}
+
+/** Of a recovery that no person has asked for, when it begins. */
+export function warningOf({ message }: OperationStatus): PlannedEvent {
+  return {
+    type: 'Warning',
+    reason: EVENT_REASONS.majorityGivenUp,
+    action: 'Recover',
+    note: message,
+  };
+}

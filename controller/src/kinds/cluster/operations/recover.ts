@@ -1,0 +1,145 @@
+/**
+ * Writes after the majority was lost for good: all members stop, and the cluster begins anew from one member's data. That member's disk decides what there
+ * is; what only the lost ones had is gone. So it is refused wherever a primary may still come by itself. Pure.
+ */
+import {
+  containsGtids,
+  type GtidSet,
+  type MemberReport,
+  type MysqlClusterStatus,
+  type OperationStatus,
+  parseGtidSet,
+  unionGtids,
+} from '@radondb/api';
+import { describeMembers, quorumOf } from '@radondb/api/status/view';
+import type { OperationsInput } from './plan.ts';
+import { again } from './rebuild.ts';
+import { ended, saying } from './record.ts';
+import { isStillAsked, whyTakenBack } from './recovery-request.ts';
+
+/** A majority that is there elects within seconds, and one that starts after an outage within this. Milliseconds. */
+const MAY_STILL_ELECT_MS = 30_000;
+
+/** A mysqld that has not started by then is given up (agent/src/mysqld). Milliseconds. */
+const GIVEN_UP_MS = 900_000;
+
+/** What can be told at once. */
+export function whyNoRecovery(member: string, input: OperationsInput): string | null {
+  const { view, cluster, nowMs, voters } = input;
+  const status = cluster['status'] as MysqlClusterStatus | undefined;
+  if (view.open)
+    return `${view.log?.primary} is the primary and takes writes: there is nothing to recover.`;
+  if (lastEpoch(input) === 0)
+    return 'The cluster has never taken writes: there is nothing to recover. Delete it and make it anew, or see the condition Available.';
+  if (cluster.spec !== undefined && isHibernated(cluster.spec))
+    return `spec.replicas is 0: set it to what it was first, ${again} if no primary opens.`;
+  if (!voters.includes(member))
+    return `${member} is a reader, which may lack what was acknowledged: it must be one of ${voters.join(', ')}.`;
+  const available = status?.conditions?.find(({ type }) => type === 'Available');
+  const awayMs =
+    available?.status === 'False' ? nowMs - Date.parse(available.lastTransitionTime) : 0;
+  if (awayMs < MAY_STILL_ELECT_MS)
+    return `There has been no primary for ${Math.round(awayMs / 1_000)} s only: members that are there elect one by themselves. Wait until ${MAY_STILL_ELECT_MS / 1_000} s have passed, ${again}.`;
+  const electing = awayMs < GIVEN_UP_MS ? whoMayElect(input) : [];
+  if (electing.length > 0)
+    return `${electing.join(', ')} answer, which is a majority: they elect a primary as soon as their servers have started, and nothing is lost. ${describeMembers(view, electing)}. If there is none ${GIVEN_UP_MS / 60_000} minutes after the last one, ${again}.`;
+  const better = betterThan(member, input);
+  return better === null
+    ? null
+    : `${better} has everything that ${member} has, and more: recover from ${better}, ${again}.`;
+}
+
+/** Reasons that the leader of an election gives when it ends with none of those that are there. */
+const IN_VAIN: readonly string[] = ['NoDataQuorum', 'Incomparable', 'NoCandidate'];
+
+/** A majority whose agents are there with the cluster's log, and not known to elect in vain; else nobody. */
+function whoMayElect({ view }: OperationsInput): readonly string[] {
+  const reports = [...view.members.values()].filter((report) => report !== null);
+  const isInVain = reports.some(({ findings }) =>
+    findings.some(({ type, reason }) => type === 'Available' && IN_VAIN.includes(reason)),
+  );
+  const there = (view.log?.voters ?? []).filter(
+    (name) => (view.members.get(name)?.log.epoch ?? 0) > 0,
+  );
+  return isInVain || there.length < quorumOf(view.log?.voters.length ?? 1) ? [] : there;
+}
+
+function isHibernated(spec: unknown): boolean {
+  return (spec as { readonly replicas?: unknown }).replicas === 0;
+}
+
+/** Whoever tells more than all that this one tells; who does not answer cannot be compared. */
+function betterThan(member: string, { view, voters }: OperationsInput): string | null {
+  const own = contentOf(view.members.get(member));
+  if (own === null) return null;
+  const better = voters.find((name) => {
+    const other = name === member ? null : contentOf(view.members.get(name));
+    return other !== null && containsGtids(other, own) && !containsGtids(own, other);
+  });
+  return better ?? null;
+}
+
+/** What a member has executed or received; null: its mysqld does not tell. */
+export function contentOf(report: MemberReport | null | undefined): GtidSet | null {
+  if (report?.mysql == null) return null;
+  const { gtidExecuted, gtidRetrieved } = report.mysql;
+  return unionGtids(parseGtidSet(gtidExecuted), parseGtidSet(gtidRetrieved));
+}
+
+/** The new epochs follow on all that anybody knows of. */
+export function lastEpoch({ view, cluster }: Pick<OperationsInput, 'view' | 'cluster'>): number {
+  const status = cluster['status'] as MysqlClusterStatus | undefined;
+  const reports = [...view.members.values()].filter((report) => report !== null);
+  return Math.max(
+    status?.epoch ?? 0,
+    ...reports.map(({ log, promise }) => Math.max(log.epoch, promise)),
+  );
+}
+
+export function settleRecovery(record: OperationStatus, input: OperationsInput): OperationStatus {
+  const { member = '', epoch = 0 } = record;
+  const { view, isPaused, isValid, recovery, pods, voters } = input;
+  const isBegun = recovery === record.id;
+  if (isBegun && view.open && (view.log?.epoch ?? 0) > epoch) {
+    const others = voters.filter((name) => name !== member);
+    return ended(
+      record,
+      'Done',
+      `The cluster goes on with the data of ${member}. What only ${others.join(', ') || 'others'} had is lost, acknowledged writes too; whoever of them comes back is given a copy.`,
+      input,
+    );
+  }
+  if (!isBegun && view.open)
+    return ended(
+      record,
+      'Failed',
+      `${view.log?.primary} has become primary by itself before anything was changed: nothing is lost.`,
+      input,
+    );
+  const takenBack = isBegun ? null : whyTakenBack(record, { ...input, reports: view.members });
+  if (takenBack !== null)
+    return ended(record, 'Failed', `${takenBack}: no data were given up.`, input);
+  if (!isStillAsked(record, input.cluster))
+    return ended(
+      record,
+      'Failed',
+      isBegun
+        ? `Another request has taken its place, or it was withdrawn. It had begun: the data are those of ${member}.`
+        : 'Another request has taken its place, or it was withdrawn before anything was changed: the members start again as they were.',
+      input,
+    );
+  if (!isValid) return saying(record, 'Waits: the stored spec is not valid (condition Stalled).');
+  if (isPaused) return saying(record, 'Waits: spec.paused is true (kubectl radondb resume).');
+  if (isBegun)
+    return saying(
+      record,
+      `${member} begins anew. ${describeMembers(view, [member])}. If it cannot start, recover from another member.`,
+    );
+  const left = pods.map(({ name }) => name).join(', ');
+  return saying(
+    record,
+    left === ''
+      ? 'All members have stopped.'
+      : `All members stop first: one that went on could serve clients beside the recovered cluster. Still there: ${left}. The pod of a node that is lost goes when you taint the node with node.kubernetes.io/out-of-service, after you have made sure that it is off.`,
+  );
+}

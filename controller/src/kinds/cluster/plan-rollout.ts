@@ -1,0 +1,63 @@
+/** Which pod is restarted next, of voters and readers together. Pure. */
+import { isReaderName, type MysqlCluster } from '@radondb/api';
+import { type ClusterView, viewCluster } from '@radondb/api/status/view';
+import { type Kept, namesOf } from './kept.ts';
+import type { Observation } from './observation.ts';
+import { type ObjectsPlan, planObjects } from './plan-objects.ts';
+import type { PodFacts } from './pod-facts.ts';
+import type { ClusterModel } from './resources/model.ts';
+import { nextReaderStep, nextRolloutStep, type RolloutStep } from './rollout.ts';
+
+/** Readers first: what does not start shows where no write depends on it. Then voters, whatever readers do. */
+export function planRollout(options: {
+  readonly observation: Observation;
+  readonly kept: Kept;
+  readonly objects: ObjectsPlan;
+  readonly pods: readonly PodFacts[];
+  readonly model: ClusterModel;
+}): RolloutStep {
+  const { observation, kept, objects, pods, model } = options;
+  if (model.running === 0) return { kind: 'done' };
+  const view = viewOf(observation, kept);
+  const { voters, readers } = namesOf(kept);
+  const podsOf = (names: readonly string[]) => pods.filter(({ name }) => names.includes(name));
+  const reader =
+    objects.readers === null
+      ? ({ kind: 'done' } as const)
+      : nextReaderStep({ ...objects.readers, members: readers, pods: podsOf(readers), view });
+  if (reader.kind === 'delete') return reader;
+  const isNew = kept.bootstrap;
+  const voter = nextRolloutStep({
+    ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
+  });
+  return voter.kind === 'done' ? reader : voter;
+}
+
+/** It was made from the template of today. */
+export function isCurrent(
+  { name, revision }: Pick<PodFacts, 'name' | 'revision'>,
+  { voters, readers, cluster }: ObjectsPlan,
+): boolean {
+  return revision === (isReaderName(cluster, name) ? readers : voters)?.revision;
+}
+
+/** No pod runs with anything but the present revision, and all that should run are there. */
+export function isSettled(
+  observation: Observation,
+  model: ClusterModel,
+  pods: readonly PodFacts[],
+): boolean {
+  const objects = planObjects(observation, model);
+  const current = pods.filter((pod) => isCurrent(pod, objects) && !pod.isTerminating);
+  const isSeen = objects.voters.isTemplateSeen && objects.readers?.isTemplateSeen !== false;
+  const running = model.running + (model.readers?.running ?? 0);
+  return isSeen && current.length === pods.length && pods.length === running;
+}
+
+/** Of as many members as there are, whatever the spec asks for. */
+export function viewOf({ cluster, reports }: Observation, kept: Kept | null): ClusterView {
+  const { apiVersion, kind, metadata } = cluster;
+  const { voters, readers } = namesOf(kept);
+  const spec = { replicas: voters.length, readers: { replicas: readers.length } };
+  return viewCluster({ apiVersion, kind, metadata, spec } as MysqlCluster, reports);
+}

@@ -1,0 +1,309 @@
+/** From what was seen to what is done next. Pure: the same observation gives the same plan, and a plan that was carried out gives an empty one. */
+import {
+  applyDefaults,
+  type CompleteMysqlCluster,
+  type FieldProblem,
+  isReaderName,
+  type MysqlCluster,
+  readFencedMembers,
+  validateMysqlCluster,
+  withoutRefusedLater,
+} from '@radondb/api';
+import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
+import { type Kept, keptDecisions, namesOf } from './kept.ts';
+import { type Observation, recordOf } from './observation.ts';
+import { askedToRestart, type OperationsInput, planOperations } from './operations/plan.ts';
+import { planQuorumLoss } from './operations/quorum-loss.ts';
+import { planClaims, planObjects } from './plan-objects.ts';
+import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
+import { planSecrets } from './plan-secrets.ts';
+import { planVoters } from './plan-voters.ts';
+import { type PodFacts, podFacts } from './pod-facts.ts';
+import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
+import { modelOf } from './resources/model-of.ts';
+import type { RolloutStep } from './rollout.ts';
+import { keptProblems } from './spec-problems.ts';
+import { computeClusterStatus } from './status/cluster-status.ts';
+
+/** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
+const SOON_MS = 1_000;
+const AT_ONCE_MS = 20;
+/** How old the members' part of the status may be. Milliseconds. */
+const STEADY_MS = 10_000;
+/** What one look at a cluster at rest may cost a fleet: so many milliseconds for each cluster there is. */
+const LOOK_EVERY_MS = 30;
+
+/**
+ * The pause after a look. A large fleet at rest is looked at less often, so that 1,000 clusters cost no more than 33 looks a second;
+ * events come at once all the same, and a cluster that is under way keeps its pause. Spread by half, so that a fleet that was looked at
+ * in one go when the controller started is not looked at in one go for ever.
+ *
+ * @param random in [0, 1)
+ */
+export function pauseAmong(clusters: number, plannedMs: number, random: number): number {
+  if (plannedMs < STEADY_MS) return plannedMs;
+  return Math.max(plannedMs, Math.round(clusters * LOOK_EVERY_MS * (0.5 + random)));
+}
+
+export function planMysqlCluster(observation: Observation): Plan {
+  const { cluster, problems } = readSpec(observation);
+  const kept = keptDecisions(observation, cluster?.spec ?? null);
+  const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, kept))];
+  const isPaused = cluster?.spec.paused === true;
+  const work =
+    cluster === null || kept === null || all.length > 0 || isPaused
+      ? { actions: [], claims: [], rollout: null, pods: [], unset: [] }
+      : planWork(observation, cluster, kept);
+  const events = changes(observation, all).map((event): Action => ({ do: 'event', event }));
+  const { voters, members } = namesOf(kept);
+  const seen: OperationsInput = {
+    ...{ cluster: observation.cluster, nowMs: observation.nowMs, now: observation.now },
+    ...{ members, voters, view: viewOf(observation, kept) },
+    ...{ pods: podFacts(observation, members), rollout: work.rollout, isPaused },
+    isValid: all.length === 0,
+    recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
+  };
+  const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
+  const operations = planOperations(seen, quorumLoss?.recovery);
+  const status = computeClusterStatus({
+    ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
+    rollout: work.rollout,
+    pods: work.pods,
+    unset: work.unset,
+  });
+  const { records, switchover: order } = operations;
+  const asked: readonly Action[] =
+    records === null
+      ? []
+      : [
+          { do: 'store-operations', records },
+          ...operations.events.map((it): Action => ({ do: 'event', event: it })),
+          ...(order === null ? [] : [{ do: 'order-switchover', order, records } as const]),
+        ];
+  // Each writes down what has come of it: the list that the other one has is old by then.
+  const [rebuild] = order === null ? operations.rebuilds : [];
+  const rebuilds: readonly Action[] =
+    rebuild === undefined
+      ? []
+      : [{ do: 'order-rebuild', record: rebuild, records: operations.current }];
+  // What was planned for this primary does not hold when there is another one.
+  const others = order === null ? work.actions : work.actions.filter(leavesPrimaryAlone);
+  const steps = [...others, ...asked, ...rebuilds];
+  // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
+  const actions = [...steps, ...events, ...work.claims];
+  const isBusy =
+    steps.length > 0 ||
+    operations.isBusy ||
+    (work.rollout !== null && work.rollout.kind !== 'done');
+  const isReady = status.conditions?.some(
+    ({ type, status: is }) => type === 'Ready' && is === 'True',
+  );
+  return {
+    actions,
+    status,
+    outcome: outcomeOf({
+      ...{
+        problems: all,
+        isPaused,
+        actions: [...steps, ...work.claims],
+        rollout: work.rollout,
+      },
+    }),
+    // Who is primary now is to be seen as soon as it is said that a switchover is done.
+    requeueAfterMs: order !== null ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : STEADY_MS,
+  };
+}
+
+function leavesPrimaryAlone(action: Action): boolean {
+  if (action.do === 'event') return action.event.reason !== EVENT_REASONS.memberRestarting;
+  return action.do !== 'delete-pod' && action.do !== 'switchover';
+}
+
+interface Work {
+  readonly actions: readonly Action[];
+  /** What comes last of all. */
+  readonly claims: readonly Action[];
+  /** Null: it has not come to that yet. */
+  readonly rollout: RolloutStep | null;
+  readonly pods: readonly PodFacts[];
+  /** Members that do not run with the present settings yet, though they need no restart for them. */
+  readonly unset: readonly string[];
+}
+
+/** Secrets, then objects, then pods: each stage waits for the one before it. */
+function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept: Kept): Work {
+  const { members } = namesOf(kept);
+  const pods = podFacts(observation, members);
+  // The rollout that the Secrets' present content asks for: certificates change only when it is done.
+  const secrets = planSecrets(observation, cluster, {
+    members,
+    isSettled: (digests) => {
+      const model = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
+      return isSettled(observation, model, pods);
+    },
+  });
+  if (secrets.digests === null)
+    return { actions: secrets.actions, claims: [], rollout: null, pods, unset: [] };
+  const { digests } = secrets;
+  const model = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
+  const objects = planObjects(observation, model);
+  const actions = [...secrets.actions, ...objects.actions];
+  const { dynamicRevision, restartRevision } = clusterConfig(model);
+  const asked = askedToRestart(observation.cluster);
+  const started = pods
+    .map((pod) => withWhatItRead(observation, pod, restartRevision))
+    .map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
+  const rollout = planRollout({ observation, kept, objects, pods: started, model });
+  const unset = pods
+    .filter((pod) => isCurrent(pod, objects) && !pod.isTerminating)
+    .map((pod) => pod.name)
+    .filter((name) => isUnset(observation, name, dynamicRevision));
+  const request = {
+    revision: dynamicRevision,
+    config: dynamicConfig(model),
+    ha: haSettings(model),
+  };
+  const settings = unset.map((member): Action => ({ do: 'configure', member, request }));
+  const isUpgrading = pods.some(
+    (pod) => !isReaderName(model.name, pod.name) && !isCurrent(pod, objects),
+  );
+  const voters = planVoters(observation, cluster, kept, isUpgrading);
+  const fences = planFences(observation, members);
+  const restarts = rolloutActions(rollout, asked);
+  return {
+    actions: [...actions, ...voters, ...settings, ...fences, ...restarts],
+    claims: planClaims(observation, model),
+    ...{ rollout, pods, unset },
+  };
+}
+
+/** A new pod can have mounted a ConfigMap that is older than itself: it is restarted once more. */
+function withWhatItRead({ reports }: Observation, pod: PodFacts, revision: string): PodFacts {
+  const read = reports.get(pod.name)?.restartRevision;
+  return read === undefined || read === revision ? pod : { ...pod, revision: '' };
+}
+
+/** Of a member that can be asked: its server answers or does not run, and it knows how. */
+function isUnset({ reports }: Observation, member: string, revision: string): boolean {
+  const report = reports.get(member) ?? null;
+  if (report === null || report.configRevision === undefined) return false;
+  const isStarting = report.mysql === null && report.mysqldPid !== null;
+  return !isStarting && report.configRevision !== revision;
+}
+
+/** Of members that know how: each is made what the annotation says. */
+function planFences(
+  { cluster, reports }: Observation,
+  members: readonly string[],
+): readonly Action[] {
+  const wanted = readFencedMembers(cluster.metadata.annotations);
+  return members.flatMap((member): readonly Action[] => {
+    const is = reports.get(member)?.fencedByHand;
+    const fenced = wanted.includes(member);
+    return is === undefined || is === fenced ? [] : [{ do: 'fence', member, fenced }];
+  });
+}
+
+function rolloutActions(step: RolloutStep, asked: ReadonlySet<string>): readonly Action[] {
+  switch (step.kind) {
+    case 'done':
+    case 'wait':
+      return [];
+    case 'delete':
+      return [
+        { do: 'delete-pod', name: step.pod.name, uid: step.pod.uid },
+        event(
+          'Normal',
+          EVENT_REASONS.memberRestarting,
+          'Restart',
+          asked.has(step.pod.uid)
+            ? `${step.pod.name} is restarted, as somebody asked`
+            : `${step.pod.name} is restarted: its configuration or image has changed`,
+        ),
+      ];
+    case 'switchover':
+      return [{ do: 'switchover', from: step.from }];
+  }
+}
+
+/** What is worth telling once: it differs from what the status said before. */
+function changes(
+  { cluster, reports }: Observation,
+  problems: readonly FieldProblem[],
+): readonly PlannedEvent[] {
+  const events: PlannedEvent[] = [];
+  const before = cluster['status'] as MysqlCluster['status'];
+  const wasInvalid = before?.conditions?.some(({ reason }) => reason === EVENT_REASONS.invalidSpec);
+  if (problems.length > 0 && wasInvalid !== true) {
+    const note = problems.map(({ field, message }) => `${field} ${message}`).join('; ');
+    events.push({ type: 'Warning', reason: EVENT_REASONS.invalidSpec, action: 'Validate', note });
+  }
+  const logs = [...reports.values()].flatMap((report) => (report === null ? [] : [report.log]));
+  const latest = logs.toSorted((a, b) => b.epoch - a.epoch)[0];
+  if (
+    latest?.phase === 'open' &&
+    latest.primary !== null &&
+    before?.primary !== undefined &&
+    latest.primary !== before.primary
+  ) {
+    const note = `${latest.primary} is primary now (epoch ${latest.epoch}); before it was ${before.primary}`;
+    events.push({ type: 'Normal', reason: EVENT_REASONS.failover, action: 'ElectPrimary', note });
+  }
+  return events;
+}
+
+/** The complete spec, or why there is none. Nothing is thrown whatever is stored. */
+function readSpec({ cluster }: Observation): {
+  readonly cluster: CompleteMysqlCluster | null;
+  readonly problems: readonly FieldProblem[];
+} {
+  const { apiVersion, kind, metadata } = cluster;
+  const { spec = {} } = cluster;
+  const config = configOf(spec);
+  const { version } = recordOf(recordOf(spec)['mysql']);
+  const effective = withoutRefusedLater(config, version === '8.4' ? version : '9.7');
+  const isWhole = Object.keys(effective).length === Object.keys(config).length;
+  const asked = { apiVersion, kind, metadata, spec: isWhole ? spec : withConfig(spec, effective) };
+  const validation = validateMysqlCluster(asked);
+  if (validation.cluster === null) return { cluster: null, problems: validation.problems };
+  const complete = applyDefaults(validation.cluster);
+  // As it is stored: without the setting that has no effect the members would all have to restart.
+  return {
+    cluster: isWhole
+      ? complete
+      : { ...complete, spec: { ...complete.spec, mysql: { ...complete.spec.mysql, config } } },
+    problems: [],
+  };
+}
+
+function configOf(spec: unknown): CompleteMysqlCluster['spec']['mysql']['config'] {
+  return recordOf(recordOf(recordOf(spec)['mysql'])['config']) as ReturnType<typeof configOf>;
+}
+
+function withConfig(spec: unknown, config: unknown): unknown {
+  const given = recordOf(spec);
+  return { ...given, mysql: { ...recordOf(given['mysql']), config } };
+}
+
+function event(
+  type: PlannedEvent['type'],
+  reason: PlannedEvent['reason'],
+  action: string,
+  note: string,
+): Action {
+  return { do: 'event', event: { type, reason, action, note } };
+}
+
+function outcomeOf(options: {
+  readonly problems: readonly FieldProblem[];
+  readonly isPaused: boolean;
+  readonly actions: readonly Action[];
+  readonly rollout: RolloutStep | null;
+}): string {
+  const { problems, isPaused, actions, rollout } = options;
+  if (problems.length > 0) return 'the stored spec is not valid: nothing is changed';
+  if (isPaused && actions.length === 0) return 'paused';
+  if (actions.length > 0) return actions.map((action) => action.do).join(', ');
+  if (rollout?.kind === 'wait') return `the rollout waits: ${rollout.why}`;
+  return 'up to date';
+}

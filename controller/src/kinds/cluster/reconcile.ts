@@ -1,0 +1,101 @@
+/** One look at one cluster: observe, plan, apply, and the status in the end whatever came of it. */
+
+import { isDeepStrictEqual } from 'node:util';
+import type { MysqlClusterStatus } from '@radondb/api';
+import type { MemberClient } from '../../agent-client/member-client.ts';
+import { type KubeObject, nameOfKey, type ObjectToWrite } from '../../runtime/kube-object.ts';
+import type { EventRecorder, KubeWriter, Reconcile } from '../../runtime/ports.ts';
+import { MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import { EVENT_REASONS, type EventReason } from './actions.ts';
+import { type ApplyDeps, applyActions } from './apply.ts';
+import { HandOverPauses } from './hand-over-pauses.ts';
+import { type ObserveDeps, observe } from './observe.ts';
+import { pauseAmong, planMysqlCluster } from './plan.ts';
+
+/** Its own name: the status is one writer, the children another. */
+export const STATUS_MANAGER = 'radondb-controller-status';
+/** How often what changes all the time (GTIDs, lag) is written. Milliseconds. */
+const VOLATILE_EVERY_MS = 30_000;
+
+export interface MysqlClusterDeps extends ObserveDeps {
+  readonly client: ApplyDeps['client'];
+  readonly members: Pick<
+    MemberClient,
+    'status' | 'switchover' | 'configure' | 'setMembers' | 'fence' | 'rebuild'
+  >;
+  readonly events: EventRecorder<EventReason>;
+  /** How many there are; default 1. */
+  readonly clusters?: () => number;
+  /** In [0, 1). */
+  readonly random?: () => number;
+}
+
+export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
+  const writtenAt = new Map<string, number>();
+  const handOvers = new HandOverPauses(deps.random ?? Math.random);
+  return async (key, { signal }) => {
+    const cluster = deps.read(MYSQL_CLUSTERS, nameOfKey(key));
+    if (cluster === undefined) {
+      writtenAt.delete(key);
+      handOvers.forget(key);
+      return { outcome: 'gone' };
+    }
+    // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
+    if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
+    const observation = await observe(deps, cluster, signal);
+    const plan = planMysqlCluster(observation);
+    const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
+      if (event.reason === EVENT_REASONS.switchoverFailed) handOvers.failed(key, deps.now());
+      if (event.reason === EVENT_REASONS.switchover) handOvers.forget(key);
+      deps.events.record({ regarding: cluster, ...event });
+    };
+    const actions = handOvers.isDue(key, observation.nowMs)
+      ? plan.actions
+      : plan.actions.filter((action) => action.do !== 'switchover');
+    try {
+      const { client, members } = deps;
+      const now = (): string => new Date(deps.now()).toISOString();
+      await applyActions({ client, members, record, now }, observation, actions, signal);
+    } finally {
+      const at = writtenAt.get(key) ?? 0;
+      const isDue = observation.nowMs - at >= VOLATILE_EVERY_MS;
+      if (!signal.aborted && isWorthWriting(cluster, plan.status, isDue)) {
+        await writeStatus(deps.client, cluster, plan.status, signal);
+        writtenAt.set(key, observation.nowMs);
+      }
+    }
+    const random = (deps.random ?? Math.random)();
+    const requeueAfterMs = pauseAmong(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);
+    return { outcome: plan.outcome, requeueAfterMs };
+  };
+}
+
+/** A status that differs in what changes with every transaction only can wait. */
+export function isWorthWriting(
+  cluster: KubeObject,
+  status: MysqlClusterStatus,
+  isDue: boolean,
+): boolean {
+  const { operations: _others, ...before } = (cluster['status'] ?? {}) as MysqlClusterStatus;
+  if (isDeepStrictEqual(before, status)) return false;
+  return isDue || !isDeepStrictEqual(lasting(before), lasting(status));
+}
+
+function lasting(status: MysqlClusterStatus | undefined): unknown {
+  const members = status?.members?.map(({ gtidExecuted: _gtid, lagMs: _lag, ...rest }) => rest);
+  return { ...status, members };
+}
+
+async function writeStatus(
+  client: KubeWriter,
+  cluster: KubeObject,
+  status: MysqlClusterStatus,
+  signal: AbortSignal,
+): Promise<void> {
+  const { apiVersion, kind, metadata } = cluster;
+  const { name, namespace = 'default' } = metadata;
+  const object: ObjectToWrite = { apiVersion, kind, metadata: { name, namespace }, status };
+  await client.apply(MYSQL_CLUSTERS, object, {
+    ...{ signal, fieldManager: STATUS_MANAGER, force: true, subresource: 'status' },
+  });
+}

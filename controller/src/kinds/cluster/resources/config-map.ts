@@ -1,0 +1,79 @@
+import { configMapName } from '@radondb/api';
+import type { HaSettings } from '@radondb/api/agent-protocol/configure';
+import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
+import { contentDigest } from '../../../content-digest.ts';
+import { parseQuantity } from '../../../quantity.ts';
+import { CONFIG_MAPS } from '../../../runtime/resources.ts';
+import { objectOf } from './metadata.ts';
+import type { ClusterModel, ContainerResources, DesiredObject } from './model.ts';
+
+/** What the agents read when they start; see `ClusterConfig`. */
+export function configMap(model: ClusterModel): DesiredObject {
+  return objectOf({
+    resource: CONFIG_MAPS,
+    model,
+    name: configMapName(model.name),
+    fields: {
+      data: { [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n` },
+    },
+  });
+}
+
+export function clusterConfig(model: ClusterModel): ClusterConfig {
+  return { ...withoutRevision(model), restartRevision: contentDigest(restartConfig(model)) };
+}
+
+function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevision'> {
+  const { readers } = model;
+  return {
+    formatVersion: 1,
+    clusterId: model.clusterId,
+    clusterName: model.name,
+    bootstrap: model.bootstrap,
+    ...(model.recovery === undefined ? {} : { recovery: model.recovery }),
+    members: model.members,
+    ...(readers === null || readers.members.length === 0
+      ? {}
+      : { readers: { members: readers.members, memoryBytes: memoryOf(readers.resources) } }),
+    ports: MEMBER_PORTS,
+    ...haSettings(model),
+    durability: model.durability,
+    dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
+    mysql: {
+      version: model.mysql.version,
+      config: model.mysql.config,
+      memoryBytes: memoryOf(model.resources),
+    },
+  };
+}
+
+function memoryOf({ limits: { memory } }: ContainerResources): number | null {
+  return memory === undefined ? null : Math.floor(parseQuantity(memory));
+}
+
+/** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
+export function haSettings({ failover, maxLagMs }: ClusterModel): HaSettings {
+  return { failover, maxLagMs };
+}
+
+/** The settings that a running mysqld takes without a restart. */
+export function dynamicConfig(model: ClusterModel): ClusterConfig['mysql']['config'] {
+  return splitConfig(model.mysql.config).dynamic;
+}
+
+/** What of it a running member would have to restart for. Of new members it hears from the others; a reader's memory stands in its pod. */
+export function restartConfig(model: ClusterModel): unknown {
+  const {
+    bootstrap: _b,
+    recovery: _c,
+    members: _m,
+    readers: _r,
+    dynamicRevision: _d,
+    failover: _f,
+    maxLagMs: _l,
+    mysql,
+    ...rest
+  } = withoutRevision(model);
+  return { ...rest, mysql: { ...mysql, config: splitConfig(mysql.config).restart } };
+}

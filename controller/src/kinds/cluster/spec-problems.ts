@@ -1,0 +1,77 @@
+/** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
+import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
+import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
+import { readQuantity } from '../../quantity.ts';
+import type { Kept } from './kept.ts';
+import { type Observation, objectKey, recordOf, staying } from './observation.ts';
+import { authoritySecretName } from './resources/secrets.ts';
+import { claimName } from './resources/volume-claim.ts';
+
+export function keptProblems(
+  observation: Observation,
+  { spec }: CompleteMysqlCluster,
+  kept: Kept | null,
+): readonly FieldProblem[] {
+  if (kept === null) return [];
+  return [
+    ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
+    ...checkSize(observation, spec.storage.size, kept),
+    ...checkPasswords(observation),
+    ...checkAuthority(observation, spec.replicas),
+  ];
+}
+
+/** New ones would lock the members out of their own data, one restart after the other. */
+function checkPasswords(observation: Observation): readonly FieldProblem[] {
+  const secret = internalSecretName(observation.cluster.metadata.name);
+  const claims = staying(observation, 'PersistentVolumeClaim');
+  if (claims.length === 0 || observation.objects.has(objectKey('Secret', secret))) return [];
+  return [
+    {
+      field: `Secret ${secret}`,
+      reason: 'FieldValueRequired',
+      message: `is gone, and the data in ${claims.join(', ')} know no other passwords: restore it with its labels, from a backup or from /etc/radondb/internal in a running member. If nobody needs these data, delete the MysqlCluster and the claims, and make it anew`,
+    },
+  ];
+}
+
+/** Whoever restarts with certificates of a new one is let in by none of the others. */
+function checkAuthority(observation: Observation, replicas: number): readonly FieldProblem[] {
+  const secret = authoritySecretName(observation.cluster.metadata.name);
+  const isUsed = replicas > 0 && staying(observation, 'Pod').length > 0;
+  if (!isUsed || observation.objects.has(objectKey('Secret', secret))) return [];
+  return [
+    {
+      field: `Secret ${secret}`,
+      reason: 'FieldValueRequired',
+      message:
+        'is gone, and running members trust no other authority: restore it from a backup, with its labels, or stop all members with spec.replicas: 0; then new certificates are made, and they can be started again',
+    },
+  ];
+}
+
+function checkSize(
+  { objects }: Observation,
+  size: string,
+  { members, readers }: Kept,
+): readonly FieldProblem[] {
+  const asked = readQuantity(size) ?? 0;
+  const larger = [...members, ...(readers ?? [])]
+    .map(({ name }) => objects.get(objectKey('PersistentVolumeClaim', claimName(name))))
+    .map((claim) => claimSize(claim?.['spec']))
+    .find((text) => (readQuantity(text) ?? 0) > asked);
+  if (larger === undefined) return [];
+  return [
+    {
+      field: 'spec.storage.size',
+      reason: 'FieldValueForbidden',
+      message: `is ${size}, and the volumes have ${larger} already: volumes cannot shrink; set it to ${larger} or more`,
+    },
+  ];
+}
+
+/** What a claim asks for; empty when it cannot be read. */
+export function claimSize(spec: unknown): string {
+  const requests = recordOf(recordOf(recordOf(spec)['resources'])['requests']);
+  return String(requests['storage'] ?? '');
+}

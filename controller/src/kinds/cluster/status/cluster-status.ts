@@ -1,0 +1,234 @@
+/** `MysqlCluster.status`: what the members say, put together by the API package, and what only the controller knows. Pure. */
+import {
+  CONDITION_REASONS,
+  type CompleteMysqlCluster,
+  type Condition,
+  computeStatus,
+  credentialsSecretName,
+  type FieldProblem,
+  type MysqlCluster,
+  type MysqlClusterStatus,
+  primaryServiceName,
+  READER_LABEL,
+  ROLE_LABEL,
+  replicasServiceName,
+} from '@radondb/api';
+import type { Kept } from '../kept.ts';
+import { type Observation, objectKey } from '../observation.ts';
+import type { QuorumLoss } from '../operations/quorum-loss.ts';
+import type { PodFacts } from '../pod-facts.ts';
+import { memberSelector } from '../resources/metadata.ts';
+import type { RolloutStep } from '../rollout.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './reasons.ts';
+
+export interface ClusterStatusInput {
+  readonly observation: Observation;
+  /** Null: the stored spec cannot be read. */
+  readonly cluster: CompleteMysqlCluster | null;
+  /** Null: nothing was ever made. */
+  readonly kept: Kept | null;
+  readonly problems: readonly FieldProblem[];
+  readonly isPaused: boolean;
+  readonly quorumLoss: QuorumLoss | null;
+  /** Null: it has not come to restarts. */
+  readonly rollout: RolloutStep | null;
+  readonly pods: readonly PodFacts[];
+  /** Members that do not run with the present settings yet, though they need no restart for them. */
+  readonly unset: readonly string[];
+}
+
+/** A label comes within milliseconds of a change of primary. */
+const LABEL_WITHIN_MS = 10_000;
+
+type Draft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
+
+export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterStatus {
+  const { observation, problems, quorumLoss } = input;
+  const { metadata } = observation.cluster;
+  const previous = observation.cluster['status'] as MysqlClusterStatus | undefined;
+  const at = (service: string) => `${service}.${metadata.namespace ?? 'default'}.svc:3306`;
+  const status = computeStatus({
+    cluster: declared(input),
+    reports: observation.reports,
+    now: observation.now,
+    previous,
+    problems,
+    endpoints: {
+      primary: at(primaryServiceName(metadata.name)),
+      replicas: at(replicasServiceName(metadata.name)),
+    },
+    credentialsSecret: credentialsSecretName(metadata.name),
+  });
+  return {
+    ...status,
+    ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
+    selector: [
+      ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
+      `!${READER_LABEL}`,
+    ].join(','),
+    conditions: conditions(input, status),
+  };
+}
+
+/** As many as the spec asks for; those that there are while it cannot be read, hibernates, or nothing is to be changed. */
+function declared(input: ClusterStatusInput): MysqlCluster {
+  const { cluster, kept, problems, isPaused, observation } = input;
+  const { replicas = 0, readers } = cluster?.spec ?? {};
+  const isKept = replicas === 0 || problems.length > 0 || isPaused;
+  const spec = {
+    replicas: isKept || kept?.bootstrap === true ? (kept?.members.length ?? 0) : replicas,
+    readers: { replicas: isKept ? (kept?.readers?.length ?? 0) : (readers?.replicas ?? 0) },
+  };
+  const { apiVersion, kind, metadata } = observation.cluster;
+  return { apiVersion, kind, metadata, spec } as MysqlCluster;
+}
+
+function conditions(input: ClusterStatusInput, computed: MysqlClusterStatus): Condition[] {
+  const { observation } = input;
+  const { generation } = observation.cluster.metadata;
+  const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
+  const drafts = new Map<string, Draft>(computed.conditions?.map((it) => [it.type, it]));
+  const changed = [
+    ...unlabelled(input, computed),
+    ...withoutMajority(input, drafts),
+    ...changedOf(input, drafts),
+    ...ownOf(input),
+  ];
+  for (const draft of changed) drafts.set(draft.type, draft);
+  return [...drafts.values()].map(({ type, status, reason, message }) => {
+    const known = before?.find((condition) => condition.type === type);
+    return {
+      ...{ type, status, reason, message },
+      lastTransitionTime: known?.status === status ? known.lastTransitionTime : observation.now,
+      ...(generation === undefined ? {} : { observedGeneration: generation }),
+    };
+  });
+}
+
+/** A cluster that takes writes, and whose Service leads nobody to the primary: its agent cannot write the label that is selected by. */
+function unlabelled(
+  { observation }: ClusterStatusInput,
+  { primary, conditions: computed = [], lastFailover }: MysqlClusterStatus,
+): readonly Draft[] {
+  const isReady = computed.some(({ type, status }) => type === 'Ready' && status === 'True');
+  const pod = observation.objects.get(objectKey('Pod', primary ?? ''));
+  if (!isReady || pod === undefined || pod.metadata.labels?.[ROLE_LABEL] === 'primary') return [];
+  const open = computed.find(({ type }) => type === 'Available')?.lastTransitionTime ?? '';
+  const since = Math.max(Date.parse(open), Date.parse(lastFailover?.at ?? open));
+  if (!(observation.nowMs - since > LABEL_WITHIN_MS)) return [];
+  return [
+    {
+      ...{ type: 'Ready', status: 'False', reason: R.primaryNotLabelled },
+      message: `${primary} accepts writes, but its pod does not have the label ${ROLE_LABEL}=primary, by which the Service ${primaryServiceName(observation.cluster.metadata.name)} finds it: its agent's log says why it cannot write that.`,
+    },
+  ];
+}
+
+/** Whoever asks why there are no writes is told what the policy will do about it. */
+function withoutMajority(
+  { quorumLoss }: ClusterStatusInput,
+  computed: ReadonlyMap<string, Draft>,
+): readonly Draft[] {
+  if (quorumLoss === null) return [];
+  return ['Ready', 'Available']
+    .flatMap((type) => computed.get(type) ?? [])
+    .map((it) => ({ ...it, message: `${it.message} ${quorumLoss.message}` }));
+}
+
+/** What the members' conditions become by what the controller knows. */
+function changedOf(
+  { cluster, problems, rollout, pods, isPaused, unset }: ClusterStatusInput,
+  computed: ReadonlyMap<string, Draft>,
+): readonly Draft[] {
+  if (cluster === null || problems.length > 0) return [];
+  const { replicas } = cluster.spec;
+  if (replicas === 0 && pods.length === 0 && !isPaused) return hibernated();
+  const isStalled = computed.get('Stalled')?.status === 'True';
+  if (isPaused || isStalled || rollout === null) return [];
+  if (rollout.kind === 'done')
+    return unset.length === 0 ? [] : [settling('Reconciling', 'True', unset)];
+  return [
+    {
+      ...{ type: 'Reconciling', status: 'True', reason: R.rollingRestart },
+      message: `Members are restarted in turn. ${saying(rollout)}`,
+    },
+  ];
+}
+
+function hibernated(): readonly Draft[] {
+  const message =
+    'spec.replicas is 0: all members are stopped and their volumes are kept. Set spec.replicas to what it was to start them.';
+  const off = ['Ready', 'Available', 'Redundant', 'ReplicationHealthy'].map((type) => ({
+    ...{ type, status: 'False' as const, reason: R.hibernated, message },
+  }));
+  return [...off, idle()];
+}
+
+function idle(): Draft {
+  const { upToDate } = CONDITION_REASONS;
+  return { type: 'Reconciling', status: 'False', reason: upToDate, message: 'Nothing to do.' };
+}
+
+/** The controller's own conditions. */
+function ownOf(input: ClusterStatusInput): readonly Draft[] {
+  const { isPaused, problems, rollout } = input;
+  const paused: Draft = isPaused
+    ? {
+        ...{ type: T.paused, status: 'True', reason: R.asked },
+        message:
+          'spec.paused is true: the operator changes nothing. Members fail over all the same.',
+      }
+    : {
+        ...{ type: T.paused, status: 'False', reason: R.notPaused },
+        message: 'The operator keeps the cluster as the spec says.',
+      };
+  if (isPaused || problems.length > 0 || rollout === null) {
+    const message = isPaused
+      ? 'It cannot be said while the cluster is paused.'
+      : problems.length > 0
+        ? 'The spec is not valid: what was applied last stays in force.'
+        : 'Certificates or passwords are made first.';
+    return [
+      paused,
+      { type: T.configApplied, status: 'Unknown', reason: R.notReconciled, message },
+      { type: T.pendingRestart, status: 'Unknown', reason: R.notReconciled, message },
+    ];
+  }
+  return [paused, ...restarts(rollout, input.unset)];
+}
+
+function settling(type: string, status: Draft['status'], unset: readonly string[]): Draft {
+  const message = `Settings that need no restart are given to ${unset.join(', ')}. If this lasts, look at the events: kubectl describe.`;
+  return { type, status, reason: R.applyingSettings, message };
+}
+
+function restarts(rollout: RolloutStep, unset: readonly string[]): readonly Draft[] {
+  if (rollout.kind === 'done') {
+    const message = 'Every member runs with what the spec says.';
+    return [
+      unset.length > 0
+        ? settling(T.configApplied, 'False', unset)
+        : { type: T.configApplied, status: 'True', reason: R.allCurrent, message },
+      { type: T.pendingRestart, status: 'False', reason: R.allCurrent, message },
+    ];
+  }
+  const message = `Some members have still to be restarted. ${saying(rollout)}`;
+  const reason = rollout.kind === 'wait' ? R.restartWaits : R.rollingRestart;
+  return [
+    { type: T.configApplied, status: 'False', reason: R.rollingRestart, message },
+    { type: T.pendingRestart, status: 'True', reason, message },
+  ];
+}
+
+function saying(rollout: RolloutStep): string {
+  switch (rollout.kind) {
+    case 'done':
+      return '';
+    case 'wait':
+      return `The next restart waits: ${rollout.why}.`;
+    case 'delete':
+      return `Now: ${rollout.pod.name}.`;
+    case 'switchover':
+      return `${rollout.from} hands over first.`;
+  }
+}
