@@ -21,7 +21,7 @@ export interface MysqlAddress {
   readonly port: number;
 }
 
-/** What the files of a stopped mysqld hold, read without starting it (docs/invariants.md, I9). */
+/** What the files of a stopped mysqld hold, read without starting it (docs/design/invariants.md, I9). */
 export interface DiskContent {
   /** GTIDs of complete transactions in the binlog: Previous_gtids of its last file and every Gtid event in it. */
   readonly binlog: GtidSet;

@@ -206,7 +206,7 @@ describe('the API reference', () => {
   });
 
   it('is the one that is checked in', () => {
-    const found = readFileSync(new URL('../../docs/api.md', import.meta.url), 'utf8');
+    const found = readFileSync(new URL('../../docs/reference/api.md', import.meta.url), 'utf8');
     assert.equal(found, text, 'run npm run generate');
   });
 });

@@ -76,7 +76,7 @@ export interface Parts {
 export type Results = { readonly [Part in keyof Parts]?: Parts[Part] & Measured };
 
 const to = (name: string): string =>
-  fileURLToPath(new URL(`../../docs/raft/${name}`, import.meta.url));
+  fileURLToPath(new URL(`../results/raft/${name}`, import.meta.url));
 
 export async function readResults(): Promise<Results> {
   try {

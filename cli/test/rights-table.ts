@@ -1,4 +1,4 @@
-/** The table of docs/kubectl.md. Pure. */
+/** The table of docs/reference/cli.md. Pure. */
 import { describeRight, RIGHTS, type Right } from '../src/kube/rights.ts';
 
 export function renderRights(): string {

@@ -6,10 +6,10 @@ import { createProgram } from '../src/program.ts';
 import { renderRights } from './rights-table.ts';
 import { silentTerminal } from './run-cli.ts';
 
-test('docs/kubectl.md lists what each command needs, as cli/src/kube/rights.ts has it', () => {
-  const page = readFileSync(new URL('../../docs/kubectl.md', import.meta.url), 'utf8');
+test('docs/reference/cli.md lists what each command needs, as cli/src/kube/rights.ts has it', () => {
+  const page = readFileSync(new URL('../../docs/reference/cli.md', import.meta.url), 'utf8');
   const table = renderRights();
-  assert.ok(page.includes(table), `docs/kubectl.md should have this table:\n${table}`);
+  assert.ok(page.includes(table), `docs/reference/cli.md should have this table:\n${table}`);
 });
 
 test('every command that speaks with an API server has its rights listed', () => {

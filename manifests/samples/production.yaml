@@ -1,5 +1,5 @@
 # Three MySQL servers as one would run them: sized, spread over zones, protected from deletion.
-# Every field: docs/api.md, or `kubectl explain myc.spec`.
+# Every field: docs/reference/api.md, or `kubectl explain myc.spec`.
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:

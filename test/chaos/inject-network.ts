@@ -6,7 +6,7 @@ import { nowMs, pause } from './wait.ts';
 const WORST_LOSS_PERCENT = 20;
 /** 200 operations a second to two replicas take 2 to 3 Mbit/s. */
 const WIDEST_MBIT = 8;
-/** Farther apart a primary that does not lead raft yet would lose its lease (docs/states.md). */
+/** Farther apart a primary that does not lead raft yet would lose its lease (docs/design/states.md). */
 const FARTHEST_MS = 40;
 
 /** The members' network as it is for `stopMs`, then whole again. */

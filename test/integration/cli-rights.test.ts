@@ -1,4 +1,4 @@
-/** `kubectl radondb …` on a real kube-apiserver, each command by somebody who may do exactly what docs/kubectl.md says that it needs. */
+/** `kubectl radondb …` on a real kube-apiserver, each command by somebody who may do exactly what docs/reference/cli.md says that it needs. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';

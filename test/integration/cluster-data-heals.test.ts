@@ -208,7 +208,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
     await takesCloneAfter(name, damagePages);
   });
 
-  it('a primary whose recovery loses an XA transaction that the others have takes a clone (docs/mysql-facts.md)', async () => {
+  it('a primary whose recovery loses an XA transaction that the others have takes a clone (docs/design/mysql-facts.md)', async () => {
     // What was committed last is lost only when nothing has written InnoDB's log since.
     for (let round = 0; round < 5; round += 1) {
       const { primary = '' } = await demo.status();

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md, 1: the wait for acknowledgements ends by the wall clock, which may be set by years while a commit waits. */
+/** docs/design/mysql-facts.md, 1: the wait for acknowledgements ends by the wall clock, which may be set by years while a commit waits. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { Connection } from 'mysql2/promise';

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md, 6: what shuts clients out, whom it lets in, and what runs on regardless. */
+/** docs/design/mysql-facts.md, 6: what shuts clients out, whom it lets in, and what runs on regardless. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { Sessions } from '@radondb/agent/mysqld/sessions';

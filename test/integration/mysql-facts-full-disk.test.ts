@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md: what a server does whose disk has no room for its binlog. */
+/** docs/design/mysql-facts.md: what a server does whose disk has no room for its binlog. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { Connection } from 'mysql2/promise';

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md: our algebra of GTID sets says what the server's functions say. Every decision about void and acknowledged writes rests on it. */
+/** docs/design/mysql-facts.md: our algebra of GTID sets says what the server's functions say. Every decision about void and acknowledged writes rests on it. */
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, it } from 'node:test';

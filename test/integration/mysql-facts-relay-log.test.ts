@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md: what a replica has on its disk when it acknowledges (I8). */
+/** docs/design/mysql-facts.md: what a replica has on its disk when it acknowledges (I8). */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { Connection } from 'mysql2/promise';

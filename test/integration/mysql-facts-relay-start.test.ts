@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md: a start of mysqld reads its relay logs and drops what it takes for unfinished. */
+/** docs/design/mysql-facts.md: a start of mysqld reads its relay logs and drops what it takes for unfinished. */
 import assert from 'node:assert/strict';
 import { cp, readdir, rename, stat, truncate } from 'node:fs/promises';
 import { basename, join } from 'node:path';

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md, 3, 4, 8, 10, 11 and the rules of GTIDs that the protocol rests on. */
+/** docs/design/mysql-facts.md, 3, 4, 8, 10, 11 and the rules of GTIDs that the protocol rests on. */
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { after, before, describe, it } from 'node:test';

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md, 1, 2, 5 and 7: what ends the wait for acknowledgements, and who sees a transaction before it has ended. */
+/** docs/design/mysql-facts.md, 1, 2, 5 and 7: what ends the wait for acknowledgements, and who sees a transaction before it has ended. */
 import assert from 'node:assert/strict';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md, 1: a source that waits for two acknowledgements, as five voters do. */
+/** docs/design/mysql-facts.md, 1: a source that waits for two acknowledgements, as five voters do. */
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';

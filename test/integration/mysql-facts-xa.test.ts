@@ -1,4 +1,4 @@
-/** docs/mysql-facts.md: what recovery does with XA transactions that are in the binlog and not yet committed in the engine. */
+/** docs/design/mysql-facts.md: what recovery does with XA transactions that are in the binlog and not yet committed in the engine. */
 import assert from 'node:assert/strict';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** What mysqld does not send, and what it drops from its relay logs when it starts: an acknowledged write must not be gone in silence (docs/mysql-facts.md). */
+/** What mysqld does not send, and what it drops from its relay logs when it starts: an acknowledged write must not be gone in silence (docs/design/mysql-facts.md). */
 import assert from 'node:assert/strict';
 import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';

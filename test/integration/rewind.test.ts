@@ -1,4 +1,4 @@
-/** docs/rewind.md on real servers: SIGKILLs under writers, both silent traps, and every row compared with the new primary. */
+/** docs/design/rewind.md on real servers: SIGKILLs under writers, both silent traps, and every row compared with the new primary. */
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
@@ -55,7 +55,7 @@ describe('a primary that is SIGKILLed with a tail that nobody acknowledged', { s
         ...options,
       });
       assert.deepEqual(trial.differs, [], `seed ${SEED}, trial ${number}`);
-      // Recovery itself loses one now and then, as the writers use several format ids (docs/mysql-facts.md): such a member is cloned.
+      // Recovery itself loses one now and then, as the writers use several format ids (docs/design/mysql-facts.md): such a member is cloned.
       const isLost = LOST_BY_RECOVERY.test(trial.notExact ?? '');
       if (countGtids(trial.void_) > 0 && !isLost) return trial;
     }

@@ -7,7 +7,7 @@ const INDEX = '.index';
 /**
  * Files that an index names, oldest first, as paths. None: the server has written no log yet.
  * mysqld replaces its index by deleting it and renaming another file to its name, and repairs at its next start what a kill left between the
- * two: that file is then what counts (docs/mysql-facts.md).
+ * two: that file is then what counts (docs/design/mysql-facts.md).
  * @param indexFile as `binlog.index`
  * @throws BinlogCorruptError when there are logs and no index
  */

@@ -62,7 +62,7 @@ export async function scanBinlog(
 
 /**
  * A new file begins while the end of an XA transaction still waits for its acknowledgement, which a commit would hold up: Previous_gtids lacks that one
- * (docs/mysql-facts.md). Files are read back to the first that has nothing of the kind, which is nearly always the last one before.
+ * (docs/design/mysql-facts.md). Files are read back to the first that has nothing of the kind, which is nearly always the last one before.
  */
 export async function skippedBefore(
   earlier: readonly string[],

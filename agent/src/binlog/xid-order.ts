@@ -1,6 +1,6 @@
 /**
  * Whether mysqld's recovery finds each of these XA transactions again. It looks them up in a map whose order is no order once a lower format id comes with
- * a higher rest (9.7.4): then it takes some for unknown, and rolls back what the binlog has, and clients and replicas were told of (docs/mysql-facts.md).
+ * a higher rest (9.7.4): then it takes some for unknown, and rolls back what the binlog has, and clients and replicas were told of (docs/design/mysql-facts.md).
  */
 export class XidOrder {
   /** By format id: the least and the greatest of what is compared after it. */

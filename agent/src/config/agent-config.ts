@@ -25,7 +25,7 @@ export interface PeerConfig {
   readonly priority: number;
 }
 
-/** Times, all in milliseconds; see ha.md for what each bounds. */
+/** Times, all in milliseconds; see docs/design/failover.md for what each bounds. */
 export interface HaTimes {
   readonly heartbeatMs: number;
   readonly electionTimeoutMinMs: number;

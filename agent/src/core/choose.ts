@@ -82,7 +82,7 @@ function holdsSomethingOf(p: Primaryship, content: GtidSet): boolean {
   return !isEmptyGtids(subtractGtids(gtidsOfUuid(content, p.uuid), parseGtidSet(p.base)));
 }
 
-/** What of `content` never happened, given the primaryship whose history counts (ha.md, "void"). */
+/** What of `content` never happened, given the primaryship whose history counts (docs/design/failover.md, "void"). */
 export function voidContent(content: GtidSet, history: Primaryship | null): GtidSet {
   if (history === null) return content;
   const valid = unionGtids(parseGtidSet(history.base), gtidsOfUuid(content, history.uuid));

@@ -34,7 +34,7 @@ export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
 
 /**
  * What the primary wrote before something that is held here, and that was never sent: a source begins with the newest file whose Previous_gtids a replica has, and that can lack the
- * end of an XA transaction (docs/mysql-facts.md). It was acknowledged all the same, by the place of a later write.
+ * end of an XA transaction (docs/design/mysql-facts.md). It was acknowledged all the same, by the place of a later write.
  */
 export function skippedIn(content: GtidSet, primaryship: Primaryship): GtidSet {
   const base = parseGtidSet(primaryship.base);

@@ -288,7 +288,7 @@ function mysqldTrouble(
   if (health === null || sight === undefined) return null;
   const dead = health.mysqld !== 'up' && health.mysqld !== 'starting';
   const agoMs = Math.min(sight.notServingMs, view.phaseForMs);
-  // Before what it serves: a mysqld that hangs still has its clients (ha.md, "Notice", d).
+  // Before what it serves: a mysqld that hangs still has its clients (docs/design/failover.md, "Notice", d).
   if (dead && health.epoch >= view.state.epoch) {
     const cause = `mysqld of ${name} ${mysqldVerb(health.mysqld)}`;
     // Its agent saw the exit and said so at once; a hang was only found after a while.

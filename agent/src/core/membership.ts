@@ -1,5 +1,5 @@
 /**
- * What is done next so that those vote who are wanted (ha.md, "Membership"): one voter at a time. Pure; the shell is agent/src/member/membership.ts.
+ * What is done next so that those vote who are wanted (docs/design/failover.md, "Membership"): one voter at a time. Pure; the shell is agent/src/member/membership.ts.
  *
  * The raft leader moves raft's own members, the open primary the voters. Always voters ⊆ raft's members: a voter that is sent no log
  * could promise nothing. So raft comes first when one joins, and last when one leaves. Readers are raft's learners and stay that; as no

@@ -1,6 +1,6 @@
 /**
  * Whether what never happened can be cut off the end of a former primary's binlog, so that InnoDB rolls it back at the next start
- * (docs/rewind.md). Pure: from what was read of its files to cut, refuse or nothing. A refusal costs a clone; a cut that
+ * (docs/design/rewind.md). Pure: from what was read of its files to cut, refuse or nothing. A refusal costs a clone; a cut that
  * should have been refused makes a member differ for ever, and no GTID shows it. So whatever is not known is refused.
  */
 import { equalGtids, type GtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
@@ -27,7 +27,7 @@ export interface RewindFacts {
   } | null;
 }
 
-/** The rule of docs/rewind.md that refuses. */
+/** The rule of docs/design/rewind.md that refuses. */
 export type RewindRefusal =
   | 'unreadable'
   /** An earlier cut did not undo what it should have. */
@@ -154,7 +154,7 @@ export interface RewoundServer {
   readonly prepared: readonly string[];
 }
 
-/** Why the cut did not undo what it should have; null: it did, exactly (docs/rewind.md). */
+/** Why the cut did not undo what it should have; null: it did, exactly (docs/design/rewind.md). */
 export function whyNotRewound(
   expected: Pick<
     Extract<RewindDecision, { kind: 'cut' }>,

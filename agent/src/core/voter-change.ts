@@ -1,5 +1,5 @@
 /**
- * One voter more or less: what has to be true before `members` is committed (ha.md, "Membership"; I2, I12, X6). Pure.
+ * One voter more or less: what has to be true before `members` is committed (docs/design/failover.md, "Membership"; I2, I12, X6). Pure.
  *
  * What has to hold: every write that was acknowledged by then is on the primary and on as many other voters of the *new* set as any
  * Q of them cannot miss. So the primary waits for the larger of both W, nobody acknowledges that is not in both sets, and a barrier

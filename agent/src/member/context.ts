@@ -85,7 +85,7 @@ export class MemberMemory {
   rebuild: string | null = null;
   /** `reseed` was found in the files of a former primary that was not started since: its tail may be cut off instead. */
   mayRewind = false;
-  /** A switchover shut clients out here and proved that no commit is in doubt: the server needs no SIGKILL (ha.md, "Switchover"). */
+  /** A switchover shut clients out here and proved that no commit is in doubt: the server needs no SIGKILL (docs/design/failover.md, "Switchover"). */
   handover: ForThisStart | null = null;
   /** A statement that changes replication may still take effect: only a SIGKILL makes this member's promise true. */
   uncertain = false;

@@ -404,7 +404,7 @@ export class Observer {
   }
 }
 
-/** Recovery can lose a prepared transaction that its binlog has (docs/mysql-facts.md). Where its start did not notice, it can never apply the end of it. */
+/** Recovery can lose a prepared transaction that its binlog has (docs/design/mysql-facts.md). Where its start did not notice, it can never apply the end of it. */
 function lacksPrepared(applierError: string | null): boolean {
   return applierError !== null && /\bXAER_NOTA\b/u.test(applierError);
 }

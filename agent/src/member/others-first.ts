@@ -59,7 +59,7 @@ async function holds(
 }
 
 /**
- * A clone ends only when no commit of its donor is under way (docs/mysql-facts.md). Where all that could acknowledge the barrier must take one first, a barrier
+ * A clone ends only when no commit of its donor is under way (docs/design/mysql-facts.md). Where all that could acknowledge the barrier must take one first, a barrier
  * that waits for them keeps them from it for ever: it is written when enough are connected, and a clone gets the time that it takes. False: none came.
  */
 export async function acknowledgersAreThere(

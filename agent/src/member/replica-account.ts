@@ -1,5 +1,5 @@
 /**
- * Which receivers get in at a primary. Each member has an account of its own, so that one that cannot be reached can be locked out (ha.md, "Membership"), and another
+ * Which receivers get in at a primary. Each member has an account of its own, so that one that cannot be reached can be locked out (docs/design/failover.md, "Membership"), and another
  * password each time that raft takes it in anew: a pod that was replaced, disk and all, and still runs somewhere, gets in nowhere, even if its agent is frozen (X14).
  */
 import { createHmac } from 'node:crypto';

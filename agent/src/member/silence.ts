@@ -1,4 +1,4 @@
-/** A voter that is to leave stops acknowledging, durably and provably (ha.md, "Membership", step 2). */
+/** A voter that is to leave stops acknowledging, durably and provably (docs/design/failover.md, "Membership", step 2). */
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import type { Silence } from '../core/voter-change.ts';
 import { type MemberContext, sourceOf } from './context.ts';

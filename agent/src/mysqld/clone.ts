@@ -97,7 +97,7 @@ export async function fetchClone(
       },
     );
     await syncTree(layout.incoming);
-    // Recovery mixes up XA transactions of several format ids, and a clone begins with one (docs/mysql-facts.md).
+    // Recovery mixes up XA transactions of several format ids, and a clone begins with one (docs/design/mysql-facts.md).
     const { xa } = await rolledBackSince(layout.log, logFrom);
     return xa === 0
       ? null

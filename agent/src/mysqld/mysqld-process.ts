@@ -11,7 +11,7 @@ export interface ProcessExit {
 
 /**
  * In a container, busy mysqld threads by the dozen would leave the agent, one thread, a small part of what both may use, and an agent that is late is a
- * failover (docs/adr/0052). Its threads begin with the niceness of the one that makes them.
+ * failover (docs/design/adr/0052). Its threads begin with the niceness of the one that makes them.
  */
 export const MYSQLD_NICENESS = 10;
 

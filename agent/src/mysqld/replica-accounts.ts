@@ -1,4 +1,4 @@
-/** One replication account a member, so that a single one can be locked out: whoever left and cannot be told (ha.md, "Membership"), or was replaced and still runs (X14). */
+/** One replication account a member, so that a single one can be locked out: whoever left and cannot be told (docs/design/failover.md, "Membership"), or was replaced and still runs (X14). */
 import { FIRST_READER_ID } from '@radondb/api/cluster-config';
 import { MOST_READERS, MOST_VOTERS } from '@radondb/api/names';
 import type { ReplicaAccount } from '../ports.ts';

@@ -1,6 +1,6 @@
 /**
  * A TCP proxy that follows the cluster's route. It copies bytes; where it knows the cluster's accounts it also listens to what is not
- * encrypted, so that sessions can move in a switchover (docs/endpoints.md). TLS passes through it untouched.
+ * encrypted, so that sessions can move in a switchover (docs/guides/connect.md). TLS passes through it untouched.
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';

@@ -4,7 +4,7 @@ import { isSchema, type JsonSchema } from './structural-schema.ts';
 /** A longer list of values stands in the description. */
 const MANY = 8;
 
-/** `docs/api.md`: every field with its type, default, description and rules. */
+/** `docs/reference/api.md`: every field with its type, default, description and rules. */
 export function renderApiReference(kinds: readonly KindDescription[]): string {
   const intro = [
     '# API reference',

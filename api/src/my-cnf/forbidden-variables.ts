@@ -1,6 +1,6 @@
 /**
  * Settings that the operator keeps for itself, by today's names, and why. Everything here would
- * break an invariant of `docs/invariants.md`, shut the agent out, or point files elsewhere.
+ * break an invariant of `docs/design/invariants.md`, shut the agent out, or point files elsewhere.
  */
 const NO_LOSS = 'an acknowledged write could be lost';
 const GTIDS = 'replication and failover rest on GTIDs';

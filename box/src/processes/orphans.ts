@@ -57,7 +57,7 @@ export async function endProcessesOfKube(folder: string): Promise<number> {
 /**
  * Ends what a box that was killed has left behind, and waits for it. Agents first, so that none starts
  * its mysqld again; a mysqld is killed, never asked: a graceful stop of a primary can release commits
- * that nobody acknowledged (ha.md, I7).
+ * that nobody acknowledged (docs/design/failover.md, I7).
  *
  * @throws MachineError when something does not end.
  */

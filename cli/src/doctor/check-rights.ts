@@ -30,7 +30,7 @@ export async function checkRights(access: KubeAccess): Promise<readonly Finding[
     warning(
       CHECK,
       `You may not ${what}, which is needed for ${[...commands].join(', ')}.`,
-      'ask whoever runs this Kubernetes cluster for it, if you want those (docs/kubectl.md)',
+      'ask whoever runs this Kubernetes cluster for it, if you want those (docs/reference/cli.md)',
     ),
   );
 }

@@ -111,7 +111,7 @@ export function judgeRefusal(error: ApiError): Finding {
     return warning(
       CHECK,
       'You may not create MysqlClusters here, not even as a dry run: whether the webhook answers was not checked.',
-      'ask for the rights of "doctor" (docs/kubectl.md), or name another namespace with -n',
+      'ask for the rights of "doctor" (docs/reference/cli.md), or name another namespace with -n',
     );
   if (error.code >= 500)
     return problem(

@@ -40,7 +40,7 @@ async function reading<T>(
     if (!(error instanceof ApiError) || error.code !== 403) throw error;
     const message = `You may not read ${what}: this was not checked.`;
     const todo =
-      'ask for the rights of "doctor" (docs/kubectl.md), or let somebody run it who has them';
+      'ask for the rights of "doctor" (docs/reference/cli.md), or let somebody run it who has them';
     return { is: 'hidden', finding: warning(check, message, todo) };
   }
 }

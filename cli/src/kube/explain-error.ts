@@ -7,7 +7,7 @@ import {
 } from '@radondb/controller/runtime/kube/api-error';
 import { ConnectionError, ForbiddenError } from '../exit-codes.ts';
 
-const RIGHTS = 'docs/kubectl.md lists what each command needs';
+const RIGHTS = 'docs/reference/cli.md lists what each command needs';
 
 /** @returns an error that says what to do, or the one that was given */
 export function explainKubeError(error: unknown): unknown {

@@ -75,7 +75,7 @@ function explain(error: unknown, { pod, port }: ForwardTarget): string {
   const event = error as { readonly message?: unknown };
   const why = typeof event?.message === 'string' ? event.message : messageOf(error);
   const right = why.includes('403')
-    ? '. It needs the rights get and create of pods/portforward (docs/kubectl.md)'
+    ? '. It needs the rights get and create of pods/portforward (docs/reference/cli.md)'
     : why.includes('404')
       ? '. This API server or pod has no port-forward (that of npm start has none: use "radondb mysql" without --kubeconfig)'
       : '';

@@ -1,5 +1,5 @@
 /**
- * What each command needs of RBAC: the one list that docs/kubectl.md shows, `doctor` asks about, and a test runs the commands with. Rights marked as
+ * What each command needs of RBAC: the one list that docs/reference/cli.md shows, `doctor` asks about, and a test runs the commands with. Rights marked as
  * optional make an answer better; without them the command says what it could not see.
  */
 export interface Right {

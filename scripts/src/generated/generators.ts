@@ -81,7 +81,7 @@ async function readJson<T>(path: string): Promise<T> {
   return JSON.parse(await readFile(join(ROOT, path), 'utf8')) as T;
 }
 
-const HA = 'docs/ha';
+const HA = 'bench/results/ha';
 const runs = await readRuns(join(ROOT, HA));
 const benches: Benches = {
   bare: await readJson('bench/ha/floor.json'),
@@ -101,7 +101,7 @@ const measurements: readonly Generator[] = [
 /** Everything that is generated in this repository, sorted by output. */
 export const GENERATORS: readonly Generator[] = [
   dockerfile,
-  { output: 'docs/api.md', produce: async () => renderApiReference(KINDS) },
+  { output: 'docs/reference/api.md', produce: async () => renderApiReference(KINDS) },
   ...measurements,
   argo,
   ...definitions,

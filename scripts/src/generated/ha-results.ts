@@ -1,4 +1,4 @@
-/** docs/ha/results.md: tables of every run that was recorded. Only the goals (ha-goals.ts) are written by hand. */
+/** bench/results/ha/results.md: tables of every run that was recorded. Only the goals (ha-goals.ts) are written by hand. */
 import { type CostRun, type ProxyRun, renderCosts } from './ha-costs.ts';
 import { renderGoals } from './ha-goals.ts';
 import {
@@ -11,11 +11,11 @@ import {
   wholeMs,
 } from './ha-run.ts';
 
-const HEAD = `<!-- Generated from docs/ha/*.json by npm run generate. -->
+const HEAD = `<!-- Generated from bench/results/ha/*.json by npm run generate. -->
 # How long writes are away, and whether any is lost
 
 Milliseconds from the last write answered before a fault to the first one after it, as a client sees it that writes every 10 ms through the primary's endpoint.
-What the faults are, what is measured and what is checked: [test/chaos/README.md](../../test/chaos/README.md). With fewer than 100 faults p99 is the maximum.
+What the faults are, what is measured and what is checked: [test/chaos/README.md](../../../test/chaos/README.md). With fewer than 100 faults p99 is the maximum.
 `;
 
 /** What was measured beside the chaos runs. */

@@ -1,4 +1,4 @@
-/** Each rule of ha.md switched off, one at a time: the model must notice every one within `seeds` runs. */
+/** Each rule of docs/design/failover.md switched off, one at a time: the model must notice every one within `seeds` runs. */
 import { countGtids } from '@radondb/api';
 import { choosePrimary, type Promised } from '../../../src/core/choose.ts';
 import {

@@ -1,5 +1,5 @@
 /**
- * A model of one mysqld and its files, as far as the protocol rests on it (ha.md, "MySQL facts"): a binlog whose tail is only prepared until W
+ * A model of one mysqld and its files, as far as the protocol rests on it (docs/design/failover.md, "MySQL facts"): a binlog whose tail is only prepared until W
  * acknowledgements are there, engine commits, a relay log of which the end is not synced, a receiver, an applier.
  */
 import { collectGtids, type GtidSet } from '@radondb/api';
@@ -44,7 +44,7 @@ export class Mysql {
   /** As on disk: starts since the last that came up, and the boot of the last. */
   unfinishedStarts = 0;
   startedInBoot = 0;
-  /** Rows of transactions that recovery committed without their GTIDs, before it died (docs/rewind.md, trap 1). */
+  /** Rows of transactions that recovery committed without their GTIDs, before it died (docs/design/rewind.md, trap 1). */
   readonly rowsWithoutGtid = new Set<Tx>();
   /** As on disk: the binlog was cut, and no start has been verified since. */
   expected: GtidSet | null = null;

@@ -1,4 +1,4 @@
-/** docs/rewind.md: decided on the files, a new uuid, the cut. The start that verifies it is the follower's, or the elected's. */
+/** docs/design/rewind.md: decided on the files, a new uuid, the cut. The start that verifies it is the follower's, or the elected's. */
 import { collectGtids, containsGtids, EMPTY_GTIDS, formatGtidSet } from '@radondb/api';
 import type { BinlogTransaction } from '../../../src/binlog/index.ts';
 import { beyond } from '../../../src/core/content.ts';

@@ -1,4 +1,4 @@
-/** ha.md, "Switchover": cut off, quiet, read-only, the target has it all, revoke. Taken back only before a promise (X3). */
+/** docs/design/failover.md, "Switchover": cut off, quiet, read-only, the target has it all, revoke. Taken back only before a promise (X3). */
 import { isEmptyGtids, subtractGtids } from '@radondb/api';
 import type { JobOf } from './job-of.ts';
 import type { Node } from './node.ts';

@@ -1,4 +1,4 @@
-/** Each rule of ha.md switched off and each hole opened again, one at a time, in the world and among the faults that bring it about. */
+/** Each rule of docs/design/failover.md switched off and each hole opened again, one at a time, in the world and among the faults that bring it about. */
 import { MUTATIONS as OF_THE_MODEL } from '../model/mutations.ts';
 import type { Rules } from '../model/rules.ts';
 import { FAULTS } from './faults.ts';
