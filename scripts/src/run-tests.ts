@@ -1,4 +1,4 @@
-// `npm test [-- unit|integration|chaos|long] [--verbose] [part of a file's path …]`
+// `npm test [-- unit|smoke|integration|chaos|long] [--verbose] [part of a file's path …]`
 import { fileURLToPath } from 'node:url';
 import { findMysqld } from './mysqld/find.ts';
 import { ToolMissingError } from './mysqld/tool-missing-error.ts';

@@ -68,8 +68,14 @@ test('a record that a kill cut off is left out', () => {
 });
 
 test('arguments are tiers in their order, filters, and nothing unknown', () => {
-  assert.deepEqual(parseArguments([]).tiers, ['unit', 'integration', 'chaos']);
-  assert.deepEqual(parseArguments(['rewind']).tiers, ['unit', 'integration', 'chaos', 'long']);
+  assert.deepEqual(parseArguments([]).tiers, ['unit', 'smoke']);
+  assert.deepEqual(parseArguments(['rewind']).tiers, [
+    'unit',
+    'smoke',
+    'integration',
+    'chaos',
+    'long',
+  ]);
   const args = parseArguments(['integration', 'raft/', 'unit', '--verbose']);
   assert.deepEqual(args, { tiers: ['unit', 'integration'], filters: ['raft/'], isVerbose: true });
   assert.deepEqual(applyFilters(['raft/test/a.test.ts', 'api/test/a.test.ts'], ['./raft']), [
@@ -149,16 +155,16 @@ test('files that start whole clusters run one at a time, after the others', asyn
   const body = (name: string, ms: number) =>
     `test('${name}', async () => { console.log('begin ${name}'); await new Promise((r) => setTimeout(r, ${ms})); console.log('end ${name}'); });`;
   const root = await aRepository(t, {
-    'test/integration/cli-a.test.ts': body('cli-a', 10),
-    'test/integration/local-b.test.ts': body('local-b', 10),
+    'test/integration/cluster/cli-a.test.ts': body('cli-a', 10),
+    'test/integration/cluster/local-b.test.ts': body('local-b', 10),
     'test/integration/webhook.test.ts': body('webhook', 10),
   });
   const order: string[] = [];
   await runTier({
     ...{ root, tier: 'integration', isVerbose: false, signal: t.signal },
     files: [
-      'test/integration/cli-a.test.ts',
-      'test/integration/local-b.test.ts',
+      'test/integration/cluster/cli-a.test.ts',
+      'test/integration/cluster/local-b.test.ts',
       'test/integration/webhook.test.ts',
     ],
     print: (line) => void order.push(/(cli-a|local-b|webhook)/.exec(line)?.[0] ?? line),
@@ -166,16 +172,20 @@ test('files that start whole clusters run one at a time, after the others', asyn
   assert.deepEqual(order, ['webhook', 'cli-a', 'local-b']);
 });
 
-test('what takes minutes is a tier of its own, and a run without it says so', async (t) => {
+test('the directory decides the tier, and a run names the tiers that it left out', async (t) => {
   const body = "test('one', () => {});";
   const root = await aRepository(t, {
-    'test/integration/rewind.test.ts': body,
+    'raft/test/long/seeds.test.ts': body,
+    'raft/test/driver/long/a.test.ts': body,
+    'test/smoke/a.test.ts': body,
     'test/integration/webhook.test.ts': body,
-    'test/e2e/short.test.ts': body,
+    'test/long/cluster/pods.test.ts': body,
   });
   assert.deepEqual(await listTestFiles(root, 'integration'), ['test/integration/webhook.test.ts']);
-  const long = ['test/integration/rewind.test.ts', 'test/e2e/short.test.ts'];
+  const long = ['raft/test/long/seeds.test.ts', 'test/long/cluster/pods.test.ts'];
   assert.deepEqual(await listTestFiles(root, 'long'), long);
+  assert.deepEqual(await listTestFiles(root, 'smoke'), ['test/smoke/a.test.ts']);
+  assert.deepEqual(await listTestFiles(root, 'unit'), ['raft/test/driver/long/a.test.ts']);
   const usual = await runIn(root, ['unit']);
   assert.match(usual.stdout, /not run: .*long \(npm run test:long\)/);
 });

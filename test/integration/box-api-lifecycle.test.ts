@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '@radondb/box/api-server/index';
-import { startTestWebhook } from './api-conformance/webhook.ts';
+import { startTestWebhook } from '../long/api-conformance/webhook.ts';
 
 /** What the box does beyond kube-apiserver: the parts of kube-controller-manager our objects need, and staying. */
 

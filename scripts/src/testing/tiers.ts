@@ -1,13 +1,13 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 
-export type TierName = 'unit' | 'integration' | 'chaos' | 'long';
+export type TierName = 'unit' | 'smoke' | 'integration' | 'chaos' | 'long';
 
 /** In the order in which they run: the quick ones first. */
-export const TIER_NAMES: readonly TierName[] = ['unit', 'integration', 'chaos', 'long'];
+export const TIER_NAMES: readonly TierName[] = ['unit', 'smoke', 'integration', 'chaos', 'long'];
 
-/** What `npm test` runs when it is told nothing: what a person waits for. CI runs them all. */
-export const USUAL_TIERS: readonly TierName[] = ['unit', 'integration', 'chaos'];
+/** What `npm test` runs without arguments. */
+export const USUAL_TIERS: readonly TierName[] = ['unit', 'smoke'];
 
 export type TierSettings = {
   readonly needsMysqld: boolean;
@@ -19,70 +19,49 @@ export type TierSettings = {
 
 export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
   unit: { needsMysqld: false, concurrency: 2, fileTimeoutMs: 120_000 },
-  integration: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 420_000 },
+  smoke: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 420_000 },
+  integration: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 600_000 },
   chaos: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 900_000 },
-  long: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 600_000 },
+  long: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 900_000 },
 };
 
-/** Integration tests of minutes each, of what the others touch only: `npm run test:long`. */
-const LONG =
-  /^test\/integration\/(box-api-conformance|cli-kubernetes|cli-rights|cluster-data-heals|cluster-degrade|cluster-disk-full|cluster-ha-settings|cluster-heals|cluster-network-faults|cluster-readers|cluster-tails|controller-faults|gitops|gitops-namespaced|images-again|local-kubernetes-kube|mysql-facts-clock|rewind|scale-voters)\.test\.ts$/;
-
-/** Whole clusters take every processor there is, and what they are asked (is it back?) has deadlines: they run one after the other, after the rest. */
-export function runsAlone(file: string): boolean {
-  return /^test\/(e2e\/|integration\/(cli|cluster|local|scale)-)/.test(file);
-}
-
-const UNIT_PACKAGES = [
-  'raft',
-  'api',
-  'agent',
-  'webhook',
-  'controller',
-  'box',
-  'cli',
-  'scripts',
-] as const;
+const PACKAGES = ['raft', 'api', 'agent', 'webhook', 'controller', 'box', 'cli', 'scripts'];
+const TEST_FOLDERS = [...PACKAGES.map((name) => `${name}/test`), 'test'];
+const TIER_FOLDERS: readonly TierName[] = ['smoke', 'integration', 'long'];
 
 /** The short chaos run: a program of its own whose exit code is its result. */
 export const CHAOS_MAIN = 'test/chaos/main.ts';
 
-/** The tier's files as paths from the repository's root, sorted. */
+/** The folder directly below `test/` or `PACKAGE/test/` names the tier; the rest are unit tests. */
+function placeOf(file: string): { readonly tier: TierName; readonly subfolder: string } {
+  const parts = file.split('/');
+  const [folder, subfolder = ''] = parts.slice(parts.indexOf('test') + 1);
+  const tier = TIER_FOLDERS.find((name) => name === folder);
+  return tier === undefined ? { tier: 'unit', subfolder: '' } : { tier, subfolder };
+}
+
+/** A whole cluster needs every processor, so the files in a tier's `cluster/` run one at a time. */
+export function runsAlone(file: string): boolean {
+  return placeOf(file).subfolder === 'cluster';
+}
+
+/** The tier's files as paths from the repository's root. */
 export async function listTestFiles(root: string, tier: TierName): Promise<string[]> {
-  switch (tier) {
-    case 'unit': {
-      const packages = UNIT_PACKAGES.map((name) => findFiles(root, `${name}/test`, 'deep'));
-      const files = await Promise.all([
-        ...packages,
-        findFiles(root, 'test', 'flat'),
-        findFiles(root, 'test/checker', 'deep'),
-      ]);
-      return files.flat();
-    }
-    case 'integration':
-      return (await findFiles(root, 'test/integration', 'deep')).filter((it) => !LONG.test(it));
-    case 'long': {
-      const integration = await findFiles(root, 'test/integration', 'deep');
-      return [
-        ...integration.filter((it) => LONG.test(it)),
-        ...(await findFiles(root, 'test/e2e', 'flat')),
-      ];
-    }
-    case 'chaos': {
-      const names = await readdir(join(root, 'test/chaos')).catch((): string[] => []);
-      return names.includes('main.ts') ? [CHAOS_MAIN] : [];
-    }
+  if (tier === 'chaos') {
+    const names = await readdir(join(root, 'test/chaos')).catch((): string[] => []);
+    return names.includes('main.ts') ? [CHAOS_MAIN] : [];
   }
+  const files = await Promise.all(TEST_FOLDERS.map((folder) => findFiles(root, folder)));
+  return files.flat().filter((file) => placeOf(file).tier === tier);
 }
 
-/** The packages without a single unit test: no failure by itself, but said aloud. */
+/** The packages without a single unit test: no failure by itself, but reported. */
 export function packagesWithoutTests(unitFiles: readonly string[]): string[] {
-  return UNIT_PACKAGES.filter((name) => !unitFiles.some((it) => it.startsWith(`${name}/test/`)));
+  return PACKAGES.filter((name) => !unitFiles.some((it) => it.startsWith(`${name}/test/`)));
 }
 
-async function findFiles(root: string, dir: string, depth: 'deep' | 'flat'): Promise<string[]> {
-  const options = { recursive: depth === 'deep' };
-  const names = await readdir(join(root, dir), options).catch((): string[] => []);
+async function findFiles(root: string, dir: string): Promise<string[]> {
+  const names = await readdir(join(root, dir), { recursive: true }).catch((): string[] => []);
   return names
     .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
     .map((name) => `${dir}/${name}`)

@@ -12,7 +12,7 @@ interface Rule {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-const FILE = new URL('../../manifests/monitoring/rules.yaml', import.meta.url);
+const FILE = new URL('../manifests/monitoring/rules.yaml', import.meta.url);
 const rules: readonly Rule[] = parse(readFileSync(FILE, 'utf8')).spec.groups.flatMap(
   ({ rules: of }: { readonly rules: readonly Rule[] }) => of,
 );
@@ -22,7 +22,7 @@ suite('alerts', () => {
   test('there are some, each once, and the documentation has them all', () => {
     const names = rules.map(({ alert }) => alert);
     assert.ok(names.length > 5 && new Set(names).size === names.length);
-    const docs = readFileSync(new URL('../../docs/guides/monitor.md', import.meta.url), 'utf8');
+    const docs = readFileSync(new URL('../docs/guides/monitor.md', import.meta.url), 'utf8');
     assert.deepEqual(
       names.filter((name) => !docs.includes(`\`${name}\``)),
       [],

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -4,10 +4,10 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
-import { type KubectlResult, kubectl as runKubectl } from '../support/kube/kubectl.ts';
-import { installPlugin } from '../support/kube/plugin.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
+import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
+import { type KubectlResult, kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { installPlugin } from '../../support/kube/plugin.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
 
 const skip = await whyNoControlPlane();
 

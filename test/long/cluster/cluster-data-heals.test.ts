@@ -5,8 +5,8 @@ import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

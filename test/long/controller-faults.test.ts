@@ -8,16 +8,19 @@ import { join } from 'node:path';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { apiCall, type Json } from '../integration/controller/api-call.ts';
+import {
+  type ControllerProcess,
+  startController,
+} from '../integration/controller/controller-process.ts';
+import { FakeNodes } from '../integration/controller/fake-nodes.ts';
+import { FlakyLink } from '../integration/controller/flaky-link.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
-import { apiCall, type Json } from './controller/api-call.ts';
-import { type ControllerProcess, startController } from './controller/controller-process.ts';
-import { FakeNodes } from './controller/fake-nodes.ts';
-import { FlakyLink } from './controller/flaky-link.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
-const STEP_CLOCK = new URL('./controller/step-clock.mjs', import.meta.url).href;
+const STEP_CLOCK = new URL('../integration/controller/step-clock.mjs', import.meta.url).href;
 const RIGHTS = ['service-account', 'cluster-role', 'cluster-role-binding', 'role', 'role-binding'];
 const NAMESPACE = 'shop';
 const WITHIN_MS = 90_000;

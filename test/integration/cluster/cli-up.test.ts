@@ -7,7 +7,7 @@ import { after, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-const MAIN = fileURLToPath(new URL('../../cli/src/main.ts', import.meta.url));
+const MAIN = fileURLToPath(new URL('../../../cli/src/main.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'radondb-cli-'));
 const data = join(folder, 'data');
 const env = { ...process.env, RADONDB_DATA: data };

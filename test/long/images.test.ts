@@ -10,6 +10,7 @@ import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
+import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import {
   type Container,
   mountedFiles,
@@ -21,7 +22,6 @@ import { type ControlPlane, startControlPlane } from '../support/kube/control-pl
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
 import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { apiCall, type Json } from './controller/api-call.ts';
 
 const run = promisify(execFile);
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

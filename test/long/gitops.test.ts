@@ -9,6 +9,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { KINDS } from '@radondb/api/crd';
 import { parseAllDocuments } from 'yaml';
+import { apiCall, type Json } from '../integration/controller/api-call.ts';
+import {
+  type ControllerProcess,
+  startController,
+} from '../integration/controller/controller-process.ts';
+import { FakeNodes } from '../integration/controller/fake-nodes.ts';
 import { readCustomization } from '../support/argocd/customizations.ts';
 import {
   ARGO_MANAGER,
@@ -20,9 +26,6 @@ import { type ControlPlane, startControlPlane } from '../support/kube/control-pl
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
 import { type RegisteredWebhook, registerWebhook } from '../support/webhook/registered.ts';
-import { apiCall, type Json } from './controller/api-call.ts';
-import { type ControllerProcess, startController } from './controller/controller-process.ts';
-import { FakeNodes } from './controller/fake-nodes.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const SAMPLES = readdirSync(`${MANIFESTS}samples`).toSorted();

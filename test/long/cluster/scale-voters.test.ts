@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
-import { kubectl as runKubectl } from '../support/kube/kubectl.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
+import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
 const ONE_VOTER = fileURLToPath(new URL('./scale/one-voter.yaml', import.meta.url));
 const skip = await whyNoControlPlane();

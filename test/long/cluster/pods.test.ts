@@ -3,10 +3,10 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { findPrograms } from '../nodes/programs.ts';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { findPrograms } from '../../nodes/programs.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 
-const MAIN = join(import.meta.dirname, 'main.ts');
+const MAIN = join(import.meta.dirname, '../../e2e/main.ts');
 const DEADLINE_MS = 580_000;
 
 const found = await findRealMysqld();

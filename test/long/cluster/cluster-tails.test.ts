@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { describe, it } from 'node:test';
-import { chaos, whyNoNetworkFaults } from '../support/chaos-run.ts';
+import { chaos, whyNoNetworkFaults } from '../../support/chaos-run.ts';
 
 const skip = await whyNoNetworkFaults();
 

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import mysql, { type RowDataPacket } from 'mysql2/promise';
-import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
-import { kubectl as runKubectl } from '../support/kube/kubectl.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
+import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
 const READER = 'demo-reader-0';
 const DELAY_SECONDS = 8;

@@ -4,9 +4,9 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

@@ -8,10 +8,10 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findKubeParts } from '@radondb/scripts';
 import { parseAllDocuments } from 'yaml';
+import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
-import { apiCall, type Json } from './controller/api-call.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const CHART = join(ROOT, 'manifests/helm/radondb-mysql');

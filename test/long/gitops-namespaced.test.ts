@@ -3,11 +3,14 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import {
+  type ControllerProcess,
+  startController,
+} from '../integration/controller/controller-process.ts';
+import { FakeNodes } from '../integration/controller/fake-nodes.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
-import { type ControllerProcess, startController } from './controller/controller-process.ts';
-import { FakeNodes } from './controller/fake-nodes.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const WITHIN_MS = 120_000;

@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import mysql, { type RowDataPacket } from 'mysql2/promise';
-import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
-import { kubectl as runKubectl } from '../support/kube/kubectl.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
+import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
+import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
 
 const CAREFUL = fileURLToPath(new URL('./ha/careful.yaml', import.meta.url));
 const DELAY_SECONDS = 6;

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import mysql, { type RowDataPacket } from 'mysql2/promise';
-import { findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
-import { type Login, steadyWriter } from '../support/steady-writer.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { type Login, steadyWriter } from '../../support/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;

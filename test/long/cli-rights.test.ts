@@ -7,6 +7,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { RIGHTS } from '@radondb/cli/kube/rights';
+import { apiCall, type Json } from '../integration/controller/api-call.ts';
+import {
+  type ControllerProcess,
+  startController,
+} from '../integration/controller/controller-process.ts';
+import { FakeKubelet } from '../integration/controller/fake-kubelet.ts';
+import { FakeNodes } from '../integration/controller/fake-nodes.ts';
+import { makePerson, rightsOf } from '../integration/controller/rights-of.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { type KubectlResult, kubectl } from '../support/kube/kubectl.ts';
@@ -16,11 +24,6 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
 } from '../support/mysqld-sandbox.ts';
-import { apiCall, type Json } from './controller/api-call.ts';
-import { type ControllerProcess, startController } from './controller/controller-process.ts';
-import { FakeKubelet } from './controller/fake-kubelet.ts';
-import { FakeNodes } from './controller/fake-nodes.ts';
-import { makePerson, rightsOf } from './controller/rights-of.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const OPERATOR = [
