@@ -77,6 +77,8 @@ export interface ClusterConfig {
   readonly bootstrap: boolean;
   /** What this incarnation began with; absent: it is the first, or nobody remembers. */
   readonly recovery?: ClusterRecovery;
+  /** Which defaults the cluster was created with (`defaults/versions.ts`). Absent: the first. */
+  readonly defaultsVersion?: number;
   /** Voters at the time of the bootstrap. */
   readonly members: readonly ClusterConfigMember[];
   /** Members that never vote: each finds itself here, the others hear of it from the cluster log. Absent: none. */
@@ -144,6 +146,7 @@ const clusterConfigSchema = Type.Object({
   clusterId: textSchema,
   clusterName: textSchema,
   bootstrap: Type.Boolean(),
+  defaultsVersion: Type.Optional(Type.Integer({ minimum: 1 })),
   recovery: Type.Optional(
     Type.Object({
       id: textSchema,

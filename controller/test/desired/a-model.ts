@@ -4,7 +4,7 @@ import { firstMembers, modelOf, readersOf } from '../../src/kinds/cluster/resour
 
 const CLUSTER_ID = '5d0a4c5e-0d8f-4c7e-9a57-0f6f6b9f2c11';
 
-/** The model of a new cluster `demo` in the namespace `shop`. */
+/** The model of a cluster `demo` in the namespace `shop`, with the first defaults. */
 export function aModel(
   spec: MysqlCluster['spec'] = {},
   changes: Partial<ClusterModel> = {},
@@ -23,7 +23,7 @@ export function aModel(
     replicas === 0 ? null : readersOf({ name: 'demo', namespace: 'shop', clusterId }, replicas);
   const model = modelOf({
     cluster,
-    kept: { clusterId, members, readers, bootstrap: true },
+    kept: { clusterId, members, readers, bootstrap: true, defaultsVersion: 1 },
     secrets: { tls: 'digest-of-certificates', credentials: 'digest-of-passwords' },
     operator: {
       agentImage: 'radondb/mysql-agent:1.0.0',

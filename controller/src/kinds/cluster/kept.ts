@@ -13,10 +13,11 @@ import {
   type ClusterConfig,
   parseClusterConfig,
 } from '@radondb/api/cluster-config';
+import { FIRST_DEFAULTS_VERSION, LATEST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { incarnationNow } from './incarnation.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
-import { CLUSTER_ID_LABEL } from './resources/metadata.ts';
+import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
 import { claimName } from './resources/volume-claim.ts';
 
@@ -48,6 +49,7 @@ export function keptDecisions(
       members: bootstrap ? found.members : scaled(observation, found, replicas),
       readers: readersNow(observation, found, spec?.readers.replicas ?? null),
       bootstrap,
+      defaultsVersion: found.defaultsVersion ?? FIRST_DEFAULTS_VERSION,
       version: found.mysql.version,
     };
   }
@@ -65,8 +67,24 @@ export function keptDecisions(
     readers: readersNow(observation, identity, spec?.readers.replicas ?? null),
     // Whoever has lost its volume must not begin a raft log, and vote as if it had never acknowledged anything (I8): it joins.
     bootstrap: !opened && !volumes.hasGap,
+    defaultsVersion: defaultsVersionOf(observation),
     version: null,
   };
+}
+
+/** Without a ConfigMap: the label on the volumes, or on the StatefulSet's template for them. */
+function defaultsVersionOf({ cluster, objects }: Observation): number {
+  const { name } = cluster.metadata;
+  const set = objects.get(objectKey('StatefulSet', statefulSetName(name)));
+  const templates: unknown = recordOf(set?.['spec'])['volumeClaimTemplates'];
+  const claim: unknown =
+    memberNames(name, MOST_VOTERS)
+      .map((member) => objects.get(objectKey('PersistentVolumeClaim', claimName(member))))
+      .find((it) => it !== undefined) ?? (Array.isArray(templates) ? templates[0] : undefined);
+  if (claim === undefined) return LATEST_DEFAULTS_VERSION;
+  const labels = recordOf(recordOf(recordOf(claim)['metadata'])['labels']);
+  const version = Number(labels[DEFAULTS_VERSION_LABEL]);
+  return Number.isSafeInteger(version) && version > 0 ? version : FIRST_DEFAULTS_VERSION;
 }
 
 /** Everybody is a voter or a reader. */

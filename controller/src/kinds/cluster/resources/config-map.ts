@@ -1,6 +1,7 @@
 import { configMapName } from '@radondb/api';
 import type { HaSettings } from '@radondb/api/agent-protocol/configure';
 import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
 import { contentDigest } from '../../../content-digest.ts';
 import { parseQuantity } from '../../../quantity.ts';
@@ -31,6 +32,9 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     clusterId: model.clusterId,
     clusterName: model.name,
     bootstrap: model.bootstrap,
+    ...(model.defaultsVersion === FIRST_DEFAULTS_VERSION
+      ? {}
+      : { defaultsVersion: model.defaultsVersion }),
     ...(model.recovery === undefined ? {} : { recovery: model.recovery }),
     members: model.members,
     ...(readers === null || readers.members.length === 0
@@ -66,6 +70,7 @@ export function dynamicConfig(model: ClusterModel): ClusterConfig['mysql']['conf
 export function restartConfig(model: ClusterModel): unknown {
   const {
     bootstrap: _b,
+    defaultsVersion: _v,
     recovery: _c,
     members: _m,
     readers: _r,

@@ -1,4 +1,5 @@
 /** Metadata of the objects of a cluster. */
+
 import {
   API_VERSION,
   CLUSTER_LABEL,
@@ -7,6 +8,7 @@ import {
   OPERATION_ANNOTATIONS,
   READER_LABEL,
 } from '@radondb/api';
+import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { contentDigest } from '../../../content-digest.ts';
 import {
   apiVersionOf,
@@ -30,6 +32,17 @@ export const NOT_PRUNED = Object.freeze({
 });
 /** Identity of the data, on its volumes. */
 export const CLUSTER_ID_LABEL = 'radondb.com/cluster-id';
+/** On the volumes of a cluster that was created with later defaults than the first. */
+export const DEFAULTS_VERSION_LABEL = 'radondb.com/defaults-version';
+
+/** The labels of a volume claim. They outlive the ConfigMap when the volumes are retained. */
+export function claimLabels(model: ClusterModel): Readonly<Record<string, string>> {
+  const { name, clusterId, defaultsVersion } = model;
+  const labels = { ...clusterLabels(name), [CLUSTER_ID_LABEL]: clusterId };
+  // The claim template of an existing StatefulSet is immutable.
+  if (defaultsVersion === FIRST_DEFAULTS_VERSION) return labels;
+  return { ...labels, [DEFAULTS_VERSION_LABEL]: String(defaultsVersion) };
+}
 
 type Named = Pick<ClusterModel, 'name' | 'namespace' | 'uid'>;
 

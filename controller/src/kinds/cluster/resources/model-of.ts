@@ -11,6 +11,7 @@ import {
   type ClusterRecovery,
   FIRST_READER_ID,
 } from '@radondb/api/cluster-config';
+import { withDefaultConfig } from '@radondb/api/defaults/versions';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
@@ -21,6 +22,8 @@ export interface KeptDecisions {
   /** Null: there are none, and nothing is left of former ones. */
   readonly readers: readonly ClusterConfigMember[] | null;
   readonly bootstrap: boolean;
+  /** Which defaults the cluster was created with: see `versionedDefaults`. */
+  readonly defaultsVersion: number;
   /** What this incarnation of the cluster began with. */
   readonly recovery?: ClusterRecovery;
   /** No member may run now. */
@@ -51,7 +54,11 @@ export function modelOf(options: {
     uid: metadata.uid ?? '',
     ...decided,
     running: isStopped ? 0 : kept.members.length,
-    mysql: { version, image: image ?? operator.mysqlImages[version], config },
+    mysql: {
+      version,
+      image: image ?? operator.mysqlImages[version],
+      config: withDefaultConfig(config, kept.defaultsVersion),
+    },
     resources: resourcesOf(resources),
     readers:
       readers === null

@@ -26,11 +26,14 @@ export interface ClusterModel {
   readonly running: number;
   /** False once the cluster has taken writes. */
   readonly bootstrap: boolean;
+  /** Which defaults the cluster was created with: see `versionedDefaults`. */
+  readonly defaultsVersion: number;
   /** Absent: it never had to be recovered. */
   readonly recovery?: ClusterRecovery;
   readonly mysql: {
     readonly version: '9.7' | '8.4';
     readonly image: string;
+    /** The spec's settings and the defaults of `defaultsVersion`. */
     readonly config: Readonly<Record<string, string | number | boolean>>;
   };
   readonly resources: ContainerResources;

@@ -1,6 +1,6 @@
-import { clusterLabels, membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
+import { membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { STATEFUL_SETS } from '../../../runtime/resources.ts';
-import { CLUSTER_ID_LABEL, memberSelector, objectOf, readerSelector } from './metadata.ts';
+import { claimLabels, memberSelector, objectOf, readerSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { DATA_VOLUME, podTemplate, readerTemplate } from './pod-template.ts';
 
@@ -66,7 +66,7 @@ function claimTemplate(model: ClusterModel) {
     kind: 'PersistentVolumeClaim',
     metadata: {
       name: DATA_VOLUME,
-      labels: { ...clusterLabels(model.name), [CLUSTER_ID_LABEL]: model.clusterId },
+      labels: claimLabels(model),
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

@@ -1,6 +1,5 @@
-import { clusterLabels } from '@radondb/api';
 import type { ObjectToWrite } from '../../../runtime/kube-object.ts';
-import { CLUSTER_ID_LABEL, NOT_PRUNED, ownerReference } from './metadata.ts';
+import { claimLabels, NOT_PRUNED, ownerReference } from './metadata.ts';
 import type { ClusterModel } from './model.ts';
 import { DATA_VOLUME } from './pod-template.ts';
 
@@ -25,7 +24,7 @@ export function volumeClaim(
     metadata: {
       name: claimName(member),
       namespace: model.namespace,
-      labels: { ...clusterLabels(model.name), [CLUSTER_ID_LABEL]: model.clusterId },
+      labels: claimLabels(model),
       annotations: NOT_PRUNED,
       ...(owners.length === 0 ? {} : { ownerReferences: owners }),
     },

@@ -1,0 +1,50 @@
+/**
+ * Defaults that differ between releases. A cluster keeps the defaults that it was created with, so
+ * an operator upgrade neither restarts it nor changes its behaviour. The controller records the
+ * version in the cluster's ConfigMap and on its volume claims, never in the spec.
+ *
+ * To change a default, append a version. Never edit one that has been released.
+ */
+import type { Config } from '../my-cnf/dynamic-variables.ts';
+import { readVariableName } from '../my-cnf/variable-name.ts';
+
+export interface VersionedDefaults {
+  /** Server settings that apply unless `spec.mysql.config` has them. */
+  readonly config: Config;
+  /** Whether flow control is on when the spec does not say. */
+  readonly flowControl: boolean;
+}
+
+const FIRST: VersionedDefaults = { config: {}, flowControl: false };
+
+const SECOND: VersionedDefaults = {
+  config: {
+    // The check protects statement-based replication only, and binlog_format is always ROW.
+    log_bin_trust_function_creators: 'ON',
+    // MySQL's default without NO_ENGINE_SUBSTITUTION: a disabled engine is replaced by InnoDB.
+    sql_mode:
+      'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO',
+  },
+  flowControl: true,
+};
+
+const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND];
+
+/** The version of a cluster that has none recorded. */
+export const FIRST_DEFAULTS_VERSION = 1;
+/** The version of a cluster that is created now. */
+export const LATEST_DEFAULTS_VERSION = VERSIONS.length;
+
+/** A version that only a later release knows gets the latest known defaults. */
+export function versionedDefaults(version: number): VersionedDefaults {
+  return VERSIONS[Math.min(version, LATEST_DEFAULTS_VERSION) - 1] ?? FIRST;
+}
+
+/** `config` with the defaults of that version for the settings it does not have in any spelling. */
+export function withDefaultConfig(config: Config, version: number): Config {
+  const given = new Set(Object.keys(config).map((name) => readVariableName(name).modern));
+  const missing = Object.entries(versionedDefaults(version).config).filter(
+    ([name]) => !given.has(name),
+  );
+  return { ...Object.fromEntries(missing), ...config };
+}

@@ -1,0 +1,71 @@
+/** A changed default applies to new clusters only, whatever happens to the controller's records. */
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
+import {
+  CONFIG_MAPS,
+  PERSISTENT_VOLUME_CLAIMS,
+  STATEFUL_SETS,
+} from '../../src/runtime/resources.ts';
+import { aRunningCluster, restarts } from './a-running-cluster.ts';
+import { converge } from './reconcile-once.ts';
+import { at, type World } from './world.ts';
+
+function configOf(world: World) {
+  const text = at(world.get(CONFIG_MAPS, 'demo-config'), 'data', CLUSTER_CONFIG_FILE);
+  return parseClusterConfig(JSON.parse(String(text)));
+}
+
+/** A running cluster whose objects record no defaults version, as the first release wrote them. */
+async function anEarlierCluster(): Promise<World> {
+  const world = await aRunningCluster();
+  const { defaultsVersion: _, ...earlier } = configOf(world);
+  const data = { [CLUSTER_CONFIG_FILE]: JSON.stringify(earlier) };
+  world.edit(CONFIG_MAPS, 'demo-config', { data });
+  world.remove(STATEFUL_SETS, 'demo');
+  for (const { metadata } of world.all(PERSISTENT_VOLUME_CLAIMS)) {
+    const labels = { 'radondb.com/defaults-version': null };
+    world.edit(PERSISTENT_VOLUME_CLAIMS, metadata.name, { metadata: { labels } });
+  }
+  await converge(world);
+  world.writes.length = 0;
+  return world;
+}
+
+suite('versioned defaults', () => {
+  test('a new cluster gets the latest defaults, and its spec is not written to', async () => {
+    const world = await aRunningCluster();
+    const { config } = configOf(world).mysql;
+    assert.equal(config['log_bin_trust_function_creators'], 'ON');
+    assert.doesNotMatch(String(config['sql_mode']), /NO_ENGINE_SUBSTITUTION/);
+    assert.deepEqual(world.cluster['spec'], {});
+  });
+
+  test('a setting in the spec replaces the default, in any spelling', async () => {
+    const config = { 'SQL-MODE': 'ANSI', log_bin_trust_function_creators: false };
+    assert.deepEqual(configOf(await aRunningCluster({ mysql: { config } })).mysql.config, config);
+  });
+
+  test('an earlier cluster keeps its defaults until its owner opts in', async () => {
+    const world = await anEarlierCluster();
+    assert.deepEqual(configOf(world).mysql.config, {});
+    const config = { log_bin_trust_function_creators: 'ON' };
+    world.spec({ mysql: { config } });
+    await converge(world);
+    assert.deepEqual(configOf(world).mysql.config, config);
+  });
+
+  for (const [kind, make] of [
+    ['a new', aRunningCluster],
+    ['an earlier', anEarlierCluster],
+  ] as const) {
+    test(`${kind} cluster keeps its defaults when its ConfigMap is deleted`, async () => {
+      const world = await make();
+      const before = configOf(world);
+      world.remove(CONFIG_MAPS, 'demo-config');
+      await converge(world);
+      assert.deepEqual(configOf(world), before);
+      assert.deepEqual(restarts(world), []);
+    });
+  }
+});
