@@ -1,16 +1,18 @@
 /** The real cluster of `npm test`: a client writes while the primary is killed and switched over. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import mysql from 'mysql2/promise';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../support/radondb-command.ts';
-import { steadyWriter } from '../support/steady-writer.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 
 describe('a cluster of three members under a writing client', { skip }, () => {
   let demo: DemoCluster;
-  let writer: Awaited<ReturnType<typeof steadyWriter>>;
+  let login: Login;
+  let writer: SteadyWriter;
 
   /** Waits for writes that are acknowledged after this call. */
   async function moreWrites() {
@@ -33,7 +35,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
 
   it('starts and accepts writes', async () => {
     await demo.whole();
-    const login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
     writer = await steadyWriter(login);
     await moreWrites();
   });
@@ -70,12 +72,17 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     const { members } = await demo.status();
     assert.equal(members.length, 3);
     const tables = [];
-    for (const { name } of members) {
-      const rows = await demo.sql('SELECT n FROM app.steady ORDER BY n', '--member', name);
-      const present = new Set(rows.split('\n').map(Number));
+    for (const { name, local } of members) {
+      const { user, password, database } = login;
+      const uri = `mysql://${local.mysqlAddress}`;
+      const connection = await mysql.createConnection({ uri, user, password, database });
+      const [rows] = await connection
+        .query('SELECT n FROM steady ORDER BY n')
+        .finally(() => connection.end());
+      const present = new Set(rows.map((row) => row.n));
       const lost = acknowledged.filter((n) => !present.has(n));
       assert.deepEqual(lost, [], `${name} lacks acknowledged rows`);
-      tables.push(rows);
+      tables.push([...present].join());
     }
     assert.equal(new Set(tables).size, 1, 'the members have different rows');
   });

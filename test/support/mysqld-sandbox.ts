@@ -1,6 +1,6 @@
-/** Real mysqlds for tests: free loopback ports, a temporary folder, passwords of their own, and a clean end whatever happens. */
+/** Real mysqlds for tests: free loopback ports, a temporary folder, and a clean end whatever happens. */
 import { execFile } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
@@ -15,6 +15,7 @@ import { createMysqldServer } from '@radondb/agent/mysqld/index';
 import type { Logger, MysqldServer, ReplicationSource } from '@radondb/agent/ports';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/scripts';
 import mysql, { type Connection } from 'mysql2/promise';
+import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';
 
 const run = promisify(execFile);
@@ -63,7 +64,7 @@ export interface MysqldSandbox {
   readonly credentials: AgentCredentials;
   /** A member without data. */
   member(name: string): Promise<SandboxMember>;
-  /** A member with an empty server that runs, closed. Made from one initialise, which takes seconds, by copying. */
+  /** A member with an empty server that runs, closed. Its data directory is a copy of a template. */
   running(name: string): Promise<SandboxMember>;
   /** A primary with `voters` acknowledging replicas, open to clients, W = voters. */
   cluster(names: readonly [string, ...string[]]): Promise<readonly SandboxMember[]>;
@@ -77,7 +78,7 @@ export async function openMysqldSandbox(
   options: { readonly log?: Logger; readonly myCnf?: readonly string[] } = {},
 ): Promise<MysqldSandbox> {
   const directory = await mkdtemp(path.join(tmpdir(), 'radondb-mysqld-'));
-  const credentials = makeCredentials();
+  const credentials = makeCredentials(await templateSecret());
   const tls = await makeCertificates(path.join(directory, 'tls'));
   const setpriv = (await findOnPath('setpriv', process.env))[0] ?? null;
   const servers: MysqldServer[] = [];
@@ -128,10 +129,11 @@ export async function openMysqldSandbox(
 
   let template: Promise<string> | null = null;
   const makeTemplate = async (): Promise<string> => {
-    const { server, directory: home } = await member('template');
-    await server.initialise(NEVER);
-    await rm(path.join(home, 'mysql', 'auto.cnf'), { force: true });
-    return path.join(home, 'mysql');
+    const { server, config, directory: home } = await member('template');
+    return await dataTemplate(config, credentials, async () => {
+      await server.initialise(NEVER);
+      return path.join(home, 'mysql');
+    });
   };
   const running = async (name: string): Promise<SandboxMember> => {
     template ??= makeTemplate();
@@ -187,16 +189,18 @@ export const DEADLINE_MS = 20_000;
 
 const SILENT: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 
-function makeCredentials(): AgentCredentials {
+function makeCredentials(secret: string): AgentCredentials {
+  const random = (user: string) =>
+    createHash('sha256').update(`${secret}${user}`).digest('base64url').slice(0, 12);
   // A quote and a backslash: whoever forgets to escape fails here.
-  const password = () => `${randomBytes(9).toString('base64url')}'\\"`;
+  const password = (user: string) => `${random(user)}'\\"`;
   return {
-    agent: { user: 'radondb_agent', password: password() },
+    agent: { user: 'radondb_agent', password: password('agent') },
     replication: {
       user: 'radondb_replication',
-      password: `${randomBytes(9).toString('base64url')}'"`,
+      password: `${random('replication')}'"`,
     },
-    application: { user: 'app', password: password(), database: 'shop' },
+    application: { user: 'app', password: password('app'), database: 'shop' },
   };
 }
 
