@@ -1,15 +1,15 @@
 /** Planned operations that are asked for by annotation. */
 export {
-  ANNOTATION_OF,
   DEFAULT_SWITCHOVER_MS,
   OPERATION_ANNOTATIONS,
-  OPERATIONS,
-  type OperationName,
   REMEMBERED_OPERATIONS,
 } from './operations/annotations.ts';
 export { readFencedMembers, writeFencedMembers } from './operations/fenced-members.ts';
 export {
+  ANNOTATION_OF,
   type BadRequest,
+  OPERATIONS,
+  type OperationName,
   type OperationRequest,
   readRequest,
   writeRequest,

@@ -22,25 +22,6 @@ export const OPERATION_ANNOTATIONS = Object.freeze({
   fencedMembers: 'radondb.com/fenced-members',
 });
 
-/** What is done once for each request and remembered in `status.operations`. Pausing is no operation but a state: `spec.paused`. */
-export const OPERATIONS = Object.freeze([
-  'switchover',
-  'restart',
-  'restart-member',
-  'rebuild',
-  'recover',
-] as const);
-export type OperationName = (typeof OPERATIONS)[number];
-
-/** Which annotation asks for an operation. */
-export const ANNOTATION_OF: Readonly<Record<OperationName, string>> = Object.freeze({
-  switchover: OPERATION_ANNOTATIONS.switchover,
-  restart: OPERATION_ANNOTATIONS.restart,
-  'restart-member': OPERATION_ANNOTATIONS.restartMember,
-  rebuild: OPERATION_ANNOTATIONS.rebuild,
-  recover: OPERATION_ANNOTATIONS.recover,
-});
-
 /** So many requests are remembered: an ID that is asked for again while it is among them is answered, not carried out. */
 export const REMEMBERED_OPERATIONS = 16;
 /** Unless the request says otherwise. Milliseconds. */

@@ -1,22 +1,71 @@
 /** What an annotation asks for, read and written in one place: the command line, Argo CD's actions and people write them, the controller reads them. */
 import { parseDurationMs } from '../duration.ts';
-import { ANNOTATION_OF, DEFAULT_SWITCHOVER_MS, type OperationName } from './annotations.ts';
+import { DEFAULT_SWITCHOVER_MS } from './annotations.ts';
+
+/** The `key=value` words that follow the ID in an operation's annotation. */
+interface Syntax<Arguments> {
+  /** Shown when an annotation is refused. */
+  readonly usage: string;
+  readonly keys: readonly string[];
+  /** @returns the arguments, or what is wrong with them */
+  read(values: ReadonlyMap<string, string>): Arguments | string;
+  write(given: Arguments): readonly string[];
+}
+
+const NO_ARGUMENTS: Syntax<object> = { usage: 'ID', keys: [], read: () => ({}), write: () => [] };
+
+const ONE_MEMBER: Syntax<{ readonly member: string }> = {
+  usage: 'ID member=MEMBER',
+  keys: ['member'],
+  read(values) {
+    const member = values.get('member');
+    return member === undefined ? 'names no member' : (memberProblem(member) ?? { member });
+  },
+  write: ({ member }) => [`member=${member}`],
+};
+
+/** `to` is null when the cluster chooses the member. */
+const SWITCHOVER: Syntax<{ readonly to: string | null; readonly timeoutMs: number }> = {
+  usage: 'ID, or ID to=MEMBER, or ID to=MEMBER timeout=10s',
+  keys: ['to', 'timeout'],
+  read(values) {
+    const to = values.get('to') ?? null;
+    const problem = to === null ? null : memberProblem(to);
+    if (problem !== null) return problem;
+    const timeoutMs = timeoutOf(values.get('timeout'));
+    if (timeoutMs === null) return 'has a timeout that is not between 1ms and 10m, as in 10s';
+    return { to, timeoutMs };
+  },
+  write: ({ to, timeoutMs }) => [
+    ...(to === null ? [] : [`to=${to}`]),
+    ...(timeoutMs === DEFAULT_SWITCHOVER_MS ? [] : [`timeout=${timeoutMs}ms`]),
+  ],
+};
+
+/** Every operation. The annotation `radondb.com/NAME` requests it. */
+const SYNTAX = {
+  switchover: SWITCHOVER,
+  restart: NO_ARGUMENTS,
+  'restart-member': ONE_MEMBER,
+  rebuild: ONE_MEMBER,
+  recover: ONE_MEMBER,
+} as const;
+
+export type OperationName = keyof typeof SYNTAX;
+
+/** Each runs once per request and is recorded in `status.operations`. */
+export const OPERATIONS = Object.freeze(Object.keys(SYNTAX)) as readonly OperationName[];
+
+export const ANNOTATION_OF = Object.freeze(
+  Object.fromEntries(OPERATIONS.map((name) => [name, `radondb.com/${name}`])),
+) as Readonly<Record<OperationName, string>>;
 
 /** The same request has the same ID and is carried out once, however often it is written. */
-export type OperationRequest =
-  | {
-      readonly operation: 'switchover';
-      readonly id: string;
-      /** Null: whichever member is best. */
-      readonly to: string | null;
-      readonly timeoutMs: number;
-    }
-  | { readonly operation: 'restart'; readonly id: string }
-  | {
-      readonly operation: 'restart-member' | 'rebuild' | 'recover';
-      readonly id: string;
-      readonly member: string;
-    };
+export type OperationRequest = {
+  [Name in OperationName]: { readonly operation: Name; readonly id: string } & Parameters<
+    (typeof SYNTAX)[Name]['write']
+  >[0];
+}[OperationName];
 
 /** An annotation that makes no sense; `problem` says what to write. */
 export interface BadRequest {
@@ -31,14 +80,6 @@ const ID = /^[A-Za-z0-9][A-Za-z0-9._:+-]*$/;
 const MEMBER = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const LONGEST_TIMEOUT_MS = 600_000;
 
-const FORMS: Readonly<Record<OperationName, string>> = Object.freeze({
-  switchover: 'ID, or ID to=MEMBER, or ID to=MEMBER timeout=10s',
-  restart: 'ID',
-  'restart-member': 'ID member=MEMBER',
-  rebuild: 'ID member=MEMBER',
-  recover: 'ID member=MEMBER',
-});
-
 /** @returns null when nothing is asked for: the annotation is absent or empty */
 export function readRequest(
   operation: OperationName,
@@ -49,49 +90,34 @@ export function readRequest(
   // It goes into the pods' template as it is: every text means a restart.
   if (operation === 'restart') return { operation, id: text.slice(0, LONGEST_ID) };
   const [id = '', ...words] = text.split(/\s+/);
+  const syntax: Syntax<object> = SYNTAX[operation];
   const bad = (problem: string): BadRequest => ({
     operation,
     id: id.slice(0, LONGEST_ID),
-    problem: `The annotation ${ANNOTATION_OF[operation]} ${problem}. It must be ${FORMS[operation]}, where ID is new for each request: a time will do.`,
+    problem: `The annotation ${ANNOTATION_OF[operation]} ${problem}. It must be ${syntax.usage}, where ID is new for each request: a time will do.`,
   });
   if (id.length > LONGEST_ID || !ID.test(id))
     return bad(`does not begin with an ID of at most ${LONGEST_ID} letters, digits and . _ : + -`);
   const values = new Map<string, string>();
   for (const word of words) {
     const [, key = '', value = ''] = /^([a-z]+)=(.+)$/.exec(word) ?? [];
-    const known = operation === 'switchover' ? ['to', 'timeout'] : ['member'];
-    if (!known.includes(key) || values.has(key))
+    if (!syntax.keys.includes(key) || values.has(key))
       return bad(`has ${JSON.stringify(word.slice(0, 80))} in it`);
     values.set(key, value);
   }
-  const member = values.get(operation === 'switchover' ? 'to' : 'member');
-  if (member !== undefined && !MEMBER.test(member))
-    return bad(`names ${JSON.stringify(member.slice(0, 80))}, which is no name of a member`);
-  if (operation === 'switchover') {
-    const timeoutMs = timeoutOf(values.get('timeout'));
-    if (timeoutMs === null) return bad('has a timeout that is not between 1ms and 10m, as in 10s');
-    return { operation, id, to: member ?? null, timeoutMs };
-  }
-  return member === undefined ? bad('names no member') : { operation, id, member };
+  const given = syntax.read(values);
+  return typeof given === 'string' ? bad(given) : ({ operation, id, ...given } as OperationRequest);
 }
 
 /** The annotation's value that `readRequest` reads back. */
 export function writeRequest(request: OperationRequest): string {
-  const { operation, id } = request;
-  switch (operation) {
-    case 'switchover':
-      return [
-        id,
-        ...(request.to === null ? [] : [`to=${request.to}`]),
-        ...(request.timeoutMs === DEFAULT_SWITCHOVER_MS ? [] : [`timeout=${request.timeoutMs}ms`]),
-      ].join(' ');
-    case 'restart':
-      return id;
-    case 'restart-member':
-    case 'rebuild':
-    case 'recover':
-      return `${id} member=${request.member}`;
-  }
+  const syntax: Syntax<object> = SYNTAX[request.operation];
+  return [request.id, ...syntax.write(request)].join(' ');
+}
+
+function memberProblem(name: string): string | null {
+  if (MEMBER.test(name)) return null;
+  return `names ${JSON.stringify(name.slice(0, 80))}, which is no name of a member`;
 }
 
 function timeoutOf(text: string | undefined): number | null {

@@ -2,6 +2,8 @@
  * What each command needs of RBAC: the one list that docs/reference/cli.md shows, `doctor` asks about, and a test runs the commands with. Rights marked as
  * optional make an answer better; without them the command says what it could not see.
  */
+import { OPERATIONS } from '@radondb/api/operations';
+
 export interface Right {
   readonly group: string;
   readonly resource: string;
@@ -28,10 +30,10 @@ const EVENTS: Right = { group: 'events.k8s.io', resource: 'events', verbs: ['lis
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
   status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
   explain: [read(['get'])],
-  switchover: [read(['get', 'patch'])],
-  restart: [read(['get', 'patch'])],
-  rebuild: [read(['get', 'patch'])],
-  recover: [read(['get', 'patch'])],
+  // Each operation has a command of its name; `restart` also restarts a single member.
+  ...Object.fromEntries(
+    OPERATIONS.filter((it) => it !== 'restart-member').map((it) => [it, [read(['get', 'patch'])]]),
+  ),
   fence: [read(['get', 'patch'])],
   unfence: [read(['get', 'patch'])],
   pause: [read(['get', 'patch'])],

@@ -103,7 +103,7 @@ suite('a switchover that is asked for by annotation', () => {
     };
     const { actions } = planMysqlCluster(old);
     assert.ok(
-      actions.some((it) => it.do === 'order-switchover'),
+      actions.some((it) => it.do === 'order-operation'),
       'it looks new from there',
     );
     await assert.rejects(applyActions(deps, old, actions, new AbortController().signal), {
@@ -156,7 +156,7 @@ suite('a switchover that is asked for by annotation', () => {
       for (let turn = 0; turn < 30; turn += 1) {
         const { actions } = await reconcileOnce(world);
         const orders = actions.filter((it) =>
-          ['order-switchover', 'delete-pod', 'switchover'].includes(it.do),
+          ['order-operation', 'delete-pod', 'switchover'].includes(it.do),
         );
         assert.ok(orders.length <= 1, `after ${turns}: ${JSON.stringify(orders)}`);
         world.settle();

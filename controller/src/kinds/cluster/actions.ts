@@ -4,7 +4,7 @@ import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import type { CertificateDecision } from '../../certificates/decide.ts';
 import type { ObjectToWrite, OwnerReference } from '../../runtime/kube-object.ts';
-import type { SwitchoverOrder } from './operations/plan.ts';
+import type { OperationOrder } from './operations/operation.ts';
 import type { DesiredObject } from './resources/model.ts';
 import type { SecretOwner } from './resources/secrets.ts';
 
@@ -103,18 +103,8 @@ export type Action =
   | { readonly do: 'fence'; readonly member: string; readonly fenced: boolean }
   /** `status.operations`: requests that were taken up, or have ended. */
   | { readonly do: 'store-operations'; readonly records: readonly OperationStatus[] }
-  /** A switchover that somebody asked for, and that stands in `records` as running. */
-  | {
-      readonly do: 'order-switchover';
-      readonly order: SwitchoverOrder;
-      readonly records: readonly OperationStatus[];
-    }
-  /** A rebuild that stands in `records` as running, and that the member does not know of. */
-  | {
-      readonly do: 'order-rebuild';
-      readonly record: OperationStatus;
-      readonly records: readonly OperationStatus[];
-    }
+  /** A call to an agent on behalf of an operation that is stored as Running. */
+  | { readonly do: 'order-operation'; readonly order: OperationOrder }
   | { readonly do: 'event'; readonly event: PlannedEvent };
 
 export interface Plan {

@@ -11,8 +11,7 @@ import { findForeign } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { type Observation, objectKey, secretTexts } from './observation.ts';
 import { targetOf } from './observe.ts';
-import { type OperationDeps, orderSwitchover, storeOperations } from './operations/carry-out.ts';
-import { orderRebuild } from './operations/order-rebuild.ts';
+import { orderOperation, storeOperations } from './operations/carry-out.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
 import type { DesiredObject } from './resources/model.ts';
 import {
@@ -32,12 +31,9 @@ const CONFIGURE_MS = 10_000;
 
 export interface ApplyDeps {
   readonly client: KubeWriter & Pick<KubeReader, 'get'>;
-  readonly members: Pick<
-    MemberClient,
-    'switchover' | 'configure' | 'setMembers' | 'fence' | 'rebuild'
-  >;
+  readonly members: MemberClient;
   readonly record: (event: PlannedEvent) => void;
-  readonly now: OperationDeps['now'];
+  readonly now: () => string;
 }
 
 interface Step {
@@ -118,17 +114,10 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return await fence(step, action.member, action.fenced);
     case 'store-operations':
       return await storeOperations(deps, step.observation.cluster, action.records, signal);
-    case 'order-switchover': {
-      const { order, records } = action;
-      const { cluster } = step.observation;
-      const target = targetOf(step.observation, order.from);
-      return await orderSwitchover(deps, { cluster, target, order, records }, signal);
-    }
-    case 'order-rebuild': {
-      const { record, records } = action;
-      const { cluster } = step.observation;
-      const target = targetOf(step.observation, record.member ?? '');
-      return await orderRebuild(deps, { cluster, target, record, records }, signal);
+    case 'order-operation': {
+      const target = targetOf(step.observation, action.order.member);
+      const context = { members: deps.members, target, signal, now: deps.now };
+      return await orderOperation(deps, step.observation.cluster, action.order, context);
     }
   }
 }

@@ -12,7 +12,8 @@ import {
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { type Kept, keptDecisions, namesOf } from './kept.ts';
 import { type Observation, recordOf } from './observation.ts';
-import { askedToRestart, type OperationsInput, planOperations } from './operations/plan.ts';
+import type { OperationsInput } from './operations/operation.ts';
+import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { planClaims, planObjects } from './plan-objects.ts';
 import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
@@ -71,24 +72,19 @@ export function planMysqlCluster(observation: Observation): Plan {
     pods: work.pods,
     unset: work.unset,
   });
-  const { records, switchover: order } = operations;
+  const { records, order } = operations;
   const asked: readonly Action[] =
     records === null
       ? []
       : [
           { do: 'store-operations', records },
           ...operations.events.map((it): Action => ({ do: 'event', event: it })),
-          ...(order === null ? [] : [{ do: 'order-switchover', order, records } as const]),
         ];
-  // Each writes down what has come of it: the list that the other one has is old by then.
-  const [rebuild] = order === null ? operations.rebuilds : [];
-  const rebuilds: readonly Action[] =
-    rebuild === undefined
-      ? []
-      : [{ do: 'order-rebuild', record: rebuild, records: operations.current }];
+  const calls: readonly Action[] = order === null ? [] : [{ do: 'order-operation', order }];
+  const changesPrimary = order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
-  const others = order === null ? work.actions : work.actions.filter(leavesPrimaryAlone);
-  const steps = [...others, ...asked, ...rebuilds];
+  const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
+  const steps = [...others, ...asked, ...calls];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
   const actions = [...steps, ...events, ...work.claims];
   const isBusy =
@@ -110,7 +106,7 @@ export function planMysqlCluster(observation: Observation): Plan {
       },
     }),
     // Who is primary now is to be seen as soon as it is said that a switchover is done.
-    requeueAfterMs: order !== null ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : STEADY_MS,
+    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : STEADY_MS,
   };
 }
 

@@ -19,10 +19,7 @@ const VOLATILE_EVERY_MS = 30_000;
 
 export interface MysqlClusterDeps extends ObserveDeps {
   readonly client: ApplyDeps['client'];
-  readonly members: Pick<
-    MemberClient,
-    'status' | 'switchover' | 'configure' | 'setMembers' | 'fence' | 'rebuild'
-  >;
+  readonly members: MemberClient;
   readonly events: EventRecorder<EventReason>;
   /** How many there are; default 1. */
   readonly clusters?: () => number;

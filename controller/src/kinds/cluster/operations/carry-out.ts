@@ -1,26 +1,19 @@
-/** Stores what was decided about planned operations, and orders a switchover once it is stored. */
+/** Stores `status.operations`, and then sends the call to an agent that is due. */
 import type { OperationStatus } from '@radondb/api';
-import {
-  type MemberClient,
-  MemberError,
-  type MemberTarget,
-} from '../../../agent-client/member-client.ts';
 import type { KubeObject, ObjectToWrite } from '../../../runtime/kube-object.ts';
 import type { KubeWriter } from '../../../runtime/ports.ts';
 import { MYSQL_CLUSTERS } from '../../../runtime/resources.ts';
 import type { PlannedEvent } from '../actions.ts';
-import type { SwitchoverOrder } from './plan.ts';
-import { ended, eventOf } from './record.ts';
-import { SWITCHOVER_GRACE_MS, switchedOver } from './settle.ts';
+import type { CallContext, OperationOrder } from './operation.ts';
+import { eventOf } from './record.ts';
+import { operationNamed } from './table.ts';
 
 /** Its own name: the rest of the status has another writer, which leaves this alone. */
 export const OPERATIONS_MANAGER = 'radondb-controller-operations';
 
 export interface OperationDeps {
   readonly client: Pick<KubeWriter, 'apply'>;
-  readonly members: Pick<MemberClient, 'switchover' | 'rebuild'>;
   readonly record: (event: PlannedEvent) => void;
-  readonly now: () => string;
 }
 
 /**
@@ -37,54 +30,22 @@ export async function storeOperations(
   await writeOperations(client, cluster, { records, resourceVersion }, signal);
 }
 
-/** Once. What an answer that was lost would have said is found out by `settle`. */
-export async function orderSwitchover(
+export async function orderOperation(
   deps: OperationDeps,
-  options: {
-    readonly cluster: KubeObject;
-    readonly target: MemberTarget | null;
-    readonly order: SwitchoverOrder;
-    /** As stored. */
-    readonly records: readonly OperationStatus[];
-  },
-  signal: AbortSignal,
+  cluster: KubeObject,
+  { record, request, records }: OperationOrder,
+  context: CallContext,
 ): Promise<void> {
-  const { cluster, target, order, records } = options;
-  const result = await carryOut(deps, target, order, signal);
-  if (result === null) return;
-  const all = records.map((it) => (it === order.record ? result : it));
-  await writeOperations(deps.client, cluster, { records: all }, signal);
-  const event = eventOf(result);
+  const { call, action } = operationNamed(request.operation);
+  const result = (await call?.send(record, request, context)) ?? record;
+  if (result === record) return;
+  const all = records.map((it) => (it === record ? result : it));
+  await writeOperations(deps.client, cluster, { records: all }, context.signal);
+  const event = eventOf(result, action);
   if (event !== null) deps.record(event);
 }
 
-/** @returns null: nobody knows yet what came of it */
-async function carryOut(
-  { members, now }: OperationDeps,
-  target: MemberTarget | null,
-  { record, from, to, timeoutMs }: SwitchoverOrder,
-  signal: AbortSignal,
-): Promise<OperationStatus | null> {
-  const over = (state: 'Refused' | 'Failed', message: string) =>
-    ended(record, state, message, { now: now() });
-  if (target === null) return over('Refused', `${from} cannot be reached: its pod has no address.`);
-  try {
-    const options = { signal, timeoutMs: timeoutMs + SWITCHOVER_GRACE_MS };
-    const answer = await members.switchover(target, { to, timeoutMs }, options);
-    return switchedOver(
-      { ...record, from: answer.from },
-      { ...answer, shutMs: answer.writesShutMs },
-      now(),
-    );
-  } catch (error) {
-    signal.throwIfAborted();
-    if (!(error instanceof MemberError)) return null;
-    const isNo = ['REFUSED', 'NOT_PRIMARY', 'NOT_LEADER', 'FORBIDDEN', 'NOT_FOUND'];
-    return isNo.includes(error.code) ? over('Refused', error.message) : null;
-  }
-}
-
-export async function writeOperations(
+async function writeOperations(
   client: Pick<KubeWriter, 'apply'>,
   { apiVersion, kind, metadata }: KubeObject,
   {

@@ -1,59 +1,29 @@
-/** Planned operations asked for by annotation: what is taken up, what has come of what was taken up. Pure. */
+/** Starts the operations that annotations request, and polls those that are running. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import {
+  type BadRequest,
   type MysqlClusterStatus,
   OPERATIONS,
-  type OperationName,
   type OperationRequest,
   type OperationStatus,
   REMEMBERED_OPERATIONS,
   readRequest,
 } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
 import type { KubeObject } from '../../../runtime/kube-object.ts';
 import type { PlannedEvent } from '../actions.ts';
-import type { PodFacts } from '../pod-facts.ts';
-import type { RolloutStep } from '../rollout.ts';
-import { isToBeAsked } from './rebuild.ts';
-import { eventOf, warningOf } from './record.ts';
-import { settle } from './settle.ts';
-import { takeUp } from './take-up.ts';
-
-export interface OperationsInput {
-  readonly cluster: KubeObject;
-  readonly nowMs: number;
-  /** RFC 3339. */
-  readonly now: string;
-  readonly view: ClusterView;
-  /** Voters and readers. */
-  readonly members: readonly string[];
-  readonly voters: readonly string[];
-  readonly pods: readonly PodFacts[];
-  /** Null: it has not come to restarts. */
-  readonly rollout: RolloutStep | null;
-  readonly isPaused: boolean;
-  readonly isValid: boolean;
-  /** ID of the recovery that this incarnation of the cluster began with; null: none, or it is about to begin. */
-  readonly recovery: string | null;
-}
-
-export interface SwitchoverOrder {
-  readonly record: OperationStatus;
-  readonly from: string;
-  readonly to: string | null;
-  readonly timeoutMs: number;
-}
+import type { OperationOrder, OperationsInput } from './operation.ts';
+import { ended, eventOf, warningOf } from './record.ts';
+import { isOperationName, operationNamed } from './table.ts';
 
 export interface OperationsPlan {
   /** `status.operations` as it should be; null: as it is. */
   readonly records: readonly OperationStatus[] | null;
   readonly events: readonly PlannedEvent[];
-  /** To be carried out once `records` is stored, so that nobody takes it up a second time. */
-  readonly switchover: SwitchoverOrder | null;
-  /** As stored by then: all that are remembered. */
-  readonly current: readonly OperationStatus[];
-  /** Of `current`: rebuilds that their members are to be asked for, perhaps again. */
-  readonly rebuilds: readonly OperationStatus[];
+  /**
+   * Sent once `records` is stored, so that no controller starts the operation a second time.
+   * There is one at most, because each call writes the whole list back.
+   */
+  readonly order: OperationOrder | null;
   readonly isBusy: boolean;
 }
 
@@ -73,40 +43,71 @@ export function askedToRestart(cluster: KubeObject): ReadonlySet<string> {
 /** @param due a recovery that `ha.quorumLossPolicy` asks for now */
 export function planOperations(input: OperationsInput, due?: OperationStatus): OperationsPlan {
   const before = recordsOf(input.cluster);
-  const settled = before.map((record) =>
-    record.state === 'Running' ? settle(record, requestOf(input, record.operation), input) : record,
+  const requests = OPERATIONS.flatMap(
+    (name) => readRequest(name, input.cluster.metadata.annotations) ?? [],
   );
-  const taken: OperationStatus[] = [];
-  let switchover: SwitchoverOrder | null = null;
-  for (const operation of OPERATIONS) {
-    const request = readRequest(operation, input.cluster.metadata.annotations);
-    if (request === null || isKnown(settled, request)) continue;
-    // One after the other: two that change the primary would get in each other's way.
-    // What is under way where the majority is lost would never end.
-    const isAlone = operation === 'restart' || operation === 'recover';
-    const isExclusive = !isAlone && !('problem' in request);
-    if (isExclusive && [...settled, ...taken].some((it) => isInTheWay(it, operation))) continue;
-    const record = takeUp(request, input);
-    taken.unshift(record);
-    if (record.operation !== 'switchover' || record.state !== 'Running') continue;
-    if ('problem' in request || request.operation !== 'switchover') continue;
-    const { to, timeoutMs } = request;
-    switchover = { record, from: record.from ?? '', to, timeoutMs };
+  const valid = requests.flatMap((it) => ('problem' in it ? [] : [it]));
+  const polled = before.map((it) => (isRunning(it) ? poll(it, valid, input) : it));
+  const started: OperationStatus[] = [];
+  for (const request of requests) {
+    if (isKnown(polled, request)) continue;
+    const running = [...polled, ...started].filter(isRunning);
+    const operation = operationNamed(request.operation);
+    if (!('problem' in request) && running.some((it) => operation.conflictsWith(it))) continue;
+    started.unshift(start(request, input));
   }
-  const isOverruled = taken.some(({ operation }) => operation === 'recover');
-  const begun = due === undefined || isOverruled || isKnown(settled, due) ? [] : [due];
-  const all = remembered([...begun, ...taken, ...settled], input.cluster);
+  const isOverruled = started.some(({ operation }) => operation === 'recover');
+  const begun = due === undefined || isOverruled || isKnown(polled, due) ? [] : [due];
+  const all = remembered([...begun, ...started, ...polled], requests);
+  const orders = valid.flatMap((request): readonly OperationOrder[] => {
+    const record = all.find((it) => isRunning(it) && isKnown([it], request));
+    const { call } = operationNamed(request.operation);
+    if (record === undefined || call === undefined) return [];
+    const member = call.recipient(record, started.includes(record), input);
+    if (member === null) return [];
+    return [{ member, changesPrimary: call.changesPrimary, record, request, records: all }];
+  });
   return {
     records: isDeepStrictEqual(all, before) ? null : all,
-    events: [...taken, ...settled]
+    events: [...started, ...polled]
       .filter((record) => !before.includes(record))
-      .flatMap((record) => eventOf(record) ?? [])
+      .flatMap((record) => eventOf(record, actionOf(record)) ?? [])
       .concat(begun.map(warningOf)),
-    switchover,
-    current: all,
-    rebuilds: all.filter((it) => isToBeAsked(it, input)),
-    isBusy: all.some(({ state }) => state === 'Running'),
+    order: orders.find(({ changesPrimary }) => changesPrimary) ?? orders[0] ?? null,
+    isBusy: all.some(isRunning),
   };
+}
+
+function start(request: OperationRequest | BadRequest, input: OperationsInput): OperationStatus {
+  const { operation, id } = request;
+  const member = 'member' in request ? request.member : 'to' in request ? request.to : null;
+  const base = { operation, id, ...(member === null ? {} : { member }), startedAt: input.now };
+  const refused = (message: string): OperationStatus => {
+    return { ...base, state: 'Refused', message, finishedAt: input.now };
+  };
+  if ('problem' in request) return refused(request.problem);
+  const refusal = operationNamed(operation).validate(request, input);
+  if (refusal !== null) return refused(refusal);
+  return { ...base, state: 'Running', ...operationNamed(operation).start(request, input) };
+}
+
+function poll(
+  record: OperationStatus,
+  requests: readonly OperationRequest[],
+  input: OperationsInput,
+): OperationStatus {
+  if (!isOperationName(record.operation))
+    return ended(record, 'Failed', 'This version does not know the operation.', input);
+  const request = requests.find((it) => isKnown([record], it)) ?? null;
+  return operationNamed(record.operation).poll(record, request, input);
+}
+
+function actionOf({ operation }: OperationStatus): string {
+  return isOperationName(operation) ? operationNamed(operation).action : 'Operate';
+}
+
+function isRunning({ state }: OperationStatus): boolean {
+  return state === 'Running';
 }
 
 function isKnown(
@@ -116,26 +117,11 @@ function isKnown(
   return records.some((record) => record.operation === operation && record.id === id);
 }
 
-/** A clone takes its time and leaves the primary alone: only another rebuild waits for it. Restarts of others wait by themselves. */
-function isInTheWay({ operation, state }: OperationStatus, next: OperationName): boolean {
-  if (state !== 'Running' || operation === 'restart') return false;
-  return operation !== 'rebuild' || next === 'rebuild';
-}
-
-/** What the annotation asks for now, as far as it makes sense. */
-function requestOf({ cluster }: OperationsInput, operation: string): OperationRequest | null {
-  const known = OPERATIONS.find((it): it is OperationName => it === operation);
-  if (known === undefined) return null;
-  const request = readRequest(known, cluster.metadata.annotations);
-  return request === null || 'problem' in request ? null : request;
-}
-
 /** The newest. Never forgotten is what runs; what its annotation still asks for, which would be carried out again; and the last recovery, which may have lost writes. */
 function remembered(
   records: readonly OperationStatus[],
-  { metadata }: KubeObject,
+  requests: readonly (OperationRequest | BadRequest)[],
 ): readonly OperationStatus[] {
-  const requests = OPERATIONS.flatMap((it) => readRequest(it, metadata.annotations) ?? []);
   const loss = records.find(({ operation, state }) => operation === 'recover' && state === 'Done');
   const lasting = records.filter(
     (record) =>

@@ -8,7 +8,7 @@ import {
   type OperationStatus,
   parseDurationMs,
 } from '@radondb/api';
-import type { OperationsInput } from './plan.ts';
+import type { OperationsInput } from './operation.ts';
 import { lastEpoch } from './recover.ts';
 import { BY_POLICY, hasMajority, mayDegrade, runningRecovery } from './recovery-request.ts';
 import { chooseSurvivor } from './survivor.ts';

@@ -1,10 +1,12 @@
 /**
  * A replica's data replaced by a clone of the primary's. Its agent decides whether an acknowledged write would depend on it (agent/src/member/rebuild.ts)
- * and does each ID once: so it is asked until its report names the ID, whatever was lost on the way or forgotten by a newer epoch. Pure.
+ * and does each ID once: so it is asked until its report names the ID, whatever was lost on the way or forgotten by a newer epoch.
  */
-import type { OperationRequest, OperationStatus } from '@radondb/api';
+import type { OperationStatus } from '@radondb/api';
 import { type ClusterView, describeMembers } from '@radondb/api/status/view';
-import type { OperationsInput } from './plan.ts';
+import { MemberError } from '../../../agent-client/member-client.ts';
+import { again, commonRefusal, mayChangePrimary, suspended } from './checks.ts';
+import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
 
 /** Nobody has heard of it by then: it is given up. Milliseconds. */
@@ -12,10 +14,25 @@ const TAKEN_UP_WITHIN_MS = 60_000;
 /** The clone of the largest data. Milliseconds. */
 const LONGEST_MS = 24 * 3_600_000;
 
-export const again = 'then ask again with another ID';
+/** The agent asks its peers, and gives them time to be in sync. Milliseconds. */
+const ANSWER_MS = 12_000;
+const IS_NO: readonly string[] = ['REFUSED', 'FORBIDDEN', 'NOT_FOUND', 'PROTOCOL'];
+
+type Request = RequestOf<'rebuild'>;
+
+export const rebuild: Operation<Request> = {
+  action: 'Rebuild',
+  conflictsWith: (running) => running.operation === 'rebuild' || mayChangePrimary(running),
+  validate: ({ member }, input) => commonRefusal(member, input) ?? refusal(member, input),
+  start: ({ member }, { view }) => ({
+    message: `${member} is asked to take a clone of ${view.log?.primary}.`,
+  }),
+  poll,
+  call: { changesPrimary: false, recipient, send },
+};
 
 /** What can be told at once, before its agent is asked. */
-export function whyNoRebuild(member: string, { view, members }: OperationsInput): string | null {
+function refusal(member: string, { view, members }: OperationsInput): string | null {
   const { log, open } = view;
   if (!open || log === null || log.primary === null)
     return `No primary is open that ${member} could be cloned from: see the condition Available, wait, ${again}.`;
@@ -38,22 +55,40 @@ export function whyNoRebuild(member: string, { view, members }: OperationsInput)
   return null;
 }
 
-/** It runs, and the member's report does not name it. */
-export function isToBeAsked(
-  { operation, state, member, id }: OperationStatus,
+/** The member is asked again until its report names the ID. */
+function recipient(
+  { member = '', id }: OperationStatus,
+  _isNew: boolean,
   { view, isPaused, isValid }: OperationsInput,
-): boolean {
-  if (operation !== 'rebuild' || state !== 'Running' || isPaused || !isValid) return false;
-  const report = view.members.get(member ?? '') ?? null;
-  return report !== null && report.rebuild !== undefined && report.rebuild?.id !== id;
+): string | null {
+  const known = view.members.get(member)?.rebuild;
+  return isPaused || !isValid || known === undefined || known?.id === id ? null : member;
 }
 
-export function settleRebuild(
+async function send(
   record: OperationStatus,
-  request: OperationRequest | null,
+  _request: Request,
+  { members, target, signal, now }: CallContext,
+): Promise<OperationStatus> {
+  if (target === null) return record;
+  try {
+    await members.rebuild(target, { id: record.id }, { signal, timeoutMs: ANSWER_MS });
+    return record.acceptedAt === undefined ? { ...record, acceptedAt: now() } : record;
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof MemberError && IS_NO.includes(error.code))) return record;
+    // It was begun once, and a newer epoch has ended it: what stands in its way now may go away.
+    if (record.acceptedAt !== undefined) return saying(record, `Waits: ${error.message}.`);
+    return ended(record, 'Refused', `${error.message}; ${again}.`, { now: now() });
+  }
+}
+
+function poll(
+  record: OperationStatus,
+  request: Request | null,
   input: OperationsInput,
 ): OperationStatus {
-  const { view, members, nowMs, isPaused, isValid } = input;
+  const { view, members, nowMs } = input;
   const { member = '', id, acceptedAt } = record;
   const over = (state: 'Done' | 'Refused' | 'Failed', message: string): OperationStatus =>
     ended(record, state, message, input);
@@ -68,7 +103,7 @@ export function settleRebuild(
       `${member} has a new copy of the data, follows ${view.log?.primary}${role}.`,
     );
   }
-  if (request?.id !== id && known !== 'done') {
+  if (request === null && known !== 'done') {
     return acceptedAt === undefined
       ? over('Refused', 'It was withdrawn before it began.')
       : over('Failed', `It was withdrawn: it is not begun again. ${progressOf(member, view)}.`);
@@ -78,8 +113,8 @@ export function settleRebuild(
     return over('Failed', `It has not ended within a day. ${progressOf(member, view)}; ${again}.`);
   if (acceptedAt === undefined && known === null && passedMs > TAKEN_UP_WITHIN_MS)
     return over('Failed', `Nobody has heard of it. ${progressOf(member, view)}; ${again}.`);
-  if (!isValid) return saying(record, 'Waits: the stored spec is not valid (condition Stalled).');
-  if (isPaused) return saying(record, 'Waits: spec.paused is true (kubectl radondb resume).');
+  const waiting = suspended(record, input);
+  if (waiting !== null) return waiting;
   if (known === null && acceptedAt === undefined) return record;
   return saying(record, `${progressOf(member, view)}.`);
 }

@@ -15,17 +15,10 @@ export function ended(
   return { ...record, state, message, finishedAt: now };
 }
 
-const ACTION_OF: Readonly<Record<string, string>> = Object.freeze({
-  switchover: 'Switchover',
-  rebuild: 'Rebuild',
-  recover: 'Recover',
-});
-
 /** Of one that has ended. */
-export function eventOf(record: OperationStatus): PlannedEvent | null {
+export function eventOf(record: OperationStatus, action: string): PlannedEvent | null {
   const { operation, id, state, message } = record;
   const note = `${operation} ${id}: ${message}`;
-  const action = ACTION_OF[operation] ?? 'Restart';
   switch (state) {
     case 'Running':
       return null;

@@ -12,8 +12,8 @@ import {
   unionGtids,
 } from '@radondb/api';
 import { describeMembers, quorumOf } from '@radondb/api/status/view';
-import type { OperationsInput } from './plan.ts';
-import { again } from './rebuild.ts';
+import { again, commonRefusal, suspended } from './checks.ts';
+import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
 import { isStillAsked, whyTakenBack } from './recovery-request.ts';
 
@@ -23,8 +23,17 @@ const MAY_STILL_ELECT_MS = 30_000;
 /** A mysqld that has not started by then is given up (agent/src/mysqld). Milliseconds. */
 const GIVEN_UP_MS = 900_000;
 
-/** What can be told at once. */
-export function whyNoRecovery(member: string, input: OperationsInput): string | null {
+export const recover: Operation<RequestOf<'recover'>> = {
+  action: 'Recover',
+  // Without a majority, an operation that is already running would never end.
+  conflictsWith: () => false,
+  validate: ({ member }, input) => commonRefusal(member, input) ?? refusal(member, input),
+  start: (_request, input) => ({ message: 'All members stop first.', epoch: lastEpoch(input) }),
+  // quorumLossPolicy starts recoveries that have no annotation, so isStillAsked() decides.
+  poll: (record, _request, input) => poll(record, input),
+};
+
+function refusal(member: string, input: OperationsInput): string | null {
   const { view, cluster, nowMs, voters } = input;
   const status = cluster['status'] as MysqlClusterStatus | undefined;
   if (view.open)
@@ -96,9 +105,9 @@ export function lastEpoch({ view, cluster }: Pick<OperationsInput, 'view' | 'clu
   );
 }
 
-export function settleRecovery(record: OperationStatus, input: OperationsInput): OperationStatus {
+function poll(record: OperationStatus, input: OperationsInput): OperationStatus {
   const { member = '', epoch = 0 } = record;
-  const { view, isPaused, isValid, recovery, pods, voters } = input;
+  const { view, recovery, pods, voters } = input;
   const isBegun = recovery === record.id;
   if (isBegun && view.open && (view.log?.epoch ?? 0) > epoch) {
     const others = voters.filter((name) => name !== member);
@@ -128,8 +137,8 @@ export function settleRecovery(record: OperationStatus, input: OperationsInput):
         : 'Another request has taken its place, or it was withdrawn before anything was changed: the members start again as they were.',
       input,
     );
-  if (!isValid) return saying(record, 'Waits: the stored spec is not valid (condition Stalled).');
-  if (isPaused) return saying(record, 'Waits: spec.paused is true (kubectl radondb resume).');
+  const waiting = suspended(record, input);
+  if (waiting !== null) return waiting;
   if (isBegun)
     return saying(
       record,

@@ -1,0 +1,83 @@
+/** Restarts of all members or of one. The rollout performs them; these operations track it. Pure. */
+import type { OperationRequest, OperationStatus } from '@radondb/api';
+import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
+import type { Operation, OperationsInput, RequestOf } from './operation.ts';
+import { ended, saying } from './record.ts';
+
+export const restart: Operation<RequestOf<'restart'>> = {
+  action: 'Restart',
+  conflictsWith: () => false,
+  // The ID is part of the pod template, so it takes effect as soon as reconciliation resumes.
+  validate: () => null,
+  start: () => ({ message: 'Members restart in turn.' }),
+  poll: pollRestart,
+};
+
+export const restartMember: Operation<RequestOf<'restart-member'>> = {
+  action: 'Restart',
+  conflictsWith: mayChangePrimary,
+  validate: ({ member }, input) =>
+    commonRefusal(member, input) ??
+    (input.pods.some(({ name, isTerminating }) => name === member && !isTerminating)
+      ? null
+      : `${member} has no pod now that could be restarted: it starts anew anyway.`),
+  start: ({ member }, { pods }) => ({
+    message: `${member} restarts.`,
+    podUid: pods.find(({ name }) => name === member)?.uid ?? '',
+  }),
+  poll: pollMember,
+};
+
+function pollRestart(
+  record: OperationStatus,
+  request: OperationRequest | null,
+  input: OperationsInput,
+): OperationStatus {
+  const { rollout } = input;
+  if (request === null)
+    return ended(
+      record,
+      'Failed',
+      'Another request has taken its place, or it was withdrawn.',
+      input,
+    );
+  const waiting = suspended(record, input);
+  if (waiting !== null) return waiting;
+  if (rollout?.kind === 'done')
+    return ended(record, 'Done', 'All members have been restarted.', input);
+  return saying(record, `Members restart in turn. ${progressOf(input)}`.trim());
+}
+
+function pollMember(
+  record: OperationStatus,
+  request: OperationRequest | null,
+  input: OperationsInput,
+): OperationStatus {
+  const { pods, view } = input;
+  const member = record.member ?? '';
+  const pod = pods.find(({ name }) => name === member);
+  if (pod === undefined || pod.uid !== record.podUid) {
+    return view.ready.includes(member)
+      ? ended(record, 'Done', `${member} has been restarted.`, input)
+      : saying(record, `${member} is on its way back.`);
+  }
+  if (pod.isTerminating) return saying(record, `${member} stops.`);
+  if (request === null) return ended(record, 'Refused', 'It was withdrawn before it began.', input);
+  const waiting = suspended(record, input);
+  if (waiting !== null) return waiting;
+  return saying(record, progressOf(input) || `${member} restarts.`);
+}
+
+function progressOf({ rollout }: OperationsInput): string {
+  switch (rollout?.kind) {
+    case 'wait':
+      return `The next restart waits: ${rollout.why}.`;
+    case 'delete':
+      return `Now: ${rollout.pod.name}.`;
+    case 'switchover':
+      return `${rollout.from} hands over first.`;
+    case 'done':
+    case undefined:
+      return '';
+  }
+}

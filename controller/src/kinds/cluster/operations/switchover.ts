@@ -1,0 +1,119 @@
+/**
+ * A planned change of primary. It is ordered once and never repeated: if the agent's answer is
+ * lost, the members' log shows the outcome.
+ */
+import type { FailoverRecord, OperationStatus } from '@radondb/api';
+import { MemberError } from '../../../agent-client/member-client.ts';
+import { again, commonRefusal, mayChangePrimary } from './checks.ts';
+import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
+import { ended } from './record.ts';
+
+type Request = RequestOf<'switchover'>;
+
+/** An agent prepares for so long before it shuts writes, and again for the next epoch to open. Milliseconds. */
+const SWITCHOVER_GRACE_MS = 20_000;
+const LONGEST_SWITCHOVER_MS = 600_000;
+
+export const switchover: Operation<Request> = {
+  action: 'Switchover',
+  conflictsWith: mayChangePrimary,
+  validate: ({ to }, input) => commonRefusal(to, input) ?? refusal(to, input),
+  start: (_request, { view: { log } }) => ({
+    message: `${log?.primary} hands over.`,
+    from: log?.primary ?? '',
+    epoch: log?.epoch ?? 0,
+  }),
+  poll,
+  call: {
+    changesPrimary: true,
+    recipient: ({ from = '' }, isNew) => (isNew ? from : null),
+    send,
+  },
+};
+
+function refusal(member: string | null, { view, voters }: OperationsInput): string | null {
+  if (member !== null && !voters.includes(member))
+    return `${member} is a reader and never primary: it must be one of ${voters.join(', ')}.`;
+  const { log, open } = view;
+  if (!open || log === null || log.primary === null)
+    return `No primary is open that could hand over: see the condition Available, wait, ${again}.`;
+  if (log.primary === member) return `${member} is the primary already.`;
+  if (voters.length === 1) return 'There is no other member to hand over to.';
+  return null;
+}
+
+async function send(
+  record: OperationStatus,
+  { to, timeoutMs }: Request,
+  { members, target, signal, now }: CallContext,
+): Promise<OperationStatus> {
+  const refused = (message: string) => ended(record, 'Refused', message, { now: now() });
+  if (target === null) return refused(`${record.from} cannot be reached: its pod has no address.`);
+  try {
+    const options = { signal, timeoutMs: timeoutMs + SWITCHOVER_GRACE_MS };
+    const answer = await members.switchover(target, { to, timeoutMs }, options);
+    return switchedOver(
+      { ...record, from: answer.from },
+      { ...answer, shutMs: answer.writesShutMs },
+      now(),
+    );
+  } catch (error) {
+    signal.throwIfAborted();
+    if (!(error instanceof MemberError)) return record;
+    const isNo = ['REFUSED', 'NOT_PRIMARY', 'NOT_LEADER', 'FORBIDDEN', 'NOT_FOUND'];
+    return isNo.includes(error.code) ? refused(error.message) : record;
+  }
+}
+
+function poll(
+  record: OperationStatus,
+  request: Request | null,
+  input: OperationsInput,
+): OperationStatus {
+  const { view, nowMs } = input;
+  const { log, open } = view;
+  const epoch = record.epoch ?? 0;
+  if (open && log !== null && log.primary !== null && log.epoch > epoch) {
+    const change = changeAfter(input, epoch);
+    if (log.primary === record.from)
+      return ended(record, 'Failed', `${record.from} is primary again: ${retry}`, input);
+    if (change !== null && change.kind !== 'switchover') {
+      const message = `${record.from} failed before it handed over, and ${log.primary} took over: ${change.cause}`;
+      return ended({ ...record, to: log.primary, epoch: log.epoch }, 'Failed', message, input);
+    }
+    const shutMs = change?.openedAtMs == null ? null : change.openedAtMs - change.noticedAtMs;
+    return switchedOver(record, { to: log.primary, epoch: log.epoch, shutMs }, input.now);
+  }
+  const untilMs =
+    Date.parse(record.startedAt) +
+    (request?.timeoutMs ?? LONGEST_SWITCHOVER_MS) +
+    SWITCHOVER_GRACE_MS;
+  if (nowMs < untilMs) return record;
+  const message = open
+    ? `${record.from} has not handed over in time and is primary still: ${retry}`
+    : 'No primary has opened since: see the condition Available.';
+  return ended(record, 'Failed', message, input);
+}
+
+const retry = 'see its log (kubectl radondb logs), then ask again with another ID.';
+
+/** The change of primary that followed the epoch. */
+function changeAfter({ view }: OperationsInput, epoch: number): FailoverRecord | null {
+  const all = [...view.members.values()].flatMap((report) => report?.failovers ?? []);
+  return all.find((it) => it.epoch === epoch + 1 && it.openedAtMs !== null) ?? null;
+}
+
+function switchedOver(
+  record: OperationStatus,
+  done: { readonly to: string; readonly epoch: number; readonly shutMs: number | null },
+  now: string,
+): OperationStatus {
+  const { to, epoch, shutMs } = done;
+  const ms = shutMs === null ? null : Math.max(0, Math.round(shutMs));
+  const shut = ms === null ? '' : `, writes were shut for ${ms} ms`;
+  return {
+    ...{ ...record, state: 'Done', to, epoch, finishedAt: now },
+    message: `${record.from} → ${to}, epoch ${epoch}${shut}`,
+    ...(ms === null ? {} : { writesShutMs: ms }),
+  };
+}
