@@ -15,8 +15,6 @@ import { podMyCnf } from './config/pod-config.ts';
 import { Settings as MysqldSettings, withSettings } from './config/settings.ts';
 import { keepStarted } from './config/started-with.ts';
 import { MemberFile } from './disk/member-file.ts';
-import { keepPodRoles } from './kube/pod-roles.ts';
-import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
 
@@ -97,6 +95,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const server = createMysqldServer(config, credentials, log);
   const agent = new Agent({
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
+    identity: pod?.identity ?? null,
     ...(living === null ? {} : { settings: living }),
   });
   const stop = new AbortController();
@@ -108,21 +107,6 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   });
   const failed = raft.failed;
   const running = agent.run(stop.signal);
-  const identity = pod?.identity ?? null;
-  const routing =
-    identity === null
-      ? Promise.resolve()
-      : Promise.all([
-          keepPodRoles({
-            ...{ cluster, routes: agent.routes, member: config.member },
-            holdsLease: () => agent.holdsLease,
-            ...{ identity, log, signal: stop.signal },
-          }),
-          keepSilentPodsOut({
-            silent: () => agent.silentToPrimary(),
-            ...{ identity, log, signal: stop.signal },
-          }),
-        ]);
   const end = await Promise.race([asked, failed, running.then(() => 'stop' as const)]);
   if (typeof end !== 'string') {
     log.fatal({ error: end.message }, 'the raft log failed: this process must not go on');
@@ -133,7 +117,6 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   await agent.stop(end === 'switchover');
   stop.abort(new Error('the agent stops'));
   await running;
-  await routing;
   await raft.close();
   return 0;
 }

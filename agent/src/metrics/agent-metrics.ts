@@ -6,6 +6,7 @@
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { ProxyCounters } from '../proxy/proxy.ts';
+import type { TaskStatus } from '../runtime/supervisor.ts';
 import { METRICS, type MetricKey } from './names.ts';
 
 /** What the report does not say. What is left out or null is not exported. */
@@ -21,6 +22,7 @@ export interface AgentMetricsExtra {
   readonly unsafeCommits?: number;
   /** Starts of mysqld after the first. */
   readonly mysqldRestarts?: number;
+  readonly tasks?: readonly TaskStatus[];
   readonly proxies?: { readonly primary: ProxyCounters; readonly replicas: ProxyCounters };
 }
 
@@ -123,6 +125,9 @@ class ReportedMetrics implements AgentMetrics {
       ]);
     }
     if (extra.proxies !== undefined) this.#proxies(extra.proxies);
+    const taskFailures = this.#counterOf('taskFailures', ['task']);
+    taskFailures.reset();
+    for (const { name, failures } of extra.tasks ?? []) taskFailures.inc({ task: name }, failures);
   }
 
   #proxies(proxies: Readonly<Record<string, ProxyCounters>>): void {

@@ -73,6 +73,10 @@ export const METRICS = Object.freeze({
     'radondb_proxy_moved_total',
     'Sessions that went on on the next primary after a switchover, by proxy.',
   ],
+  taskFailures: [
+    'radondb_task_failures_total',
+    "Failures of the agent's background tasks, by task. A failed task is restarted.",
+  ],
   eventLoop: [
     'radondb_event_loop_delay_seconds',
     "Quantiles of the delay of the agent's event loop.",

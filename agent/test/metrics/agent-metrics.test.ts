@@ -95,7 +95,8 @@ test('every name that is documented is exported, and no other', async () => {
   const metrics = createAgentMetrics();
   const findings = [{ type: 'Errant', status: 'True', reason: 'Void', message: '' }] as const;
   const failovers = [aFailover({})];
-  metrics.update(aReport({ mysql, findings, failovers }), extra);
+  const tasks = [{ name: 'example', failures: 0, error: null }];
+  metrics.update(aReport({ mysql, findings, failovers }), { ...extra, tasks });
   const exported = new Set([...parse(await metrics.text()).keys()].map((key) => key.split('{')[0]));
   assert.deepEqual(
     [...exported].sort(),

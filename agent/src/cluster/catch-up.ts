@@ -1,0 +1,21 @@
+import type { Logger, RaftNode } from '../ports.ts';
+import type { Cluster } from './cluster.ts';
+
+/** X7, X8: nothing is acted on until the log is caught up to a leader's commit. */
+export async function catchUp(
+  parts: { readonly raft: RaftNode; readonly cluster: Cluster; readonly log: Logger },
+  signal: AbortSignal,
+): Promise<void> {
+  const { raft, cluster, log } = parts;
+  while (!signal.aborted && !cluster.caughtUp) {
+    try {
+      await raft.read({ consistency: 'read-index', timeoutMs: 2_000, signal });
+      const { epoch, phase } = cluster.state;
+      log.info({ epoch, phase }, 'caught up with the cluster log');
+      cluster.markCaughtUp();
+    } catch (error) {
+      log.debug({ error: String(error) }, 'not caught up yet');
+      await new Promise((resolve) => setTimeout(resolve, 50));
+    }
+  }
+}

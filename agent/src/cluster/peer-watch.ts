@@ -1,0 +1,80 @@
+/** Keeps connections to the other members open, and tracks where they are and which are silent. */
+import type { Socket } from 'node:net';
+import type { MemberHealth } from '@radondb/api';
+import type { AgentConfig, PeerConfig } from '../config/agent-config.ts';
+import type { Clock, Logger } from '../ports.ts';
+import { aborted } from '../runtime/aborted.ts';
+import type { AddressBook } from './address-book.ts';
+import type { Cluster } from './cluster.ts';
+import type { HealthTable } from './health-table.ts';
+
+const SEEK_EVERY_MS = 2_000;
+const SILENT_AFTER_MS = 3_000;
+
+interface PeerWatchParts {
+  readonly config: AgentConfig;
+  readonly cluster: Cluster;
+  readonly health: HealthTable;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly book?: AddressBook;
+}
+
+export class PeerWatch {
+  readonly #parts: PeerWatchParts;
+  readonly #startedAtMs: number;
+
+  constructor(parts: PeerWatchParts) {
+    this.#parts = parts;
+    this.#startedAtMs = parts.clock.monotonicMs();
+  }
+
+  others(): readonly PeerConfig[] {
+    const { config } = this.#parts;
+    return config.peers.filter(({ name }) => name !== config.member);
+  }
+
+  silent(): readonly PeerConfig[] {
+    const { clock, health } = this.#parts;
+    const nowMs = clock.monotonicMs();
+    return this.others().filter(
+      ({ name }) => nowMs - (health.of(name)?.heardAtMs ?? this.#startedAtMs) >= SILENT_AFTER_MS,
+    );
+  }
+
+  /** Records a peer's health report, and the addresses of the connection that it came over. */
+  hear(report: MemberHealth, socket: Pick<Socket, 'remoteAddress' | 'localAddress'>): void {
+    const { config, health, book } = this.#parts;
+    // A pod that was replaced may still run, at an address that leads its peers to the old one.
+    if (!health.hear(report)) return;
+    const hostOf = (member: string): string =>
+      config.peers.find(({ name }) => name === member)?.host ?? member;
+    book?.heard(hostOf(report.member), socket.remoteAddress);
+    book?.heard(hostOf(config.member), socket.localAddress);
+  }
+
+  /** @param warm keeps a connection to a peer open until the function that it returns is called */
+  async run(warm: (peer: PeerConfig) => () => void, signal: AbortSignal): Promise<void> {
+    const held = new Map<string, () => void>();
+    const hold = (): void => {
+      for (const peer of this.others()) if (!held.has(peer.name)) held.set(peer.name, warm(peer));
+    };
+    hold();
+    const unsubscribe = this.#parts.cluster.subscribe(hold);
+    const search = setInterval(() => this.#seekSilent(), SEEK_EVERY_MS);
+    await aborted(signal);
+    clearInterval(search);
+    unsubscribe();
+    for (const release of held.values()) release();
+  }
+
+  /** A member that moved reports its new address itself, unless it cannot find this one either. */
+  #seekSilent(): void {
+    const { book, log } = this.#parts;
+    for (const { name, host } of this.silent()) {
+      book?.ask(host).catch((error: unknown) => {
+        log.debug({ peer: name, error: String(error) }, 'DNS does not know where a member is');
+      });
+    }
+  }
+}

@@ -1,0 +1,121 @@
+/** What the agent does for each endpoint of its API. */
+import type {
+  AccountsAnswer,
+  AccountsRequest,
+  SwitchoverAnswer,
+  SwitchoverRequest,
+} from '@radondb/api';
+import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
+import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol/members';
+import { Accounts } from './accounts/accounts.ts';
+import { NotPrimaryError } from './accounts/errors.ts';
+import type { PeerWatch } from './cluster/peer-watch.ts';
+import { type Settings, SettingsRefusedError } from './config/settings.ts';
+import { currentPrimaryship } from './core/cluster-log.ts';
+import type { AgentApiDeps } from './http/agent-api.ts';
+import { holdsNow, type MemberContext } from './member/context.ts';
+import { type Member, SupersededError } from './member/member.ts';
+import { isSameMembership } from './member/membership.ts';
+import type { Monitor } from './member/monitor.ts';
+import { waitUntilApplied } from './member/switchover.ts';
+import { replicaAccounts } from './mysqld/replica-accounts.ts';
+
+export interface HandlerParts {
+  readonly context: MemberContext;
+  readonly member: Member;
+  readonly monitor: Monitor;
+  readonly peerWatch: PeerWatch;
+  readonly settings: Settings | undefined;
+}
+
+export function createHandlers(parts: HandlerParts): Omit<AgentApiDeps, 'routes'> {
+  const { context, member, monitor, peerWatch, settings } = parts;
+  const { config, credentials, server, clock, log } = context;
+  const { agent, replication } = credentials;
+  const accounts = new Accounts({
+    write: (options, work) => server.sql.write(options, work),
+    ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
+    clock,
+    log,
+  });
+  return {
+    report: () => monitor.report(),
+    promise: (request, _caller, signal) => {
+      if (request.clusterId !== config.clusterId) throw new SupersededError('of another cluster');
+      return member.promise(request, signal);
+    },
+    health: (health, _caller, socket) => peerWatch.hear(health, socket),
+    switchover: (request, signal) => switchover(parts, request, signal),
+    applied: (request, signal) => waitUntilApplied(context, request, signal),
+    mark: (epoch) => member.mark(epoch),
+    members: (request) => setMembers(context, request),
+    silence: (request) => member.silence(request),
+    rebuild: (request, signal) => member.rebuild(request, signal),
+    fence: (fenced) => member.fence(fenced),
+    accounts: (request, signal) => applyAccounts(context, accounts, request, signal),
+    ...(settings && { configure: (request) => configure(context, settings, request) }),
+  };
+}
+
+async function configure(
+  { server }: MemberContext,
+  settings: Settings,
+  request: ConfigureRequest,
+): Promise<void> {
+  await settings.apply(request, async (changes) => {
+    // It reads what has just been written when it starts.
+    if (server.state === 'down') return;
+    if (server.state !== 'up') throw new SettingsRefusedError('mysqld starts now: ask again');
+    await server.sql.setGlobals(changes);
+  });
+}
+
+/** Any member accepts the request and proposes it. The raft leader and the primary act on it. */
+async function setMembers(
+  { cluster }: MemberContext,
+  { members, readers = [] }: MembersRequest,
+): Promise<void> {
+  const { settings } = cluster.state;
+  const address = (member: WantedMember): WantedMember => {
+    const { name, raftId, host, raftPort, apiPort, mysqlPort } = member;
+    return { name, raftId, host, raftPort, apiPort, mysqlPort };
+  };
+  const asked = {
+    members: members.map(address),
+    readers: readers.map((it) => ({ ...address(it), delaySeconds: it.delaySeconds })),
+  };
+  if (settings !== null && isSameMembership(settings, asked)) return;
+  const version = (settings?.version ?? 0) + 1;
+  const entry = { kind: 'settings' as const, version, ...asked };
+  const { applied, reason } = await cluster.propose(entry, { timeoutMs: 5_000 });
+  if (!applied) throw new SettingsRefusedError(`the members were not changed: ${reason}`);
+}
+
+/** Any member accepts the request and forwards it to the primary. */
+async function switchover(
+  { context, member }: HandlerParts,
+  request: SwitchoverRequest,
+  caller: AbortSignal,
+): Promise<SwitchoverAnswer> {
+  const { cluster, config, peers } = context;
+  const signal = AbortSignal.any([caller, AbortSignal.timeout(request.timeoutMs)]);
+  const primary = currentPrimaryship(cluster.state)?.primary;
+  if (primary !== undefined && primary !== config.member && cluster.state.phase === 'open')
+    return await peers.switchover(primary, request, { signal });
+  return await member.switchover(request, signal);
+}
+
+/** @throws NotPrimaryError unless this member is open for clients now */
+async function applyAccounts(
+  context: MemberContext,
+  accounts: Accounts,
+  request: AccountsRequest,
+  signal: AbortSignal,
+): Promise<AccountsAnswer> {
+  const { cluster, config, memory } = context;
+  const primary = currentPrimaryship(cluster.state)?.primary ?? null;
+  const isOpen = cluster.state.phase === 'open' && holdsNow(memory.serving, context) !== null;
+  if (primary !== config.member || !isOpen)
+    throw new NotPrimaryError(primary === config.member ? null : primary);
+  return await accounts.apply(request, signal);
+}

@@ -1,0 +1,29 @@
+/** What a member does before its pod ends: it switches over and stays while commits need it. */
+import { currentPrimaryship } from '../core/cluster-log.ts';
+import type { MemberContext } from './context.ts';
+import { stayWhileNeeded } from './leave.ts';
+import type { Member } from './member.ts';
+
+const SWITCHOVER_MS = 5_000;
+/** A pod has two minutes to end, and mysqld needs some of them. */
+const STAY_MS = 30_000;
+
+export async function prepareToLeave(context: MemberContext, member: Member): Promise<void> {
+  const { cluster, config, log } = context;
+  const handOver = async (): Promise<void> => {
+    const isPrimary =
+      cluster.state.phase === 'open' &&
+      currentPrimaryship(cluster.state)?.primary === config.member;
+    if (!isPrimary || config.peers.every(({ name }) => name === config.member)) return;
+    try {
+      const signal = AbortSignal.timeout(SWITCHOVER_MS);
+      const answer = await member.switchover({ to: null, timeoutMs: SWITCHOVER_MS }, signal);
+      log.info({ ...answer }, 'handed over before stopping');
+    } catch (error) {
+      log.warn({ error: String(error) }, 'not handed over before stopping');
+    }
+  };
+  context.memory.leaving = true;
+  await handOver();
+  await stayWhileNeeded(context, { forMs: STAY_MS, handOver });
+}

@@ -1,0 +1,97 @@
+/** What the agent reports about itself: the member report, the probes and the metrics. */
+import type { Finding, MemberReport } from '@radondb/api';
+import type { Settings } from '../config/settings.ts';
+import type { MetricsAppDeps } from '../http/metrics-app.ts';
+import type { AgentMetrics } from '../metrics/agent-metrics.ts';
+import { monitorEventLoop } from '../metrics/event-loop.ts';
+import type { RaftNode } from '../ports.ts';
+import type { Proxies } from '../proxy/proxies.ts';
+import type { RouteSource } from '../proxy/route-table.ts';
+import type { TaskStatus } from '../runtime/supervisor.ts';
+import type { MemberContext } from './context.ts';
+import { describeMember, isReadable } from './describe.ts';
+import type { Member } from './member.ts';
+
+export interface MonitorParts {
+  readonly context: MemberContext;
+  readonly member: Member;
+  readonly raft: RaftNode;
+  readonly routes: RouteSource;
+  readonly metrics: AgentMetrics;
+  readonly settings: Settings | undefined;
+  /** Findings from outside the member: the coordinator's and the background tasks'. */
+  findings(): readonly Finding[];
+  tasks(): readonly TaskStatus[];
+  proxies(): Proxies | null;
+}
+
+export class Monitor implements MetricsAppDeps {
+  readonly #parts: MonitorParts;
+  readonly #loop = monitorEventLoop();
+  readonly #startedAtMs: number;
+  #leaderChanges = 0;
+
+  constructor(parts: MonitorParts) {
+    this.#parts = parts;
+    this.#startedAtMs = parts.context.clock.unixMs();
+    parts.raft.watch(({ type }) => {
+      if (type === 'leadership') this.#leaderChanges += 1;
+    });
+  }
+
+  async report(): Promise<MemberReport> {
+    const { context, member, raft, routes, settings } = this.#parts;
+    const { server, memory, config } = context;
+    if (server.state === 'up' && !memory.hung) {
+      // Callers compare GTID sets, so read them again. A slow server is reported as last seen.
+      memory.observation = await server.sql.observe(500).catch(() => memory.observation);
+    }
+    const report = describeMember(context, member, {
+      raftId: config.raftId,
+      raft: raft.status(),
+      route: routes.current(),
+      startedAtMs: this.#startedAtMs,
+      eventLoopDelayP99Ms: this.#loop.p99Ms(),
+      rssBytes: process.memoryUsage.rss(),
+    });
+    const findings = [...report.findings, ...this.#parts.findings()];
+    if (settings === undefined) return { ...report, findings };
+    const { restartRevision, revision } = settings;
+    return { ...report, findings, restartRevision, configRevision: revision };
+  }
+
+  health(): ReturnType<MetricsAppDeps['health']> {
+    const { context, member } = this.#parts;
+    const { memory, server, cluster } = context;
+    const ready = (memory.serving !== null && !memory.hung) || isReadable(context);
+    return {
+      live: true,
+      ready: ready && server.state === 'up' && cluster.caughtUp,
+      why: member.why,
+    };
+  }
+
+  async metrics(): Promise<string> {
+    const { context, raft, metrics } = this.#parts;
+    const { lease, server, memory } = context;
+    const proxies = this.#parts.proxies();
+    const { p50Ms, p99Ms } = raft.status().fsync;
+    metrics.update(await this.report(), {
+      leaderChanges: this.#leaderChanges,
+      fsyncMs: { p50: p50Ms, p99: p99Ms },
+      leaseRemainingMs: lease.valid ? lease.remainingMs : null,
+      mysqldRestarts: Math.max(0, server.generation - 1),
+      acknowledgedCommits: memory.observation?.semiSync.acknowledgedCommits ?? null,
+      unsafeCommits: memory.unsafeCommits,
+      tasks: this.#parts.tasks(),
+      ...(proxies && {
+        proxies: { primary: proxies.primary.counters(), replicas: proxies.replicas.counters() },
+      }),
+    });
+    return await metrics.text();
+  }
+
+  close(): void {
+    this.#loop.close();
+  }
+}

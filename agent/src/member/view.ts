@@ -1,0 +1,22 @@
+/** The read-only view of a member that background tasks get. */
+import type { MemberView } from '../tasks/task.ts';
+import { holdsNow, type MemberContext } from './context.ts';
+
+export function viewOf(context: MemberContext, isStopping: () => boolean): MemberView {
+  const { cluster, memory, server, health, clock } = context;
+  return {
+    role: () => {
+      const serving = holdsNow(memory.serving, context);
+      const epoch = serving ?? holdsNow(memory.following, context);
+      if (epoch === null || isStopping()) return null;
+      const name = serving === null ? 'replica' : 'primary';
+      return { name, epoch, generation: server.generation };
+    },
+    cluster: () => cluster.state,
+    health: (member) => {
+      const heard = health?.of(member) ?? null;
+      return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
+    },
+    observation: () => memory.observation,
+  };
+}

@@ -1,0 +1,27 @@
+/** A member's two proxies: one to the primary, one to the replicas. */
+import { readFile } from 'node:fs/promises';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import type { EventLog } from '../runtime/event-log.ts';
+import type { KnownAccounts } from './known-accounts.ts';
+import { createProxy, type TcpProxy } from './proxy.ts';
+import type { RouteTable } from './route-table.ts';
+
+export type Proxies = Readonly<Record<'primary' | 'replicas', TcpProxy>>;
+
+export async function startProxies(
+  parts: { config: AgentConfig; credentials: AgentCredentials; log: EventLog },
+  routes: RouteTable,
+): Promise<Proxies> {
+  const { config, credentials, log } = parts;
+  const { user, password } = credentials.application;
+  // The passwords of all other accounts are known by their hashes only.
+  const accounts: KnownAccounts = {
+    passwordOf: async (name) => (name === user ? password : null),
+    authority: async () => await readFile(config.tls.caFile, 'utf8'),
+  };
+  const { primaryProxy, replicasProxy } = config.listen;
+  const primary = createProxy({ listen: primaryProxy, kind: 'primary', routes, log, accounts });
+  const replicas = createProxy({ listen: replicasProxy, kind: 'replicas', routes, log, accounts });
+  await Promise.all([primary.start(), replicas.start()]);
+  return { primary, replicas };
+}

@@ -1,0 +1,4 @@
+import type { BackgroundTask } from './task.ts';
+
+/** Every member runs these, each in the role that it names. */
+export const BACKGROUND_TASKS: readonly BackgroundTask[] = [];

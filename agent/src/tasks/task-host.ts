@@ -1,0 +1,78 @@
+/** Gives each run of a background task its context, and collects the findings of all tasks. */
+import type { Finding } from '@radondb/api';
+import { Counter, Gauge, type Registry } from 'prom-client';
+import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
+import type { Task, TaskStatus } from '../runtime/supervisor.ts';
+import type { BackgroundTask, TaskContext, TaskMetric } from './task.ts';
+
+export interface TaskHostParts extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view'> {
+  readonly mysqld: SessionTarget;
+  readonly registry: Registry;
+}
+
+/** An error message becomes part of a condition, and Kubernetes limits the size of those. */
+const ERROR_LENGTH = 300;
+
+export class TaskHost {
+  readonly #parts: TaskHostParts;
+  readonly #findings = new Map<string, readonly Finding[]>();
+
+  constructor(parts: TaskHostParts) {
+    this.#parts = parts;
+  }
+
+  supervised(task: BackgroundTask): Task {
+    const { name, runsOn } = task;
+    return { name, runsOn, critical: false, run: async (signal) => await this.#run(task, signal) };
+  }
+
+  /** What the tasks report, and one finding for the tasks that are failing. */
+  findings(statuses: readonly TaskStatus[]): readonly Finding[] {
+    const reported = [...this.#findings.values()].flat();
+    const errors = statuses.flatMap(({ name, error }) =>
+      error === null ? [] : [`${name} (${error.slice(0, ERROR_LENGTH)})`],
+    );
+    if (errors.length === 0) return reported;
+    const message = `The agent is retrying background tasks that failed: ${errors.join(', ')}`;
+    return [...reported, { type: 'TaskFailing', status: 'True', reason: 'TaskFailed', message }];
+  }
+
+  async #run(task: BackgroundTask, signal: AbortSignal): Promise<void> {
+    const { config, clock, log, view, mysqld, registry } = this.#parts;
+    const sql = new Sessions(mysqld);
+    const gauges = new Set<string>();
+    const optionsOf = (metric: TaskMetric) => {
+      if (!task.metrics?.includes(metric))
+        throw new Error(`${metric.name} is not listed in the metrics of the task`);
+      return { ...metric, registers: [registry] };
+    };
+    // The connections bypass offline_mode, so they must not outlive the role, whatever `run` does.
+    const disconnect = (): void => sql.close();
+    signal.addEventListener('abort', disconnect, { once: true });
+    try {
+      await task.run(signal, {
+        config,
+        clock,
+        log,
+        view,
+        sql,
+        setFindings: (findings) => void this.#findings.set(task.name, findings),
+        gauge: (metric) => {
+          const known = gauges.has(metric.name) ? registry.getSingleMetric(metric.name) : null;
+          const gauge = known instanceof Gauge ? known : new Gauge(optionsOf(metric));
+          gauges.add(metric.name);
+          return gauge;
+        },
+        counter: (metric) => {
+          const known = registry.getSingleMetric(metric.name);
+          return known instanceof Counter ? known : new Counter(optionsOf(metric));
+        },
+      });
+    } finally {
+      signal.removeEventListener('abort', disconnect);
+      disconnect();
+      this.#findings.delete(task.name);
+      for (const name of gauges) registry.removeSingleMetric(name);
+    }
+  }
+}

@@ -1,0 +1,48 @@
+/** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
+import type { Finding, MemberHealth } from '@radondb/api';
+import type { Counter, Gauge } from 'prom-client';
+import type { AgentConfig } from '../config/agent-config.ts';
+import type { ClusterState } from '../core/cluster-log.ts';
+import type { Sessions } from '../mysqld/sessions.ts';
+import type { Clock, Logger, MysqlObservation } from '../ports.ts';
+import type { Role, Task } from '../runtime/supervisor.ts';
+
+/** A task that is never critical: when it throws, it is reported and restarted. */
+export interface BackgroundTask extends Pick<Task, 'name' | 'runsOn'> {
+  /** Every metric that `run` uses. */
+  readonly metrics?: readonly TaskMetric[];
+  run(signal: AbortSignal, context: TaskContext): Promise<void>;
+}
+
+export interface TaskMetric {
+  readonly name: string;
+  readonly help: string;
+  readonly labelNames?: readonly string[];
+}
+
+/** A read-only view of the member. Every call returns the current value. */
+export interface MemberView {
+  /** Null while mysqld is neither an open primary nor a replica, and while the agent stops. */
+  role(): Role | null;
+  cluster(): ClusterState;
+  /** The last health report of a member, this one included; null if none has arrived. */
+  health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
+  /** The agent's latest periodic reading of its mysqld. */
+  observation(): MysqlObservation | null;
+}
+
+/** Valid for one run. When the run ends, its connections, findings and gauges are removed. */
+export interface TaskContext {
+  /** Settings that change without a restart are current each time that they are read. */
+  readonly config: AgentConfig;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly view: MemberView;
+  /** The task's own connections to the local mysqld, with `sql_log_bin=0`. */
+  readonly sql: Pick<Sessions, 'use'>;
+  /** Replaces the task's findings. Each one becomes a condition of the cluster. */
+  setFindings(findings: readonly Finding[]): void;
+  gauge(metric: TaskMetric): Gauge;
+  /** A counter keeps its value from one run to the next. */
+  counter(metric: TaskMetric): Counter;
+}
