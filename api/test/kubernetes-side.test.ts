@@ -79,6 +79,6 @@ describe('without Kubernetes', () => {
     const { clusters, problems } = parseManifest([aCluster({ replicas: 0 }), aUser()]);
     assert.deepEqual(clusters, []);
     assert.match(problems[0]?.message ?? '', /radondb down/);
-    assert.match(problems[1]?.message ?? '', /MysqlUser into a file of its own/);
+    assert.match(problems[1]?.message ?? '', /MysqlUser in a separate file/);
   });
 });

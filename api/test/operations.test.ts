@@ -59,7 +59,7 @@ describe('a request by annotation', () => {
     const request = asked('restart-member', 'a1');
     assert.ok(request !== null && 'problem' in request);
     assert.equal(request.id, 'a1');
-    assert.match(request.problem, /names no member/);
+    assert.match(request.problem, /does not name a member/);
   });
 
   it('is read back as it was written', () => {

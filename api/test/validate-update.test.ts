@@ -44,7 +44,7 @@ describe('an update', () => {
       );
     assert.match(
       problemsOf({ version: '9.7', image: 'mysql:8.4' }).join(),
-      /^spec\.mysql\.image: is still mysql:8\.4, .* an image of 9\.7 .*remove it/,
+      /^spec\.mysql\.image: is still mysql:8\.4, .* an image of 9\.7.*remove the field/,
     );
     assert.deepEqual(problemsOf({ version: '9.7', image: 'mysql:9.7' }), []);
     assert.deepEqual(problemsOf({ version: '9.7' }), []);

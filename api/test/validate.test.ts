@@ -136,7 +136,7 @@ describe('a good MysqlCluster', () => {
     assert.deepEqual(warningsFor('1G'), []);
     assert.match(
       warningsFor('3G').join(),
-      /^spec\.mysql\.config\.innodb-buffer-pool-size: .*readers\.resources\.limits\.memory, which is 2Gi/,
+      /^spec\.mysql\.config\.innodb-buffer-pool-size: .*readers\.resources\.limits\.memory \(2Gi\)/,
     );
     assert.equal(warningsFor(2 ** 32).length, 2);
     assert.deepEqual(warningsFor('much'), []);

@@ -28,31 +28,31 @@ spec:
         - name: Ready
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].status'
-          description: Whether it is as declared.
+          description: Whether MySQL matches the spec.
         - name: Status
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
-          description: Why it is ready or not.
+          description: Reason of the Ready condition.
         - name: Cluster
           type: string
           jsonPath: ".spec.clusterRef.name"
-          description: The MysqlCluster.
+          description: Name of the MysqlCluster.
         - name: Schema
           type: string
           jsonPath: ".status.schema"
-          description: The schema that there is.
+          description: Name of the schema in MySQL.
         - name: Charset
           type: string
           jsonPath: ".spec.characterSet"
-          description: Character set of new tables.
+          description: Default character set of new tables.
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
-          description: When it was made.
+          description: Creation time.
         - name: Message
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].message'
-          description: What to do next.
+          description: Message of the Ready condition.
           priority: 1
       selectableFields:
         - jsonPath: ".spec.clusterRef.name"
@@ -65,15 +65,15 @@ spec:
           description: "A schema of a MysqlCluster: character set, collation, reclaim policy."
           x-kubernetes-validations:
             - rule: "(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)"
-              message: "cannot be changed: put it back, and make another MysqlDatabase for the other name"
+              message: "cannot be changed: restore the previous value, and create another MysqlDatabase for the other name"
               reason: FieldValueForbidden
               fieldPath: ".spec.name"
             - rule: "size((has(self.spec.name) ? self.spec.name : self.metadata.name)) <= 64"
-              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends: the object''s name is longer, so write spec.name'
+              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces: the object name is too long, so set spec.name'
               reason: FieldValueInvalid
               fieldPath: ".spec.name"
             - rule: "!((has(self.spec.name) ? self.spec.name : self.metadata.name).lowerAscii() in ['mysql', 'sys', 'performance_schema', 'information_schema', 'radondb'])"
-              message: "is a schema of the server or of the operator: take another name"
+              message: "is a system or operator schema: choose another name"
               reason: FieldValueForbidden
               fieldPath: ".spec.name"
           properties:
@@ -82,7 +82,7 @@ spec:
               description: "Group and version of the kind: radondb.com/v1."
             kind:
               type: string
-              description: The kind of object.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -95,7 +95,7 @@ spec:
               type: object
               required:
                 - clusterRef
-              description: What the schema should be.
+              description: Desired state of the schema.
               x-kubernetes-validations:
                 - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')"
                   message: "must be a collation of the character set: its name begins with it"
@@ -106,10 +106,10 @@ spec:
                   type: object
                   required:
                     - name
-                  description: The cluster. It cannot be changed.
+                  description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
                     - rule: "self == oldSelf"
-                      message: "cannot be changed: put it back, and make another object for the other cluster"
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
                     name:
@@ -125,7 +125,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, which must allow this object's namespace (spec.accounts). Absent: the same."
+                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
@@ -134,10 +134,10 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: "Name of the schema; cannot be changed. Default: the object's name."
+                  description: Name of the schema. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
                     - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                       reason: FieldValueInvalid
                 characterSet:
                   enum:
@@ -184,12 +184,12 @@ spec:
                     - ujis
                   type: string
                   default: utf8mb4
-                  description: Character set of new tables.
+                  description: Default character set of new tables.
                 collation:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: "Collation of new tables. Absent: the character set's own."
+                  description: Default collation of new tables. Defaults to the default collation of the character set.
                   x-kubernetes-validations:
                     - rule: 'self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")'
                       message: "must be the name of a collation, as utf8mb4_0900_ai_ci"
@@ -200,20 +200,20 @@ spec:
                     - Delete
                   type: string
                   default: Retain
-                  description: What becomes of the schema and all its tables when the MysqlDatabase is deleted.
+                  description: Whether the schema and all its tables are dropped when the MysqlDatabase is deleted.
             status:
               type: object
-              description: What was seen of the schema.
+              description: Observed state of the schema.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status is about.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "What holds now; Ready, Reconciling and Stalled as kstatus means them."
+                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
                   items:
                     type: object
                     required:
@@ -222,30 +222,30 @@ spec:
                       - reason
                       - message
                       - lastTransitionTime
-                    description: One thing that holds or does not.
+                    description: One aspect of the current state.
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition.
                       status:
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                       reason:
                         type: string
-                        description: "CamelCase, stable; for programs."
+                        description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "For people; says what to do next."
+                        description: "Human-readable details, including what to do next."
                       lastTransitionTime:
                         type: string
                         description: "When the status last changed (RFC 3339)."
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that it is about.
+                        description: The metadata.generation that the condition is based on.
                 schema:
                   type: string
-                  description: The schema that exists for this object.
+                  description: Name of the schema in MySQL.

@@ -28,32 +28,32 @@ spec:
         - name: Ready
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].status'
-          description: Whether it is as declared.
+          description: Whether MySQL matches the spec.
         - name: Status
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
-          description: Why it is ready or not.
+          description: Reason of the Ready condition.
         - name: Cluster
           type: string
           jsonPath: ".spec.clusterRef.name"
-          description: The MysqlCluster.
+          description: Name of the MysqlCluster.
         - name: User
           type: string
           jsonPath: ".spec.user"
-          description: "Name to log in with, when it is not the object's."
+          description: "MySQL user name, if it differs from the object name."
         - name: Hosts
           type: string
           jsonPath: ".spec.hosts"
-          description: From where.
+          description: Hosts that the account can connect from.
           priority: 1
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
-          description: When it was made.
+          description: Creation time.
         - name: Message
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].message'
-          description: What to do next.
+          description: Message of the Ready condition.
           priority: 1
       selectableFields:
         - jsonPath: ".spec.clusterRef.name"
@@ -66,15 +66,15 @@ spec:
           description: "An account of a MysqlCluster: hosts, grants, TLS, limits, password."
           x-kubernetes-validations:
             - rule: "(has(self.spec.user) ? self.spec.user : self.metadata.name) == (has(oldSelf.spec.user) ? oldSelf.spec.user : oldSelf.metadata.name)"
-              message: "cannot be changed: put it back, and make another MysqlUser for the other name"
+              message: "cannot be changed: restore the previous value, and create another MysqlUser for the other name"
               reason: FieldValueForbidden
               fieldPath: ".spec.user"
             - rule: "size((has(self.spec.user) ? self.spec.user : self.metadata.name)) <= 32"
-              message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object''s name is longer, so write spec.user'
+              message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
               fieldPath: ".spec.user"
             - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
-              message: "is an account of the server or of the operator (root, mysql.…, radondb_…): take another name"
+              message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
               fieldPath: ".spec.user"
           properties:
@@ -83,7 +83,7 @@ spec:
               description: "Group and version of the kind: radondb.com/v1."
             kind:
               type: string
-              description: The kind of object.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -97,16 +97,16 @@ spec:
               required:
                 - clusterRef
                 - passwordSecretRef
-              description: What the account should be.
+              description: Desired state of the account.
               properties:
                 clusterRef:
                   type: object
                   required:
                     - name
-                  description: The cluster. It cannot be changed.
+                  description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
                     - rule: "self == oldSelf"
-                      message: "cannot be changed: put it back, and make another object for the other cluster"
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
                     name:
@@ -122,7 +122,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, which must allow this object's namespace (spec.accounts). Absent: the same."
+                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
@@ -131,7 +131,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 32
-                  description: "Name to log in with; cannot be changed. Default: the object's name."
+                  description: MySQL user name. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
                     - rule: 'self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")'
                       message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"'
@@ -141,45 +141,45 @@ spec:
                   minItems: 1
                   maxItems: 32
                   x-kubernetes-list-type: set
-                  description: "From where: addresses, patterns (10.0.%) and networks (10.0.0.0/16), as the server sees them. Default: [%], pinned when the object is made."
+                  description: "Hosts that the account can connect from, as seen by the server: addresses, patterns (10.0.%) and networks (10.0.0.0/16). Defaults to [%] and is pinned when the object is created."
                   items:
                     type: string
                     minLength: 1
                     maxLength: 255
                     x-kubernetes-validations:
                       - rule: 'self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")'
-                        message: "must be an address (10.0.0.7), a pattern (10.0.%) or a network (10.0.0.0/255.255.0.0 or /16), or %: names of hosts are not looked up"
+                        message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
                         reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "What the account may do. What is not declared here is revoked. Default: nothing but to log in."
+                  description: "Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in."
                   items:
                     type: object
                     required:
                       - privileges
                       - schema
-                    description: Privileges in one place.
+                    description: "Privileges on one schema, table or set of columns."
                     x-kubernetes-validations:
                       - rule: "!has(self.table) || self.schema != '*'"
-                        message: "needs one schema: name it in place of *"
+                        message: "requires a specific schema instead of *"
                         reason: FieldValueInvalid
                         fieldPath: ".table"
                       - rule: "!has(self.columns) || has(self.table)"
-                        message: "need a table: add it beside schema"
+                        message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: ".columns"
                       - rule: "self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])"
-                        message: "must be of SELECT, EXECUTE, SHOW VIEW on sys, which is the server's"
+                        message: "must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys"
                         reason: FieldValueForbidden
                         fieldPath: ".privileges"
                       - rule: "self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])"
-                        message: "must be of SELECT on performance_schema, which is the server's"
+                        message: must be among SELECT on the system schema performance_schema
                         reason: FieldValueForbidden
                         fieldPath: ".privileges"
                       - rule: "!has(self.columns) || self.privileges.all(name, name in ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES', 'ALL'])"
-                        message: "must be of SELECT, INSERT, UPDATE, REFERENCES for columns"
+                        message: "must be among SELECT, INSERT, UPDATE, REFERENCES for columns"
                         reason: FieldValueInvalid
                         fieldPath: ".privileges"
                     properties:
@@ -188,7 +188,7 @@ spec:
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Privileges, in capitals: SELECT, CREATE VIEW. ALL is everything that a schema can have. Those that lead past what keeps acknowledged writes safe are refused."
+                        description: "Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected."
                         items:
                           type: string
                           minLength: 1
@@ -198,67 +198,67 @@ spec:
                               message: "must be a privilege in capitals, as SELECT or SHOW VIEW"
                               reason: FieldValueInvalid
                             - rule: "!(self in ['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN', 'PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN', 'BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN', 'TRANSACTION_GTID_TAG'])"
-                              message: "is never granted, because it lets an account write where the cluster has shut writes out: remove it"
+                              message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['RELOAD'])"
-                              message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: take FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"
+                              message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['BACKUP_ADMIN'])"
-                              message: "is never granted, because it lets another server clone everything, the accounts and their passwords included: remove it"
+                              message: "is never granted, because it lets another server clone all data, including accounts and password hashes: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['REPLICATION SLAVE', 'REPLICATION_SLAVE_ADMIN', 'REPLICATION_APPLIER', 'GROUP_REPLICATION_ADMIN', 'GROUP_REPLICATION_STREAM'])"
-                              message: "is never granted, because it lets it acknowledge or replay transactions in place of a member: remove it"
+                              message: "is never granted, because it lets an account acknowledge or replay transactions as if it were a member: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['CREATE USER', 'CREATE ROLE', 'DROP ROLE', 'ROLE_ADMIN', 'SYSTEM_USER', 'PROXY', 'SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER', 'AUTHENTICATION_POLICY_ADMIN', 'PASSWORDLESS_USER_ADMIN', 'FLUSH_PRIVILEGES'])"
-                              message: "is never granted, because it leads to any other account, the operator's own included: remove it"
+                              message: "is never granted, because it gives access to other accounts, including those of the operator: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['FILE', 'CREATE TABLESPACE', 'ENCRYPTION_KEY_ADMIN', 'TABLE_ENCRYPTION_ADMIN', 'INNODB_REDO_LOG_ARCHIVE', 'INNODB_REDO_LOG_ENABLE', 'RESOURCE_GROUP_ADMIN', 'SENSITIVE_VARIABLES_OBSERVER', 'AUDIT_ADMIN', 'AUDIT_ABORT_EXEMPT', 'FIREWALL_EXEMPT', 'TELEMETRY_LOG_ADMIN'])"
-                              message: "is never granted, because it reaches the server and its files past SQL: remove it"
+                              message: "is never granted, because it gives access to the server process and its files: remove it"
                               reason: FieldValueForbidden
                       schema:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "A schema, taken literally, or *: all but the server's and the operator's own, which are at most read."
+                        description: "Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible."
                         x-kubernetes-validations:
                           - rule: "self.matches(\"^\\\\*$|^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends; or "*" alone'
+                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone'
                             reason: FieldValueInvalid
                           - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
-                            message: "is a schema of the server or of the operator: nobody is given rights there"
+                            message: "is a system or operator schema: privileges on it cannot be granted"
                             reason: FieldValueForbidden
                       table:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "A table or view. Absent: the whole schema."
+                        description: "Table or view. If omitted, the grant applies to the whole schema."
                         x-kubernetes-validations:
                           - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                             reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Columns of the table. Absent: the whole table."
+                        description: "Columns of the table. If omitted, the grant applies to the whole table."
                         items:
                           type: string
                           minLength: 1
                           maxLength: 64
                           x-kubernetes-validations:
                             - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                               reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
-                        description: "Whether the account may hand them on; the same in all grants in one place. Default: false."
+                        description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
                 tls:
                   type: object
-                  description: What a connection must bring beside the password.
+                  description: TLS requirements for connections of this account.
                   x-kubernetes-validations:
                     - rule: "!(has(self.issuer) || has(self.subject)) || !has(self.require) || self.require == 'x509'"
-                      message: "must be x509, or be left out, beside issuer or subject: they are of a certificate"
+                      message: must be x509 or omitted when issuer or subject is set
                       reason: FieldValueInvalid
                       fieldPath: ".require"
                   properties:
@@ -268,12 +268,12 @@ spec:
                         - ssl
                         - x509
                       type: string
-                      description: "ssl: an encrypted connection. x509: also a certificate that the cluster trusts. Default: none, or x509 with issuer or subject."
+                      description: "ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set."
                     issuer:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "The certificate's issuer, as /C=DE/O=Example/CN=CA."
+                      description: "Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA."
                       x-kubernetes-validations:
                         - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
                           message: must be text without line breaks
@@ -282,44 +282,44 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "The certificate's subject, as /C=DE/O=Example/CN=app."
+                      description: "Required subject of the client certificate, such as /C=DE/O=Example/CN=app."
                       x-kubernetes-validations:
                         - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                 limits:
                   type: object
-                  description: What the account may use at most.
+                  description: Resource limits of the account.
                   properties:
                     maxQueriesPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Statements in an hour, on each server. 0: any number."
+                      description: Maximum statements per hour on each server. 0 means unlimited.
                     maxUpdatesPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Writes in an hour, on each server. 0: any number."
+                      description: Maximum updates per hour on each server. 0 means unlimited.
                     maxConnectionsPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "New connections in an hour, on each server. 0: any number."
+                      description: Maximum new connections per hour on each server. 0 means unlimited.
                     maxUserConnections:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Connections at a time, on each server. 0: what the setting max_user_connections says."
+                      description: Maximum simultaneous connections on each server. 0 uses the max_user_connections setting.
                 passwordSecretRef:
                   type: object
                   required:
                     - name
-                  description: Where the password is. Change it there and the account has the new one.
+                  description: Secret key that holds the password. Updating the Secret changes the password.
                   properties:
                     name:
                       type: string
@@ -344,13 +344,13 @@ spec:
                   type: string
                   maxLength: 32
                   default: "1h"
-                  description: "For how long the former password is valid as well after the Secret has changed, so that clients can be restarted in turn: 30m, 24h; 0s: not at all. At most 168h."
+                  description: "How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h."
                   x-kubernetes-validations:
                     - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
                       message: "must be a duration like 30m, 24h or 0s"
                       reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
-                      message: "must be at most 168h, a week: until then all clients should have the new one"
+                      message: "must be at most 168h (one week)"
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -358,20 +358,20 @@ spec:
                     - Delete
                   type: string
                   default: Delete
-                  description: What becomes of the account when the MysqlUser is deleted.
+                  description: Whether the account is dropped when the MysqlUser is deleted.
             status:
               type: object
-              description: What was seen of the account.
+              description: Observed state of the account.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status is about.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "What holds now; Ready, Reconciling and Stalled as kstatus means them."
+                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
                   items:
                     type: object
                     required:
@@ -380,36 +380,36 @@ spec:
                       - reason
                       - message
                       - lastTransitionTime
-                    description: One thing that holds or does not.
+                    description: One aspect of the current state.
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition.
                       status:
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                       reason:
                         type: string
-                        description: "CamelCase, stable; for programs."
+                        description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "For people; says what to do next."
+                        description: "Human-readable details, including what to do next."
                       lastTransitionTime:
                         type: string
                         description: "When the status last changed (RFC 3339)."
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that it is about.
+                        description: The metadata.generation that the condition is based on.
                 accounts:
                   type: array
                   x-kubernetes-list-type: set
-                  description: "Accounts that exist for this object: 'app'@'%'."
+                  description: "MySQL accounts that exist for this object, such as 'app'@'%'."
                   items:
                     type: string
                 passwordVersion:
                   type: string
-                  description: resourceVersion of the Secret whose password is in force.
+                  description: resourceVersion of the Secret whose password is in effect.

@@ -11,8 +11,8 @@ export function renderApiReference(kinds: readonly KindDescription[]): string {
     '',
     '<!-- Generated from api/src/v1 by npm run generate. -->',
     '',
-    'Group `radondb.com`, version `v1`. `kubectl explain myc.spec.storage` says the same.',
-    'A field without a default may be left out unless it is marked as required. Rules are held by the API server; the webhook holds some more and reports all of them at once.',
+    'Group `radondb.com`, version `v1`. The same descriptions are available from `kubectl explain`, for example `kubectl explain myc.spec.storage`.',
+    'Fields are optional unless marked as required. The API server enforces the rules listed here. The admission webhook enforces additional rules and reports all violations at once.',
     '',
   ];
   return `${[...intro, ...kinds.flatMap(kindSection)].join('\n').trimEnd()}\n`;

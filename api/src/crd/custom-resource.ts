@@ -67,7 +67,7 @@ const SCALE = {
 };
 
 const API_VERSION_WORDS = 'Group and version of the kind: radondb.com/v1.';
-const KIND_WORDS = 'The kind of object.';
+const KIND_WORDS = 'Kind of the object.';
 
 /** The API server owns kind and metadata; of metadata a CRD may only restrict the name. */
 function objectSchema(schema: JsonSchema): JsonSchema {

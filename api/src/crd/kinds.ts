@@ -7,32 +7,32 @@ const age: PrinterColumn = {
   name: 'Age',
   type: 'date',
   jsonPath: '.metadata.creationTimestamp',
-  description: 'When it was made.',
+  description: 'Creation time.',
 };
 const status: PrinterColumn = {
   name: 'Status',
   type: 'string',
   jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-  description: 'Why it is ready or not.',
+  description: 'Reason of the Ready condition.',
 };
 const message: PrinterColumn = {
   name: 'Message',
   type: 'string',
   jsonPath: '.status.conditions[?(@.type=="Ready")].message',
-  description: 'What to do next.',
+  description: 'Message of the Ready condition.',
   priority: 1,
 };
 const cluster: PrinterColumn = {
   name: 'Cluster',
   type: 'string',
   jsonPath: '.spec.clusterRef.name',
-  description: 'The MysqlCluster.',
+  description: 'Name of the MysqlCluster.',
 };
 const ready: PrinterColumn = {
   name: 'Ready',
   type: 'string',
   jsonPath: '.status.conditions[?(@.type=="Ready")].status',
-  description: 'Whether it is as declared.',
+  description: 'Whether MySQL matches the spec.',
 };
 
 export const MYSQL_CLUSTER: KindDescription = {
@@ -47,26 +47,26 @@ export const MYSQL_CLUSTER: KindDescription = {
       name: 'Ready',
       type: 'string',
       jsonPath: '.status.readyMembers',
-      description: 'Members that do their part, of those declared.',
+      description: 'Healthy members out of the desired members.',
     },
     status,
     {
       name: 'Primary',
       type: 'string',
       jsonPath: '.status.primary',
-      description: 'The member that takes writes.',
+      description: 'The member that accepts writes.',
     },
     {
       name: 'Redundant',
       type: 'string',
       jsonPath: '.status.conditions[?(@.type=="Redundant")].status',
-      description: 'Whether it can lose one more member.',
+      description: 'Whether the cluster can tolerate the loss of another member.',
     },
     {
       name: 'Version',
       type: 'string',
       jsonPath: '.spec.mysql.version',
-      description: 'Series of MySQL.',
+      description: 'MySQL release series.',
     },
     age,
     message,
@@ -88,13 +88,13 @@ export const MYSQL_USER: KindDescription = {
       name: 'User',
       type: 'string',
       jsonPath: '.spec.user',
-      description: "Name to log in with, when it is not the object's.",
+      description: 'MySQL user name, if it differs from the object name.',
     },
     {
       name: 'Hosts',
       type: 'string',
       jsonPath: '.spec.hosts',
-      description: 'From where.',
+      description: 'Hosts that the account can connect from.',
       priority: 1,
     },
     age,
@@ -117,13 +117,13 @@ export const MYSQL_DATABASE: KindDescription = {
       name: 'Schema',
       type: 'string',
       jsonPath: '.status.schema',
-      description: 'The schema that there is.',
+      description: 'Name of the schema in MySQL.',
     },
     {
       name: 'Charset',
       type: 'string',
       jsonPath: '.spec.characterSet',
-      description: 'Character set of new tables.',
+      description: 'Default character set of new tables.',
     },
     age,
     message,

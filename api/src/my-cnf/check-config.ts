@@ -40,7 +40,7 @@ export function checkConfig(
     const other = seen.get(name.modern);
     if (other !== undefined) {
       problems.push(
-        problem(written, 'FieldValueDuplicate', `is ${other} in another spelling: keep one`),
+        problem(written, 'FieldValueDuplicate', `is another spelling of ${other}: keep one`),
       );
     }
     seen.set(name.modern, written);
@@ -67,7 +67,7 @@ function checkName(
     return problem(
       written,
       'FieldValueInvalid',
-      'is not a name of a setting: letters, digits, "_" and "-" only',
+      'is not a valid setting name: use only letters, digits, "_" and "-"',
     );
   }
   const why = whyForbidden(name.modern) ?? whyForbidden(name.name);

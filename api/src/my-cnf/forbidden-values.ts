@@ -23,7 +23,7 @@ const RULES: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
     'binlog_checksum',
     {
       isSafe: oneOf('CRC32', '1'),
-      message: 'must be CRC32: without checksums a torn binlog cannot be told from a whole one',
+      message: 'must be CRC32: without checksums a partially written binlog cannot be detected',
     },
   ],
   [
@@ -51,14 +51,14 @@ const RULES: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
     'innodb_checksum_algorithm',
     {
       isSafe: oneOf('CRC32', 'STRICT_CRC32'),
-      message: 'must be crc32 or strict_crc32: corruption would go unseen',
+      message: 'must be crc32 or strict_crc32: corruption would go undetected',
     },
   ],
   [
     'innodb_log_checksums',
     {
       isSafe: oneOf('ON', 'TRUE', '1'),
-      message: 'must stay ON: recovery could not tell a torn redo log from a whole one',
+      message: 'must stay ON: recovery could not detect a partially written redo log',
     },
   ],
   ...['innodb_redo_log_encrypt', 'innodb_undo_log_encrypt', 'default_table_encryption'].map(
@@ -66,7 +66,7 @@ const RULES: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
       name,
       {
         isSafe: oneOf('OFF', 'FALSE', '0'),
-        message: 'must stay OFF: there is no keyring, so the server could not start or make tables',
+        message: 'must stay OFF: without a keyring the server could not start or create tables',
       },
     ],
   ),
@@ -74,22 +74,21 @@ const RULES: ReadonlyMap<string, ValueRule> = new Map<string, ValueRule>([
     'protocol_compression_algorithms',
     {
       isSafe: (text) => text.split(/[\s,]+/).includes('UNCOMPRESSED'),
-      message: 'must have uncompressed among them: the agent and the replicas ask for nothing else',
+      message: 'must include uncompressed: the agent and the replicas connect without compression',
     },
   ],
   [
     'tls_version',
     {
       isSafe: (text) => text.split(',').every(oneOf('TLSV1.2', 'TLSV1.3')),
-      message:
-        'must be TLSv1.2, TLSv1.3 or both with a comma between: without TLS no replica could connect',
+      message: 'must be TLSv1.2, TLSv1.3 or both, separated by a comma: replicas require TLS',
     },
   ],
   [
     'innodb_fast_shutdown',
     {
       isSafe: oneOf('0', '1'),
-      message: 'must be 0 or 1: 2 is a crash on purpose at every stop',
+      message: 'must be 0 or 1: with 2, every shutdown requires crash recovery',
     },
   ],
   [

@@ -3,20 +3,20 @@
  * break an invariant of `docs/design/invariants.md`, shut the agent out, or point files elsewhere.
  */
 const NO_LOSS = 'an acknowledged write could be lost';
-const GTIDS = 'replication and failover rest on GTIDs';
-const BINLOG = 'the binlog is what failover, rewind and backups read';
-const FENCE = 'only the agent opens and closes a server';
+const GTIDS = 'replication and failover depend on GTIDs';
+const BINLOG = 'failover and rewind depend on the binlog';
+const FENCE = 'only the agent controls client access to a server';
 const ACKS = 'the agent decides which members acknowledge and how many must';
 const REPLICA = 'replicas would silently differ from the primary';
-const TIMING = 'failover counts on its value';
+const TIMING = 'failover depends on its value';
 const FILES = "the agent owns the server's files";
 const NETWORK = "the agent owns the server's addresses";
 const CERTIFICATES = 'the operator owns the certificates';
-const ACCESS = 'everybody could reach the data or the host';
+const ACCESS = 'it could expose the data or the host';
 const PLUGINS = 'the operator loads the plugins';
-const CODE = 'it runs SQL behind the back of the agent';
-const THREADS = 'whoever is to be cut off is looked for in the list of threads';
-const LOG = 'recovery is judged by what the log says';
+const CODE = 'it runs SQL outside the control of the agent';
+const THREADS = 'fencing depends on a complete process list';
+const LOG = 'the agent checks crash recovery by reading the error log';
 const RECEIVING = 'a replica at its limit acknowledges nothing, and writes wait for it';
 
 const GROUPS: readonly (readonly [string, string])[] = [
@@ -89,8 +89,8 @@ const GROUPS: readonly (readonly [string, string])[] = [
 const PREFIXES: readonly (readonly [string, string])[] = [
   ['rpl_semi_sync_', ACKS],
   ['replicate_', REPLICA],
-  ['group_replication_', 'the operator replicates in its own way; the two do not mix'],
-  ['admin_', "the agent's own way into a full server"],
+  ['group_replication_', 'it conflicts with the replication that the operator manages'],
+  ['admin_', 'the agent needs it to connect when max_connections is reached'],
   ['mysqlx_', 'the X protocol is off: clients could reach a fenced server through it'],
   ['keyring_migration_', 'the agent starts and stops mysqld'],
 ];

@@ -19,7 +19,7 @@ const ONE_MEMBER: Syntax<{ readonly member: string }> = {
   keys: ['member'],
   read(values) {
     const member = values.get('member');
-    return member === undefined ? 'names no member' : (memberProblem(member) ?? { member });
+    return member === undefined ? 'does not name a member' : (memberProblem(member) ?? { member });
   },
   write: ({ member }) => [`member=${member}`],
 };
@@ -94,7 +94,7 @@ export function readRequest(
   const bad = (problem: string): BadRequest => ({
     operation,
     id: id.slice(0, LONGEST_ID),
-    problem: `The annotation ${ANNOTATION_OF[operation]} ${problem}. It must be ${syntax.usage}, where ID is new for each request: a time will do.`,
+    problem: `The annotation ${ANNOTATION_OF[operation]} ${problem}. It must be ${syntax.usage}, where ID is unique for each request, such as a timestamp.`,
   });
   if (id.length > LONGEST_ID || !ID.test(id))
     return bad(`does not begin with an ID of at most ${LONGEST_ID} letters, digits and . _ : + -`);
@@ -102,7 +102,7 @@ export function readRequest(
   for (const word of words) {
     const [, key = '', value = ''] = /^([a-z]+)=(.+)$/.exec(word) ?? [];
     if (!syntax.keys.includes(key) || values.has(key))
-      return bad(`has ${JSON.stringify(word.slice(0, 80))} in it`);
+      return bad(`contains the unexpected text ${JSON.stringify(word.slice(0, 80))}`);
     values.set(key, value);
   }
   const given = syntax.read(values);
@@ -117,7 +117,7 @@ export function writeRequest(request: OperationRequest): string {
 
 function memberProblem(name: string): string | null {
   if (MEMBER.test(name)) return null;
-  return `names ${JSON.stringify(name.slice(0, 80))}, which is no name of a member`;
+  return `names ${JSON.stringify(name.slice(0, 80))}, which is not a valid member name`;
 }
 
 function timeoutOf(text: string | undefined): number | null {

@@ -8,19 +8,20 @@ const namespacesSchema = Type.Object(
       Type.Enum(['Same', 'All', 'Selector'], {
         type: 'string',
         default: 'Same',
-        description: "Same: the cluster's own namespace. Selector: its own, and those selected.",
+        description:
+          'Same: only the namespace of the cluster. Selector: that namespace and the namespaces that match the selector.',
       }),
     ),
     selector: Type.Optional(
-      labelSelectorSchema('Which namespaces, by their labels. Only with from: Selector.'),
+      labelSelectorSchema('Label selector for namespaces. Valid only with from: Selector.'),
     ),
   },
   {
     ...closed,
-    description: 'Namespaces whose MysqlUsers and MysqlDatabases may name this cluster.',
+    description: 'Namespaces whose MysqlUser and MysqlDatabase objects can refer to this cluster.',
     ...rules({
       rule: "has(self.selector) == (has(self.from) && self.from == 'Selector')",
-      message: 'goes with from: Selector, and only with it',
+      message: 'is required with from: Selector and not allowed otherwise',
       reason: 'FieldValueInvalid',
       fieldPath: '.selector',
     }),
@@ -30,7 +31,10 @@ const namespacesSchema = Type.Object(
 /** Who may have accounts and schemas made here: the cluster decides, not who asks. */
 export const accountsSchema = Type.Object(
   { namespaces: Type.Optional(namespacesSchema) },
-  { ...closed, description: 'Who may declare accounts and schemas of this cluster.' },
+  {
+    ...closed,
+    description: 'Controls which namespaces can manage accounts and schemas in this cluster.',
+  },
 );
 
 export type AccountNamespaces = Static<typeof namespacesSchema>;

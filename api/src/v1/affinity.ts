@@ -3,7 +3,11 @@ import { labelSelectorSchema, labelValues } from './label-selector.ts';
 import { labelKey } from './labels.ts';
 import { closed, listAtomic, rules } from './structural.ts';
 
-const weight = Type.Integer({ minimum: 1, maximum: 100, description: 'How much it counts.' });
+const weight = Type.Integer({
+  minimum: 1,
+  maximum: 100,
+  description: 'Weight of this preference.',
+});
 
 function list<Item extends Parameters<typeof Type.Array>[0]>(item: Item, description: string) {
   return Type.Optional(Type.Array(item, { maxItems: 8, ...listAtomic, description }));
@@ -11,16 +15,16 @@ function list<Item extends Parameters<typeof Type.Array>[0]>(item: Item, descrip
 
 const nodeRequirementSchema = Type.Object(
   {
-    key: Type.String({ ...labelKey, description: 'Label or field of the node.' }),
+    key: Type.String({ ...labelKey, description: 'Node label key.' }),
     operator: Type.Enum(['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'], {
       type: 'string',
-      description: 'How it is compared.',
+      description: 'Comparison operator.',
     }),
     values: Type.Optional(labelValues('Values to compare with.')),
   },
   {
     ...closed,
-    description: 'One requirement of a node.',
+    description: 'A node selector requirement.',
     ...rules(
       {
         rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)",
@@ -41,10 +45,10 @@ const nodeRequirementSchema = Type.Object(
 /** Of the fields of a node Kubernetes knows the name alone, and one at a time. */
 const nodeFieldSchema = Type.Object(
   {
-    key: Type.Enum(['metadata.name'], { type: 'string', description: 'Field of the node.' }),
+    key: Type.Enum(['metadata.name'], { type: 'string', description: 'Node field.' }),
     operator: Type.Enum(['In', 'NotIn'], {
       type: 'string',
-      description: 'Whether it is this node or any other.',
+      description: 'Whether to select or exclude the node.',
     }),
     values: Type.Array(
       Type.String({
@@ -61,13 +65,13 @@ const nodeFieldSchema = Type.Object(
       },
     ),
   },
-  { ...closed, description: 'One requirement of the name of a node.' },
+  { ...closed, description: 'A requirement on the node name.' },
 );
 
 const nodeTermSchema = Type.Object(
   {
-    matchExpressions: list(nodeRequirementSchema, 'Requirements of the labels; all must hold.'),
-    matchFields: list(nodeFieldSchema, 'Requirements of the name; all must hold.'),
+    matchExpressions: list(nodeRequirementSchema, 'Requirements on node labels. All must match.'),
+    matchFields: list(nodeFieldSchema, 'Requirements on the node name. All must match.'),
   },
   { ...closed, description: 'Nodes that meet all of these requirements.' },
 );
@@ -81,49 +85,54 @@ const nodeAffinitySchema = Type.Object(
             minItems: 1,
             maxItems: 8,
             ...listAtomic,
-            description: 'Any of these.',
+            description: 'Node selector terms. At least one must match.',
           }),
         },
-        { ...closed, description: 'Nodes on which members may run.' },
+        { ...closed, description: 'Nodes that members must be scheduled on.' },
       ),
     ),
     preferredDuringSchedulingIgnoredDuringExecution: list(
       Type.Object(
         { weight, preference: nodeTermSchema },
-        { ...closed, description: 'One preference.' },
+        { ...closed, description: 'A scheduling preference.' },
       ),
-      'Nodes on which members should run.',
+      'Nodes that the scheduler prefers for members.',
     ),
   },
-  { ...closed, description: 'Which nodes.' },
+  { ...closed, description: 'Node affinity rules.' },
 );
 
 const podTermSchema = Type.Object(
   {
-    labelSelector: Type.Optional(labelSelectorSchema('Which pods.')),
-    namespaceSelector: Type.Optional(labelSelectorSchema('Namespaces of those pods, by label.')),
+    labelSelector: Type.Optional(labelSelectorSchema('Label selector for the pods.')),
+    namespaceSelector: Type.Optional(
+      labelSelectorSchema('Label selector for the namespaces of those pods.'),
+    ),
     namespaces: list(
       Type.String({ minLength: 1, maxLength: 63 }),
-      "Namespaces of those pods, by name. Default: the cluster's.",
+      'Namespaces of those pods. Defaults to the namespace of the cluster.',
     ),
     topologyKey: Type.String({
       ...labelKey,
-      description: 'Label of nodes that says what counts as the same place.',
+      description: 'Node label that defines the topology domain.',
     }),
   },
-  { ...closed, description: 'Pods, and what counts as the same place.' },
+  { ...closed, description: 'A set of pods and a topology domain.' },
 );
 
 function podAffinitySchema(description: string) {
   return Type.Object(
     {
-      requiredDuringSchedulingIgnoredDuringExecution: list(podTermSchema, 'Must hold.'),
+      requiredDuringSchedulingIgnoredDuringExecution: list(
+        podTermSchema,
+        'Rules that must be met.',
+      ),
       preferredDuringSchedulingIgnoredDuringExecution: list(
         Type.Object(
           { weight, podAffinityTerm: podTermSchema },
-          { ...closed, description: 'One preference.' },
+          { ...closed, description: 'A scheduling preference.' },
         ),
-        'Should hold.',
+        'Rules that the scheduler tries to meet.',
       ),
     },
     { ...closed, description },
@@ -134,10 +143,13 @@ function podAffinitySchema(description: string) {
 export const affinitySchema = Type.Object(
   {
     nodeAffinity: Type.Optional(nodeAffinitySchema),
-    podAffinity: Type.Optional(podAffinitySchema('Near which pods.')),
-    podAntiAffinity: Type.Optional(podAffinitySchema('Away from which pods.')),
+    podAffinity: Type.Optional(podAffinitySchema('Pod affinity rules.')),
+    podAntiAffinity: Type.Optional(podAffinitySchema('Pod anti-affinity rules.')),
   },
-  { ...closed, description: "Where members run; as in a pod's affinity." },
+  {
+    ...closed,
+    description: 'Scheduling constraints for members, as in the affinity field of a pod.',
+  },
 );
 
 export type Affinity = Static<typeof affinitySchema>;

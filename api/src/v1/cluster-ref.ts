@@ -18,17 +18,18 @@ export const clusterRefSchema = Type.Object(
         maxLength: 63,
         pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$',
         description:
-          "Namespace of the MysqlCluster, which must allow this object's namespace (spec.accounts). Absent: the same.",
+          'Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object.',
         'x-radondb-message': 'must be the name of a namespace: lower case letters, digits and "-"',
       }),
     ),
   },
   {
     ...closed,
-    description: 'The cluster. It cannot be changed.',
+    description: 'The cluster that this object belongs to. Immutable.',
     ...rules({
       rule: 'self == oldSelf',
-      message: 'cannot be changed: put it back, and make another object for the other cluster',
+      message:
+        'cannot be changed: restore the previous value, and create another object for the other cluster',
       reason: 'FieldValueForbidden',
     }),
   },

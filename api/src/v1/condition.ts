@@ -3,31 +3,31 @@ import { listMap } from './structural.ts';
 
 const conditionSchema = Type.Object(
   {
-    type: Type.String({ description: 'What it is about.' }),
+    type: Type.String({ description: 'Type of the condition.' }),
     status: Type.Enum(['True', 'False', 'Unknown'], {
       type: 'string',
-      description: 'Whether it holds.',
+      description: 'Status of the condition.',
     }),
-    reason: Type.String({ description: 'CamelCase, stable; for programs.' }),
-    message: Type.String({ description: 'For people; says what to do next.' }),
+    reason: Type.String({ description: 'Machine-readable reason in CamelCase.' }),
+    message: Type.String({ description: 'Human-readable details, including what to do next.' }),
     lastTransitionTime: Type.String({
       description: 'When the status last changed (RFC 3339).',
     }),
     observedGeneration: Type.Optional(
-      Type.Integer({ description: 'Generation of the spec that it is about.' }),
+      Type.Integer({ description: 'The metadata.generation that the condition is based on.' }),
     ),
   },
-  { description: 'One thing that holds or does not.' },
+  { description: 'One aspect of the current state.' },
 );
 
 /** `status.conditions` of every kind. */
 export const conditionsSchema = Type.Array(conditionSchema, {
   ...listMap('type'),
-  description: 'What holds now; Ready, Reconciling and Stalled as kstatus means them.',
+  description: 'Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.',
 });
 
 export const observedGenerationSchema = Type.Integer({
-  description: 'Generation of the spec that this status is about.',
+  description: 'The metadata.generation that this status is based on.',
 });
 
 export type Condition = Static<typeof conditionSchema>;

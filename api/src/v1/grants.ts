@@ -35,7 +35,7 @@ const grantSchema = Type.Object(
         maxItems: 64,
         ...listSet,
         description:
-          'Privileges, in capitals: SELECT, CREATE VIEW. ALL is everything that a schema can have. Those that lead past what keeps acknowledged writes safe are refused.',
+          'Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected.',
       },
     ),
     schema: Type.String({
@@ -43,11 +43,11 @@ const grantSchema = Type.Object(
       maxLength: IDENTIFIER_LENGTH,
       pattern: `^\\*$|${IDENTIFIER_PATTERN}`,
       description:
-        "A schema, taken literally, or *: all but the server's and the operator's own, which are at most read.",
+        'Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible.',
       'x-radondb-message': `${identifierMessage}; or "*" alone`,
       ...rules({
         rule: `!(self.lowerAscii() in [${quoted(CLOSED_SCHEMAS)}])`,
-        message: 'is a schema of the server or of the operator: nobody is given rights there',
+        message: 'is a system or operator schema: privileges on it cannot be granted',
         reason: 'FieldValueForbidden',
       }),
     }),
@@ -56,7 +56,7 @@ const grantSchema = Type.Object(
         minLength: 1,
         maxLength: IDENTIFIER_LENGTH,
         pattern: IDENTIFIER_PATTERN,
-        description: 'A table or view. Absent: the whole schema.',
+        description: 'Table or view. If omitted, the grant applies to the whole schema.',
         'x-radondb-message': identifierMessage,
       }),
     ),
@@ -72,42 +72,42 @@ const grantSchema = Type.Object(
           minItems: 1,
           maxItems: 64,
           ...listSet,
-          description: 'Columns of the table. Absent: the whole table.',
+          description: 'Columns of the table. If omitted, the grant applies to the whole table.',
         },
       ),
     ),
     withGrantOption: Type.Optional(
       Type.Boolean({
         description:
-          'Whether the account may hand them on; the same in all grants in one place. Default: false.',
+          'Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.',
       }),
     ),
   },
   {
     ...closed,
-    description: 'Privileges in one place.',
+    description: 'Privileges on one schema, table or set of columns.',
     ...rules(
       {
         rule: "!has(self.table) || self.schema != '*'",
-        message: 'needs one schema: name it in place of *',
+        message: 'requires a specific schema instead of *',
         reason: 'FieldValueInvalid',
         fieldPath: '.table',
       },
       {
         rule: '!has(self.columns) || has(self.table)',
-        message: 'need a table: add it beside schema',
+        message: 'require a table: set table as well as schema',
         reason: 'FieldValueInvalid',
         fieldPath: '.columns',
       },
       ...READABLE_SCHEMAS.map(([name, may]) => ({
         rule: `self.schema.lowerAscii() != '${name}' || self.privileges.all(name, name in [${quoted([...may, 'ALL'])}])`,
-        message: `must be of ${may.join(', ')} on ${name}, which is the server's`,
+        message: `must be among ${may.join(', ')} on the system schema ${name}`,
         reason: 'FieldValueForbidden' as const,
         fieldPath: '.privileges',
       })),
       {
         rule: `!has(self.columns) || self.privileges.all(name, name in [${quoted([...COLUMN_PRIVILEGES, 'ALL'])}])`,
-        message: `must be of ${COLUMN_PRIVILEGES.join(', ')} for columns`,
+        message: `must be among ${COLUMN_PRIVILEGES.join(', ')} for columns`,
         reason: 'FieldValueInvalid',
         fieldPath: '.privileges',
       },
@@ -119,7 +119,7 @@ export const grantsSchema = Type.Array(grantSchema, {
   maxItems: 64,
   ...listAtomic,
   description:
-    'What the account may do. What is not declared here is revoked. Default: nothing but to log in.',
+    'Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in.',
 });
 
 export type Grant = Static<typeof grantSchema>;

@@ -10,7 +10,7 @@ const EDGE = '[^\\x00-\\x20\\x7f"\'`\\\\/;*%]';
 export const IDENTIFIER_PATTERN = `^${EDGE}(${PLAIN}*${EDGE})?$`;
 export const IDENTIFIER_LENGTH = 64;
 export const identifierMessage =
-  'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends';
+  'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces';
 
 /** The user part of an account. */
 export const USER_PATTERN = '^[A-Za-z0-9_][A-Za-z0-9_.@-]*$';
@@ -22,7 +22,7 @@ export const userMessage =
 export const HOST_PATTERN = '^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$';
 export const HOST_LENGTH = 255;
 export const hostMessage =
-  'must be an address (10.0.0.7), a pattern (10.0.%) or a network (10.0.0.0/255.255.0.0 or /16), or %: names of hosts are not looked up';
+  'must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved';
 
 /** Schemas of the server and of the operator. */
 export const RESERVED_SCHEMAS = [

@@ -13,13 +13,15 @@ const labelRequirementSchema = Type.Object(
     key: Type.String({ ...labelKey, description: 'Label.' }),
     operator: Type.Enum(['In', 'NotIn', 'Exists', 'DoesNotExist'], {
       type: 'string',
-      description: 'How the label is compared.',
+      description: 'Comparison operator.',
     }),
-    values: Type.Optional(labelValues('Values for In and NotIn; none for the others.')),
+    values: Type.Optional(
+      labelValues('Values for In and NotIn. Must be empty for other operators.'),
+    ),
   },
   {
     ...closed,
-    description: 'One requirement of a label.',
+    description: 'A label selector requirement.',
     ...rules({
       rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)",
       message: 'In and NotIn need values, Exists and DoesNotExist take none',
@@ -38,7 +40,7 @@ export function labelSelectorSchema(description: string) {
         Type.Array(labelRequirementSchema, {
           maxItems: 16,
           ...listAtomic,
-          description: 'Requirements that must all hold.',
+          description: 'Label selector requirements. All must match.',
         }),
       ),
     },

@@ -2,7 +2,7 @@
 const KEY_PATTERN =
   '^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$';
 const KEY_WORDS =
-  'letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/';
+  'at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/';
 
 /** A text that is such a key. */
 export const labelKey = {
@@ -17,5 +17,5 @@ export const labelValue = {
   maxLength: 63,
   pattern: '^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$',
   'x-radondb-message':
-    'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true',
+    'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML',
 };

@@ -16,11 +16,12 @@ const mysqlSchema = Type.Object(
     version: Type.Optional(
       Type.Enum([...MYSQL_VERSIONS], {
         type: 'string',
-        description: 'Series of MySQL. Default: 9.7; pinned when the cluster is made.',
+        description:
+          'MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.',
         ...rules({
           rule: 'double(self) >= double(oldSelf)',
           message:
-            'cannot go back: MySQL cannot read the newer data; put the version back, or load a dump into a new cluster',
+            'cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster',
           reason: 'FieldValueForbidden',
         }),
       }),
@@ -31,7 +32,7 @@ const mysqlSchema = Type.Object(
         maxLength: 512,
         pattern: '^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$',
         description:
-          "Image with mysqld of that series; the operator adds its agent. Default: the operator's, pinned when the cluster is made. A new version needs another one: name it, or remove this.",
+          'Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too.',
         'x-radondb-message':
           'must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…',
       }),
@@ -41,11 +42,11 @@ const mysqlSchema = Type.Object(
   },
   {
     ...closed,
-    description: 'The MySQL servers.',
+    description: 'MySQL server settings.',
     ...rules({
       rule: `!has(self.image) || !has(oldSelf.image) || self.image != oldSelf.image || ${versionOf('self')} == ${versionOf('oldSelf')}`,
       message:
-        "is the one for the former version: name an image of the new one as well, or remove it (null) to have the operator's",
+        'is the image of the previous version: set an image of the new version, or remove the field (null) to use the default image',
       reason: 'FieldValueInvalid',
       fieldPath: '.image',
     }),
@@ -57,12 +58,12 @@ const failoverSchema = Type.Object(
     enabled: Type.Optional(
       Type.Boolean({
         default: true,
-        description: 'Whether another member takes over by itself when the primary fails.',
+        description: 'Whether a replica is promoted automatically when the primary fails.',
       }),
     ),
     delay: Type.Optional(durationSchema),
   },
-  { ...closed, description: 'Unplanned change of primary.' },
+  { ...closed, description: 'Automatic failover settings.' },
 );
 
 const maxLagSchema = Type.String({
@@ -70,11 +71,11 @@ const maxLagSchema = Type.String({
   maxLength: 32,
   default: '30s',
   description:
-    'A member that is further behind the primary is not read from through the Services until it has caught up: 30s, 5m.',
+    'Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up.',
   'x-radondb-message': 'must be a duration like 30s, 1m30s or 500ms',
   ...rules({
     rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('1s')`,
-    message: 'must be at least 1s: members are looked at twice a second',
+    message: 'must be at least 1s: members are polled twice a second',
     reason: 'FieldValueInvalid',
   }),
 });
@@ -83,8 +84,8 @@ const quorumLossPolicySchema = Type.Enum(['block', 'degrade'], {
   type: 'string',
   default: 'block',
   description:
-    'block: without a majority of the voters there are no writes. degrade: when the majority is known to be gone for quorumLossTimeout, ' +
-    'the cluster goes on with the data of a member that is left; acknowledged writes can be lost.',
+    'block: writes stop without a majority of the voters. degrade: when the majority is known to be lost for quorumLossTimeout, ' +
+    'the cluster recovers from the data of a surviving member, which can lose acknowledged writes.',
 });
 
 const quorumLossTimeoutSchema = Type.String({
@@ -92,11 +93,11 @@ const quorumLossTimeoutSchema = Type.String({
   maxLength: 32,
   default: '10m',
   description:
-    'How long quorumLossPolicy: degrade waits for the majority. Choose more than a pod needs to start on another node.',
+    'How long quorumLossPolicy: degrade waits for the majority. Set it higher than the time a pod needs to start on another node.',
   'x-radondb-message': 'must be a duration like 30s, 1m30s or 10m',
   ...rules({
     rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('30s')`,
-    message: 'must be at least 30s: members that only restart must not be given up',
+    message: 'must be at least 30s, so that a restart is not mistaken for a lost member',
     reason: 'FieldValueInvalid',
   }),
 });
@@ -113,11 +114,11 @@ const haSchema = Type.Object(
         default: 'standard',
         description:
           'standard: an acknowledged write survives the loss of any minority of members, and a power loss of all ' +
-          "if the last primary's disk comes back. strict: replicas sync what they receive before they acknowledge it; then any majority of the disks is enough, and commits take longer.",
+          'if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer.',
       }),
     ),
   },
-  { ...closed, description: 'High availability.' },
+  { ...closed, description: 'High availability settings.' },
 );
 
 const sizeOf = (self: string): string =>
@@ -134,7 +135,7 @@ export const mysqlClusterSpecSchema = Type.Object(
         maximum: 7,
         default: 3,
         description:
-          'Members that vote: an odd number. 0 stops all members, readers too, and keeps their volumes.',
+          'Number of voting members, preferably odd. 0 hibernates the cluster: all members, including readers, stop and their volumes are kept.',
         'x-radondb-message': 'must be 1 to 7 members, or 0 to hibernate',
       }),
     ),
@@ -149,37 +150,37 @@ export const mysqlClusterSpecSchema = Type.Object(
       Type.Boolean({
         default: false,
         description:
-          'Hands off: the operator changes nothing of this cluster. Its members fail over all the same.',
+          'Pauses reconciliation: the operator makes no changes to this cluster. Automatic failover stays active.',
       }),
     ),
     deletionProtection: Type.Optional(
       Type.Boolean({
         default: false,
         description:
-          'Refuses to delete the MysqlCluster while it is true. Not what is around it: who deletes the namespace deletes the volume claims.',
+          'Rejects deletion of the MysqlCluster while true. Deleting the namespace still deletes the volume claims.',
       }),
     ),
   },
   {
     ...closed,
-    description: 'What the cluster should be.',
+    description: 'Desired state of the cluster.',
     ...rules(
       {
         rule: `!isQuantity(${sizeOf('self')}) || quantity(${sizeOf('self')}).compareTo(quantity(${sizeOf('oldSelf')})) >= 0`,
-        message: 'cannot shrink: put the former size back, or load a dump into a new cluster',
+        message: 'cannot shrink: restore the previous size, or load a dump into a new cluster',
         reason: 'FieldValueForbidden',
         fieldPath: '.storage.size',
       },
       {
         rule: `${classOf('self')} == ${classOf('oldSelf')}`,
-        message: 'cannot be changed: put the former class back, or load a dump into a new cluster',
+        message: 'cannot be changed: restore the previous class, or load a dump into a new cluster',
         reason: 'FieldValueForbidden',
         fieldPath: '.storage.storageClassName',
       },
       {
         rule: '!has(oldSelf.mysql) || !has(oldSelf.mysql.version) || has(self.mysql) && has(self.mysql.version)',
         message:
-          'cannot be left out any more, or the newest would be run: put the former version back',
+          'cannot be removed, because the newest series would be used: restore the previous version',
         reason: 'FieldValueRequired',
         fieldPath: '.mysql.version',
       },

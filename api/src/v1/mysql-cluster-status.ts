@@ -7,13 +7,13 @@ const count = (description: string) => Type.Integer({ description });
 
 const localSchema = Type.Object(
   {
-    agentPid: count('Process of the agent.'),
-    mysqldPid: Type.Optional(count('Process of mysqld.')),
+    agentPid: count('Process ID of the agent.'),
+    mysqldPid: Type.Optional(count('Process ID of mysqld.')),
     mysqlPort: count('Port of mysqld on 127.0.0.1.'),
-    mysqlAddress: Type.Optional(text('Where mysqld itself listens, host:port.')),
-    dataDir: text('Folder of the data.'),
+    mysqlAddress: Type.Optional(text('Address that mysqld listens on, as host:port.')),
+    dataDir: text('Data directory.'),
   },
-  { description: 'Only on a laptop: the processes behind the member.' },
+  { description: 'Processes of the member. Set only for local clusters.' },
 );
 
 const memberSchema = Type.Object(
@@ -21,47 +21,49 @@ const memberSchema = Type.Object(
     name: text('Name of the member and of its pod.'),
     role: Type.Enum(['primary', 'replica', 'reader'], {
       type: 'string',
-      description: 'What it is now.',
+      description: 'Current role of the member.',
     }),
-    state: text('A member state of the agent, or unreachable.'),
-    why: text('One sentence about the state.'),
-    gtidExecuted: Type.Optional(text('Transactions that it has executed.')),
+    state: text('State reported by the agent, or unreachable.'),
+    why: text('Human-readable explanation of the state.'),
+    gtidExecuted: Type.Optional(text('GTID set that the member has executed.')),
     lagMs: Type.Optional(
       Type.Number({
-        description: 'Milliseconds behind the primary. Absent on the primary and when unknown.',
+        description: 'Replication lag in milliseconds. Omitted on the primary and when unknown.',
       }),
     ),
-    errant: Type.Optional(text('GTIDs that the cluster does not have.')),
-    fenced: Type.Boolean({ description: 'Whether clients are kept out.' }),
-    version: Type.Optional(text('Version of its mysqld.')),
+    errant: Type.Optional(
+      text('Errant GTIDs: transactions that are not part of the history of the cluster.'),
+    ),
+    fenced: Type.Boolean({ description: 'Whether client connections are blocked.' }),
+    version: Type.Optional(text('Version of mysqld.')),
     local: Type.Optional(localSchema),
   },
-  { description: 'One member.' },
+  { description: 'Status of one member.' },
 );
 
 const failoverSchema = Type.Object(
   {
-    epoch: count('The epoch that began with it.'),
+    epoch: count('The epoch that this change started.'),
     kind: Type.Enum(['bootstrap', 'failover', 'switchover'], {
       type: 'string',
-      description: 'Whether it was the first primary, unplanned or planned.',
+      description: 'Whether this was the first election, a failover or a switchover.',
     }),
     cause: text('Why.'),
-    from: Type.Optional(text('The primary before.')),
-    to: Type.Optional(text('The primary after. Absent until one is elected.')),
-    noticedAt: text('When it was noticed, or when writes were shut (RFC 3339).'),
+    from: Type.Optional(text('The previous primary.')),
+    to: Type.Optional(text('The new primary. Omitted until one is elected.')),
+    noticedAt: text('When the failure was detected or writes were blocked (RFC 3339).'),
     unavailableMs: Type.Optional(
-      count('Milliseconds without writes. Absent while it is going on.'),
+      count('Write outage in milliseconds. Omitted while the change is in progress.'),
     ),
     steps: Type.Array(
       Type.Object(
         {
-          name: text('What was reached.'),
-          afterMs: Type.Number({ description: 'Milliseconds after it was noticed.' }),
+          name: text('Name of the step.'),
+          afterMs: Type.Number({ description: 'Milliseconds since the start of the change.' }),
         },
-        { description: 'One step.' },
+        { description: 'One step of the change.' },
       ),
-      { ...listAtomic, description: 'What took how long, in the order of time.' },
+      { ...listAtomic, description: 'Steps of the change, in chronological order.' },
     ),
   },
   { description: 'One change of primary.' },
@@ -69,14 +71,14 @@ const failoverSchema = Type.Object(
 
 const lastFailoverSchema = Type.Object(
   {
-    at: text('When the new primary opened (RFC 3339).'),
-    from: Type.Optional(text('The primary before.')),
-    to: text('The primary after.'),
+    at: text('When the new primary started to accept clients (RFC 3339).'),
+    from: Type.Optional(text('The previous primary.')),
+    to: text('The new primary.'),
     cause: text('Why.'),
-    unavailableMs: count('Milliseconds without writes.'),
+    unavailableMs: count('Write outage in milliseconds.'),
     lostTransactions: Type.Optional(
       count(
-        'Acknowledged transactions lost. Absent after a recovery from a lost majority: nobody knows how many.',
+        'Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown.',
       ),
     ),
   },
@@ -85,12 +87,12 @@ const lastFailoverSchema = Type.Object(
 
 const quorumLossSchema = Type.Object(
   {
-    since: text('From when spec.ha.quorumLossTimeout counts (RFC 3339).'),
-    term: count("Raft's term at the members that are left: with another one the time begins anew."),
+    since: text('Start of spec.ha.quorumLossTimeout (RFC 3339).'),
+    term: count('Raft term of the surviving members. The timeout restarts when it changes.'),
   },
   {
     description:
-      'Only while quorumLossPolicy: degrade waits for a majority that is known to be gone.',
+      'Set only while quorumLossPolicy: degrade waits for a majority that is known to be lost.',
   },
 );
 
@@ -98,36 +100,36 @@ const operationSchema = Type.Object(
   {
     operation: Type.String({
       maxLength: 63,
-      description: 'What was asked for: switchover, restart, restart-member, rebuild or recover.',
+      description: 'Requested operation: switchover, restart, restart-member, rebuild or recover.',
     }),
     id: Type.String({
       maxLength: 63,
       description:
-        'Which request: the ID in its annotation, or degrade/TIME where quorumLossPolicy has asked.',
+        'Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy.',
     }),
     state: Type.Enum(['Running', 'Done', 'Refused', 'Failed'], {
       type: 'string',
       description:
-        'Running: being carried out. Done. Refused: nothing was done. Failed: it was begun and has not succeeded.',
+        'Running: in progress. Done: succeeded. Refused: rejected without any change. Failed: started but did not succeed.',
     }),
-    message: text('For people; says what happened, or what to do.'),
-    member: Type.Optional(text('The member that it is about, as far as the request names one.')),
-    from: Type.Optional(text('Switchover: the primary before.')),
-    to: Type.Optional(text('Switchover: the primary after.')),
+    message: text('Human-readable result, or what to do next.'),
+    member: Type.Optional(text('The member named in the request, if any.')),
+    from: Type.Optional(text('Switchover: the previous primary.')),
+    to: Type.Optional(text('Switchover: the new primary.')),
     epoch: Type.Optional(
       count(
-        'Switchover: epoch of the primary before, then of the one after. Recover: the last epoch of what was lost.',
+        'Switchover: the old epoch while running, then the new epoch. Recover: the last epoch before the recovery.',
       ),
     ),
-    podUid: Type.Optional(text('Restart of a member: its pod that was there before.')),
-    acceptedAt: Type.Optional(
-      text('Rebuild: when the member took it up (RFC 3339). Absent until then.'),
+    podUid: Type.Optional(text('Member restart: the pod that is being replaced.')),
+    acceptedAt: Type.Optional(text('Rebuild: when the member accepted the request (RFC 3339).')),
+    writesShutMs: Type.Optional(count('Switchover: write outage in milliseconds.')),
+    startedAt: text('When the operation started (RFC 3339).'),
+    finishedAt: Type.Optional(
+      text('When the operation finished (RFC 3339). Omitted while it is running.'),
     ),
-    writesShutMs: Type.Optional(count('Switchover: milliseconds without writes.')),
-    startedAt: text('When it was taken up (RFC 3339).'),
-    finishedAt: Type.Optional(text('When it ended (RFC 3339). Absent while it runs.')),
   },
-  { description: 'One planned operation, asked for by annotation.' },
+  { description: 'One planned operation, requested by annotation.' },
 );
 
 /** `MysqlCluster.status`: what was seen. */
@@ -135,20 +137,23 @@ export const mysqlClusterStatusSchema = Type.Object(
   {
     observedGeneration: Type.Optional(observedGenerationSchema),
     conditions: Type.Optional(conditionsSchema),
-    primary: Type.Optional(text('The member that takes writes.')),
-    epoch: Type.Optional(count('Number of the current primaryship.')),
-    replicas: Type.Optional(count('Voters that exist.')),
-    readyMembers: Type.Optional(text('Members that do their part, of those declared: 3/3.')),
-    selector: Type.Optional(text("Labels of the voters' pods, for the scale subresource.")),
+    primary: Type.Optional(text('The member that accepts writes.')),
+    epoch: Type.Optional(count('Current epoch. It increases with every change of primary.')),
+    replicas: Type.Optional(count('Number of existing voters.')),
+    readyMembers: Type.Optional(text('Healthy members out of the desired members, such as 3/3.')),
+    selector: Type.Optional(text('Label selector of the voter pods, for the scale subresource.')),
     members: Type.Optional(
-      Type.Array(memberSchema, { ...listMap('name'), description: 'Every member.' }),
+      Type.Array(memberSchema, { ...listMap('name'), description: 'Status of each member.' }),
     ),
     lastFailover: Type.Optional(lastFailoverSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     endpoints: Type.Optional(
       Type.Object(
-        { primary: text('For writes: host:port.'), replicas: text('For reads: host:port.') },
-        { description: 'Where clients connect.' },
+        {
+          primary: text('Address for writes, as host:port.'),
+          replicas: text('Address for reads, as host:port.'),
+        },
+        { description: 'Client endpoints.' },
       ),
     ),
     failovers: Type.Optional(
@@ -160,12 +165,15 @@ export const mysqlClusterStatusSchema = Type.Object(
     operations: Type.Optional(
       Type.Array(operationSchema, {
         ...listMap('operation', 'id'),
-        description: 'The latest planned operations, newest first: none is carried out twice.',
+        description:
+          'The latest planned operations, newest first. A request listed here is not executed again.',
       }),
     ),
-    credentialsSecret: Type.Optional(text('Secret with what an application needs to log in.')),
+    credentialsSecret: Type.Optional(
+      text('Secret that holds the credentials of the application account.'),
+    ),
   },
-  { description: 'What was seen of the cluster.' },
+  { description: 'Observed state of the cluster.' },
 );
 
 export type MysqlClusterStatus = Static<typeof mysqlClusterStatusSchema>;

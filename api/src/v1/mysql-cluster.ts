@@ -22,7 +22,7 @@ export const mysqlClusterSchema = Type.Object(
     description: 'A highly available cluster of MySQL servers.',
     ...rules({
       rule: `!self.metadata.name.endsWith('${READERS_SUFFIX}')`,
-      message: `must not end with ${READERS_SUFFIX}: the readers of another cluster are called so`,
+      message: `must not end with ${READERS_SUFFIX}: that suffix is reserved for the readers of a cluster`,
       reason: 'FieldValueForbidden',
       fieldPath: '.metadata.name',
     }),

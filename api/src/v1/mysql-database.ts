@@ -23,7 +23,7 @@ const mysqlDatabaseSpecSchema = Type.Object(
         minLength: 1,
         maxLength: IDENTIFIER_LENGTH,
         pattern: IDENTIFIER_PATTERN,
-        description: "Name of the schema; cannot be changed. Default: the object's name.",
+        description: 'Name of the schema. Immutable. Defaults to the object name.',
         'x-radondb-message': identifierMessage,
       }),
     ),
@@ -31,7 +31,7 @@ const mysqlDatabaseSpecSchema = Type.Object(
       Type.Enum([...CHARACTER_SETS], {
         type: 'string',
         default: 'utf8mb4',
-        description: 'Character set of new tables.',
+        description: 'Default character set of new tables.',
       }),
     ),
     collation: Type.Optional(
@@ -39,7 +39,8 @@ const mysqlDatabaseSpecSchema = Type.Object(
         minLength: 1,
         maxLength: 64,
         pattern: '^[a-z0-9]+(_[a-z0-9]+)*$',
-        description: "Collation of new tables. Absent: the character set's own.",
+        description:
+          'Default collation of new tables. Defaults to the default collation of the character set.',
         'x-radondb-message': 'must be the name of a collation, as utf8mb4_0900_ai_ci',
       }),
     ),
@@ -48,13 +49,13 @@ const mysqlDatabaseSpecSchema = Type.Object(
         type: 'string',
         default: 'Retain',
         description:
-          'What becomes of the schema and all its tables when the MysqlDatabase is deleted.',
+          'Whether the schema and all its tables are dropped when the MysqlDatabase is deleted.',
       }),
     ),
   },
   {
     ...closed,
-    description: 'What the schema should be.',
+    description: 'Desired state of the schema.',
     ...rules({
       rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')",
       message: 'must be a collation of the character set: its name begins with it',
@@ -68,9 +69,9 @@ const mysqlDatabaseStatusSchema = Type.Object(
   {
     observedGeneration: Type.Optional(observedGenerationSchema),
     conditions: Type.Optional(conditionsSchema),
-    schema: Type.Optional(Type.String({ description: 'The schema that exists for this object.' })),
+    schema: Type.Optional(Type.String({ description: 'Name of the schema in MySQL.' })),
   },
-  { description: 'What was seen of the schema.' },
+  { description: 'Observed state of the schema.' },
 );
 
 const schemaName = (self: string): string =>
@@ -92,19 +93,19 @@ export const mysqlDatabaseSchema = Type.Object(
       {
         rule: `${schemaName('self')} == ${schemaName('oldSelf')}`,
         message:
-          'cannot be changed: put it back, and make another MysqlDatabase for the other name',
+          'cannot be changed: restore the previous value, and create another MysqlDatabase for the other name',
         reason: 'FieldValueForbidden',
         fieldPath: '.spec.name',
       },
       {
         rule: `size(${schemaName('self')}) <= ${IDENTIFIER_LENGTH}`,
-        message: `${identifierMessage}: the object's name is longer, so write spec.name`,
+        message: `${identifierMessage}: the object name is too long, so set spec.name`,
         reason: 'FieldValueInvalid',
         fieldPath: '.spec.name',
       },
       {
         rule: `!(${isReservedSchemaCel(schemaName('self'))})`,
-        message: 'is a schema of the server or of the operator: take another name',
+        message: 'is a system or operator schema: choose another name',
         reason: 'FieldValueForbidden',
         fieldPath: '.spec.name',
       },

@@ -29,18 +29,22 @@ const tlsSchema = Type.Object(
       Type.Enum(['none', 'ssl', 'x509'], {
         type: 'string',
         description:
-          'ssl: an encrypted connection. x509: also a certificate that the cluster trusts. Default: none, or x509 with issuer or subject.',
+          'ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set.',
       }),
     ),
-    issuer: distinguishedName("The certificate's issuer, as /C=DE/O=Example/CN=CA."),
-    subject: distinguishedName("The certificate's subject, as /C=DE/O=Example/CN=app."),
+    issuer: distinguishedName(
+      'Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA.',
+    ),
+    subject: distinguishedName(
+      'Required subject of the client certificate, such as /C=DE/O=Example/CN=app.',
+    ),
   },
   {
     ...closed,
-    description: 'What a connection must bring beside the password.',
+    description: 'TLS requirements for connections of this account.',
     ...rules({
       rule: "!(has(self.issuer) || has(self.subject)) || !has(self.require) || self.require == 'x509'",
-      message: 'must be x509, or be left out, beside issuer or subject: they are of a certificate',
+      message: 'must be x509 or omitted when issuer or subject is set',
       reason: 'FieldValueInvalid',
       fieldPath: '.require',
     }),
@@ -52,14 +56,16 @@ const limit = (description: string) =>
 
 const limitsSchema = Type.Object(
   {
-    maxQueriesPerHour: limit('Statements in an hour, on each server. 0: any number.'),
-    maxUpdatesPerHour: limit('Writes in an hour, on each server. 0: any number.'),
-    maxConnectionsPerHour: limit('New connections in an hour, on each server. 0: any number.'),
+    maxQueriesPerHour: limit('Maximum statements per hour on each server. 0 means unlimited.'),
+    maxUpdatesPerHour: limit('Maximum updates per hour on each server. 0 means unlimited.'),
+    maxConnectionsPerHour: limit(
+      'Maximum new connections per hour on each server. 0 means unlimited.',
+    ),
     maxUserConnections: limit(
-      'Connections at a time, on each server. 0: what the setting max_user_connections says.',
+      'Maximum simultaneous connections on each server. 0 uses the max_user_connections setting.',
     ),
   },
-  { ...closed, description: 'What the account may use at most.' },
+  { ...closed, description: 'Resource limits of the account.' },
 );
 
 const secretRefSchema = Type.Object(
@@ -84,7 +90,7 @@ const secretRefSchema = Type.Object(
   },
   {
     ...closed,
-    description: 'Where the password is. Change it there and the account has the new one.',
+    description: 'Secret key that holds the password. Updating the Secret changes the password.',
   },
 );
 
@@ -93,11 +99,11 @@ const keepOldPasswordSchema = Type.String({
   maxLength: 32,
   default: '1h',
   description:
-    'For how long the former password is valid as well after the Secret has changed, so that clients can be restarted in turn: 30m, 24h; 0s: not at all. At most 168h.',
+    'How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h.',
   'x-radondb-message': 'must be a duration like 30m, 24h or 0s',
   ...rules({
     rule: `!self.matches('${DURATION_PATTERN}') || duration(self) <= duration('168h')`,
-    message: 'must be at most 168h, a week: until then all clients should have the new one',
+    message: 'must be at most 168h (one week)',
     reason: 'FieldValueInvalid',
   }),
 });
@@ -111,7 +117,7 @@ export const mysqlUserSpecSchema = Type.Object(
         minLength: 1,
         maxLength: USER_LENGTH,
         pattern: USER_PATTERN,
-        description: "Name to log in with; cannot be changed. Default: the object's name.",
+        description: 'MySQL user name. Immutable. Defaults to the object name.',
         'x-radondb-message': userMessage,
       }),
     ),
@@ -128,7 +134,7 @@ export const mysqlUserSpecSchema = Type.Object(
           maxItems: 32,
           ...listSet,
           description:
-            'From where: addresses, patterns (10.0.%) and networks (10.0.0.0/16), as the server sees them. Default: [%], pinned when the object is made.',
+            'Hosts that the account can connect from, as seen by the server: addresses, patterns (10.0.%) and networks (10.0.0.0/16). Defaults to [%] and is pinned when the object is created.',
         },
       ),
     ),
@@ -141,11 +147,11 @@ export const mysqlUserSpecSchema = Type.Object(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',
         default: 'Delete',
-        description: 'What becomes of the account when the MysqlUser is deleted.',
+        description: 'Whether the account is dropped when the MysqlUser is deleted.',
       }),
     ),
   },
-  { ...closed, description: 'What the account should be.' },
+  { ...closed, description: 'Desired state of the account.' },
 );
 
 export type MysqlUserSpec = Static<typeof mysqlUserSpecSchema>;

@@ -16,14 +16,14 @@ const mysqlUserStatusSchema = Type.Object(
     accounts: Type.Optional(
       Type.Array(Type.String(), {
         ...listSet,
-        description: "Accounts that exist for this object: 'app'@'%'.",
+        description: "MySQL accounts that exist for this object, such as 'app'@'%'.",
       }),
     ),
     passwordVersion: Type.Optional(
-      Type.String({ description: 'resourceVersion of the Secret whose password is in force.' }),
+      Type.String({ description: 'resourceVersion of the Secret whose password is in effect.' }),
     ),
   },
-  { description: 'What was seen of the account.' },
+  { description: 'Observed state of the account.' },
 );
 
 const user = (self: string): string =>
@@ -44,20 +44,20 @@ export const mysqlUserSchema = Type.Object(
     ...rules(
       {
         rule: `${user('self')} == ${user('oldSelf')}`,
-        message: 'cannot be changed: put it back, and make another MysqlUser for the other name',
+        message:
+          'cannot be changed: restore the previous value, and create another MysqlUser for the other name',
         reason: 'FieldValueForbidden',
         fieldPath: '.spec.user',
       },
       {
         rule: `size(${user('self')}) <= ${USER_LENGTH}`,
-        message: `${userMessage}: the object's name is longer, so write spec.user`,
+        message: `${userMessage}: the object name is too long, so set spec.user`,
         reason: 'FieldValueInvalid',
         fieldPath: '.spec.user',
       },
       {
         rule: `!${isReservedUserCel(user('self'))}`,
-        message:
-          'is an account of the server or of the operator (root, mysql.…, radondb_…): take another name',
+        message: 'is a reserved account name (root, mysql.…, radondb_…): choose another name',
         reason: 'FieldValueForbidden',
         fieldPath: '.spec.user',
       },

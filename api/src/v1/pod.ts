@@ -23,32 +23,36 @@ const noReservedKeys: CelRule = {
 const tolerationSchema = Type.Object(
   {
     key: Type.Optional(
-      Type.String({ ...labelKey, description: 'Taint. Absent with Exists: every taint.' }),
+      Type.String({
+        ...labelKey,
+        description: 'Taint key. If omitted with Exists, all taints match.',
+      }),
     ),
     operator: Type.Optional(
       Type.Enum(['Equal', 'Exists'], {
         type: 'string',
-        description: 'Whether the value counts. Absent: Equal.',
+        description: 'How the value is compared. Defaults to Equal.',
       }),
     ),
     value: Type.Optional(Type.String({ ...labelValue, description: 'Value for Equal.' })),
     effect: Type.Optional(
       Type.Enum(['NoSchedule', 'PreferNoSchedule', 'NoExecute'], {
         type: 'string',
-        description: 'Effect of the taint. Absent: every effect.',
+        description: 'Taint effect to match. If omitted, all effects match.',
       }),
     ),
     tolerationSeconds: Type.Optional(
       Type.Integer({
         minimum: 0,
         maximum: 2_147_483_647,
-        description: 'How long a NoExecute taint is tolerated. Absent: for ever.',
+        description:
+          'How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely.',
       }),
     ),
   },
   {
     ...closed,
-    description: 'One taint that is tolerated.',
+    description: 'A toleration.',
     ...rules(
       {
         rule: "!has(self.operator) || self.operator != 'Exists' || !has(self.value) || self.value == ''",
@@ -58,13 +62,13 @@ const tolerationSchema = Type.Object(
       },
       {
         rule: "(has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')",
-        message: 'must be there unless the operator is Exists',
+        message: 'is required unless the operator is Exists',
         reason: 'FieldValueRequired',
         fieldPath: '.key',
       },
       {
         rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')",
-        message: 'goes with the effect NoExecute only',
+        message: 'is valid only with the effect NoExecute',
         reason: 'FieldValueForbidden',
         fieldPath: '.tolerationSeconds',
       },
@@ -76,25 +80,26 @@ const spreadSchema = Type.Object(
   {
     topologyKey: Type.String({
       ...labelKey,
-      description: 'Label of nodes, as topology.kubernetes.io/zone.',
+      description:
+        'Node label that defines the topology domain, such as topology.kubernetes.io/zone.',
     }),
     whenUnsatisfiable: Type.Enum(['DoNotSchedule', 'ScheduleAnyway'], {
       type: 'string',
-      description: 'What happens to a member that cannot be placed so.',
+      description: 'What the scheduler does when the constraint cannot be met.',
     }),
     maxSkew: Type.Integer({
       minimum: 1,
       maximum: 7,
-      description: 'By how many members two places may differ.',
+      description: 'Maximum difference in the number of members between two domains.',
     }),
   },
-  { ...closed, description: "How members are spread. Their labels are the operator's concern." },
+  { ...closed, description: 'A topology spread constraint. The operator sets the label selector.' },
 );
 
 /** The part of a pod that a person may shape. */
 export const podSchema = Type.Object(
   {
-    labels: Type.Optional(textMap('labels', 'More labels for the pods.', noReservedKeys)),
+    labels: Type.Optional(textMap('labels', 'Additional labels for the pods.', noReservedKeys)),
     annotations: Type.Optional(textMap('annotations', 'Annotations for the pods.', noReservedKeys)),
     nodeSelector: Type.Optional(textMap('labels', 'Labels that a node must have.')),
     affinity: Type.Optional(affinitySchema),
@@ -102,7 +107,7 @@ export const podSchema = Type.Object(
       Type.Array(tolerationSchema, {
         maxItems: 32,
         ...listAtomic,
-        description: 'Taints of nodes that members tolerate.',
+        description: 'Tolerations of the pods.',
       }),
     ),
     topologySpreadConstraints: Type.Optional(
@@ -110,20 +115,20 @@ export const podSchema = Type.Object(
         maxItems: 8,
         ...listMap('topologyKey', 'whenUnsatisfiable'),
         description:
-          'How members are spread. Absent: over nodes and over zones as evenly as can be. [] leaves it to the scheduler.',
+          'Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints.',
       }),
     ),
     priorityClassName: Type.Optional(
       Type.String({
         maxLength: 253,
         pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
-        description: 'PriorityClass of the pods. Change it and the members are restarted in turn.',
+        description: 'PriorityClass of the pods. Changing it causes a rolling restart.',
         'x-radondb-message':
           'must be the name of a PriorityClass: lower case letters, digits, "-" and "."',
       }),
     ),
   },
-  { ...closed, description: "The members' pods: what may be set of them." },
+  { ...closed, description: 'Settings for the member pods.' },
 );
 
 export type PodShape = Static<typeof podSchema>;

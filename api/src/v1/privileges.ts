@@ -32,10 +32,10 @@ export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = 
   ['performance_schema', ['SELECT']],
 ]);
 
-const PASSES_FENCE = 'lets an account write where the cluster has shut writes out';
-const REPLICATES = 'lets it acknowledge or replay transactions in place of a member';
-const BECOMES_ANYBODY = "leads to any other account, the operator's own included";
-const REACHES_SERVER = 'reaches the server and its files past SQL';
+const PASSES_FENCE = 'lets an account write to a fenced or read-only server';
+const REPLICATES = 'lets an account acknowledge or replay transactions as if it were a member';
+const BECOMES_ANYBODY = 'gives access to other accounts, including those of the operator';
+const REACHES_SERVER = 'gives access to the server process and its files';
 
 function each(why: string, names: readonly string[]): readonly (readonly [string, string])[] {
   return names.map((name) => [name, why] as const);
@@ -50,10 +50,10 @@ export const FORBIDDEN_PRIVILEGES: ReadonlyMap<string, string> = new Map([
     'TRANSACTION_GTID_TAG',
   ]),
   ...each(
-    'allows RESET BINARY LOGS AND GTIDS: take FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES',
+    'allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES',
     ['RELOAD'],
   ),
-  ...each('lets another server clone everything, the accounts and their passwords included', [
+  ...each('lets another server clone all data, including accounts and password hashes', [
     'BACKUP_ADMIN',
   ]),
   ...each(REPLICATES, [

@@ -11,12 +11,12 @@ const delaySchema = Type.String({
   maxLength: 32,
   default: '0s',
   description:
-    'How long they wait before they apply a write, to get back what somebody deletes: 30m, 6h. At most 720h. ' +
-    'Delayed readers are in no Service: connect to one by its name. Changed without a restart.',
+    'Replication delay, such as 30m or 6h, for recovering accidentally deleted data. At most 720h. ' +
+    'Delayed readers are not behind any Service: connect to one by its pod name. Changing the delay needs no restart.',
   'x-radondb-message': 'must be a duration of whole seconds like 30s, 10m or 6h',
   ...rules({
     rule: `!self.matches('${DELAY_PATTERN}') || duration(self) <= duration('720h')`,
-    message: 'must be at most 720h: what is not applied yet is kept on the volume',
+    message: 'must be at most 720h: unapplied relay logs are kept on the volume',
     reason: 'FieldValueInvalid',
   }),
 });
@@ -29,21 +29,21 @@ export const readersSchema = Type.Object(
         minimum: 0,
         maximum: MOST_READERS,
         default: 0,
-        description: 'How many.',
+        description: 'Number of readers.',
         'x-radondb-message': `must be 0 to ${MOST_READERS} readers`,
       }),
     ),
     delay: Type.Optional(delaySchema),
     resources: Type.Optional({
       ...resourcesSchema,
-      description: 'CPU and memory of each reader. Default: mysql.resources.',
+      description: 'CPU and memory of each reader. Defaults to mysql.resources.',
     }),
   },
   {
     ...closed,
     description:
-      'Members that replicate and are never primary, never vote and acknowledge no write: for more reads, for reports, ' +
-      'or as a copy of some time ago.',
+      'Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting ' +
+      'or delayed replication.',
   },
 );
 

@@ -5,8 +5,8 @@ import { closed, rules } from './structural.ts';
 function amounts(description: string) {
   return Type.Object(
     {
-      cpu: Type.Optional(quantitySchema('Cores: 2, or 500m for half of one.')),
-      memory: Type.Optional(quantitySchema('Bytes: 2Gi. At least 512Mi.')),
+      cpu: Type.Optional(quantitySchema('CPU cores, such as 2 or 500m.')),
+      memory: Type.Optional(quantitySchema('Memory in bytes, such as 2Gi. At least 512Mi.')),
     },
     {
       ...closed,
@@ -38,16 +38,16 @@ export const resourcesSchema = Type.Object(
   {
     requests: Type.Optional(
       amounts(
-        'What a node must have free for the member. Where there is neither a request nor a limit: 250m and 512Mi.',
+        'Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.',
       ),
     ),
-    limits: Type.Optional(amounts('What the member may use at most.')),
+    limits: Type.Optional(amounts('Maximum resources of each member.')),
   },
   {
     ...closed,
     description:
-      'CPU and memory of each member. InnoDB takes half of the memory limit at most for its buffer pool, less below 1.5 GiB, ' +
-      'unless mysql.config says otherwise; 128 MiB when there is no limit.',
+      'CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), ' +
+      'or 128 MiB when there is no limit.',
     ...rules(withinLimit('cpu'), withinLimit('memory')),
   },
 );

@@ -8,11 +8,14 @@ const serviceSchema = Type.Object(
       Type.Enum(['ClusterIP', 'NodePort', 'LoadBalancer'], {
         type: 'string',
         default: 'ClusterIP',
-        description: 'From where they can be reached.',
+        description: 'Type of the Services.',
       }),
     ),
     annotations: Type.Optional(
-      textMap('annotations', 'Annotations for them, as load balancers of clouds want them.'),
+      textMap(
+        'annotations',
+        'Annotations for the Services, for example to configure a cloud load balancer.',
+      ),
     ),
   },
   { ...closed, description: 'The Services NAME-primary, NAME-replicas and NAME-any.' },

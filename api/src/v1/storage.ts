@@ -13,7 +13,7 @@ export const storageSchema = Type.Object(
         ...storageSizeOptions,
         default: DEFAULT_STORAGE_SIZE,
         description:
-          "Size of each member's volume. It can grow, when the storage class allows it, and never shrink.",
+          'Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased.',
         'x-kubernetes-validations': [
           {
             rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0",
@@ -29,7 +29,7 @@ export const storageSchema = Type.Object(
         maxLength: 253,
         pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
         description:
-          "StorageClass of the volumes; cannot be changed. Absent: the cluster's default class.",
+          'StorageClass of the volumes. Immutable. Defaults to the default StorageClass.',
         'x-radondb-message':
           'must be the name of a StorageClass: lower case letters, digits, "-" and "."',
       }),
@@ -39,11 +39,11 @@ export const storageSchema = Type.Object(
         type: 'string',
         default: 'Retain',
         description:
-          'What becomes of the volumes when the MysqlCluster is deleted. A new one of the same name takes retained ones over.',
+          'Whether the volumes are deleted with the MysqlCluster. A new cluster with the same name reuses retained volumes.',
       }),
     ),
   },
-  { ...closed, description: "The members' volumes." },
+  { ...closed, description: 'Storage of the members.' },
 );
 
 export type Storage = Static<typeof storageSchema>;

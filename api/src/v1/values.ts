@@ -14,12 +14,13 @@ export const durationSchema = Type.String({
   pattern: DURATION_PATTERN,
   maxLength: 32,
   default: '0s',
-  description: 'For how long the primary must have been gone first: 5s, 1m30s. At most 1h.',
+  description:
+    'How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h.',
   'x-radondb-message': 'must be a duration like 30s, 1m30s or 500ms',
   ...rules({
     rule: `!self.matches('${DURATION_PATTERN}') || duration(self) <= duration('1h')`,
     message:
-      'must be at most 1h: to have no automatic failover, set spec.ha.failover.enabled to false',
+      'must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false',
     reason: 'FieldValueInvalid',
   }),
 });
@@ -30,8 +31,8 @@ export const configSchema = Type.Unsafe<Readonly<Record<string, ConfigValue>>>({
   additionalProperties: { type: ['string', 'number', 'boolean'] },
   maxProperties: 300,
   description:
-    'Settings of mysqld, by name (max_connections: 500). Checked against the settings that this ' +
-    'MySQL version knows; those that no acknowledged write would be safe with are refused.',
+    'MySQL server variables by name, such as max_connections: 500. They are validated against this ' +
+    'MySQL version. Settings that could endanger acknowledged writes are rejected.',
 });
 
 /** Name of a MysqlCluster. */

@@ -22,7 +22,7 @@ export const checkUserName: UserRule = ({ spec: { user } }) => {
       {
         field: FIELD,
         reason: 'FieldValueForbidden',
-        message: `${user} is an account of the server or of the operator (root, mysql.…, radondb_…): take another name`,
+        message: `${user} is a reserved account name (root, mysql.…, radondb_…): choose another name`,
       },
     ];
   }
@@ -43,6 +43,6 @@ export const checkUserNameKept: ChangeRule<CompleteMysqlUser> = (before, after) 
         {
           field: FIELD,
           reason: 'FieldValueForbidden',
-          message: `cannot be changed: put ${before.spec.user} back, and make another MysqlUser for the other name`,
+          message: `cannot be changed: restore ${before.spec.user}, and create another MysqlUser for the other name`,
         },
       ];

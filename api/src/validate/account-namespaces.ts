@@ -9,7 +9,7 @@ export const checkAccountNamespaces: ProblemRule = ({ spec }) => {
       {
         field: FIELD,
         reason: 'FieldValueRequired',
-        message: 'must say which namespaces, or set from to Same or All',
+        message: 'is required with from: Selector; add it, or set from to Same or All',
       },
     ];
   }
@@ -18,7 +18,7 @@ export const checkAccountNamespaces: ProblemRule = ({ spec }) => {
     {
       field: FIELD,
       reason: 'FieldValueForbidden',
-      message: `goes with from: Selector, not ${from}: remove one of them`,
+      message: `is valid only with from: Selector, not ${from}: remove one of them`,
     },
   ];
 };

@@ -7,7 +7,6 @@ export const checkAccountTls: UserRule = ({ spec: { tls } }) =>
         {
           field: 'spec.tls.require',
           reason: 'FieldValueInvalid',
-          message:
-            'must be x509, or be left out, beside issuer or subject: they are of a certificate',
+          message: 'must be x509 or omitted when issuer or subject is set',
         },
       ];

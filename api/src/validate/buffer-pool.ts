@@ -17,7 +17,7 @@ export const warnOfBufferPool: WarningRule = ({ spec: { mysql, readers } }) =>
         .filter(([, limit]) => limit !== undefined && takesTooMuch(configText(value), limit))
         .map(([part, limit]) => ({
           field: fieldPath(['spec', 'mysql', 'config', written]),
-          message: `leaves mysqld too little other memory within ${part}.resources.limits.memory, which is ${limit}, and it will be killed: remove it to have what fits`,
+          message: `leaves too little memory for the rest of mysqld within ${part}.resources.limits.memory (${limit}), so it would be OOM-killed: remove the setting to use a size that fits`,
         })),
     );
 

@@ -12,7 +12,7 @@ export function checkClusterKept(
     {
       field: 'spec.clusterRef',
       reason: 'FieldValueForbidden',
-      message: `cannot be changed: put ${old} back, and make another object for the other cluster`,
+      message: `cannot be changed: restore ${old}, and create another object for the other cluster`,
     },
   ];
 }

@@ -11,6 +11,6 @@ export const checkFailoverDelay: ProblemRule = ({ spec }) =>
           field: 'spec.ha.failover.delay',
           reason: 'FieldValueInvalid',
           message:
-            'must be at most 1h: to have no automatic failover, set spec.ha.failover.enabled to false',
+            'must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false',
         },
       ];

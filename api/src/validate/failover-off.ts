@@ -7,6 +7,6 @@ export const warnOfFailoverOff: WarningRule = ({ spec }) =>
         {
           field: 'spec.ha.failover.enabled',
           message:
-            'nobody takes over when the primary fails: writes stop until it is back or this is true; remove the line to have it automatic',
+            'automatic failover is disabled: if the primary fails, writes stop until it returns or this field is set to true',
         },
       ];

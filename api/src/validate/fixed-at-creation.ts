@@ -15,7 +15,7 @@ export const warnOfFixedSettings: WarningRule = ({ spec }) =>
     .filter((written) => FIXED.has(readVariableName(written).modern))
     .map((written) => ({
       field: fieldPath(['spec', 'mysql', 'config', written]),
-      message: 'can be chosen only when the cluster is made: it cannot be changed later',
+      message: 'can be set only when the cluster is created and cannot be changed later',
     }));
 
 /** Compares with the cluster as it was: what the settings mean, not how they are written. */
@@ -29,9 +29,7 @@ export function checkFixedSettings(
     .map(([name]) => ({
       field: fieldPath(['spec', 'mysql', 'config', name]),
       reason: 'FieldValueForbidden',
-      message: `cannot be changed after the cluster was made: ${
-        old.has(name) ? `put ${old.get(name)} back` : 'remove it'
-      }, or restore into a new cluster`,
+      message: `cannot be changed after the cluster was created: ${old.has(name) ? `restore ${old.get(name)}` : 'remove it'}, or load a dump into a new cluster`,
     }));
 }
 

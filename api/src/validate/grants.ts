@@ -78,7 +78,7 @@ function placeOf(grant: Grant): { what: string; allowed: readonly string[] } {
   const system = SYSTEM_SCHEMA_PRIVILEGES.get(grant.schema.toLowerCase());
   if (system === undefined) return { what, allowed };
   return {
-    what: `${grant.schema}, which is the server's`,
+    what: `the system schema ${grant.schema}`,
     allowed: allowed.filter((name) => system.includes(name)),
   };
 }
@@ -99,14 +99,14 @@ function checkTarget({ schema, table, columns }: Grant, field: string): readonly
     add(
       'schema',
       'FieldValueForbidden',
-      `${schema} is a schema of the server or of the operator: nobody is given rights there`,
+      `${schema} is a system or operator schema: privileges on it cannot be granted`,
     );
   }
   if (table !== undefined && schema === '*') {
-    add('table', 'FieldValueInvalid', 'needs one schema: name it in place of *');
+    add('table', 'FieldValueInvalid', 'requires a specific schema instead of *');
   }
   if (columns !== undefined && table === undefined) {
-    add('columns', 'FieldValueInvalid', 'need a table: add it beside schema');
+    add('columns', 'FieldValueInvalid', 'require a table: set table as well as schema');
   }
   return problems;
 }
@@ -125,7 +125,7 @@ function checkGrantOptions(grants: readonly Grant[]): readonly FieldProblem[] {
           field: `spec.grants[${index}].withGrantOption`,
           reason: 'FieldValueInvalid',
           message:
-            'differs from another grant in the same place, and MySQL keeps one: make them agree',
+            'differs from another grant on the same object, but MySQL stores only one value: use the same value in both',
         },
       ];
     },

@@ -10,6 +10,6 @@ export const checkKeepOldPassword: UserRule = ({ spec }) =>
         {
           field: 'spec.keepOldPassword',
           reason: 'FieldValueInvalid',
-          message: 'must be at most 168h, a week: until then all clients should have the new one',
+          message: 'must be at most 168h (one week)',
         },
       ];

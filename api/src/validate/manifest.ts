@@ -78,7 +78,7 @@ function checkKind(value: unknown): readonly FieldProblem[] {
       {
         field: 'apiVersion',
         reason: 'FieldValueNotSupported',
-        message: `is of the earlier operator: write ${API_VERSION} and move its fields over`,
+        message: `belongs to the earlier operator: run "radondb convert" to convert the manifest to ${API_VERSION}`,
       },
     ];
   }
@@ -88,7 +88,7 @@ function checkKind(value: unknown): readonly FieldProblem[] {
         field: 'kind',
         reason: 'FieldValueNotSupported',
         message: [MYSQL_USER_KIND, MYSQL_DATABASE_KIND].includes(kind)
-          ? `is for Kubernetes: put the ${kind} into a file of its own and apply it with kubectl`
+          ? `is applied through the Kubernetes API: put the ${kind} in a separate file and apply it with kubectl`
           : `must be ${MYSQL_CLUSTER_KIND}, not ${JSON.stringify(kind)}`,
       },
     ];
@@ -100,7 +100,7 @@ function duplicate(name: string): FieldProblem {
   return {
     field: 'metadata.name',
     reason: 'FieldValueDuplicate',
-    message: `${name} is there twice in this manifest: rename or remove one`,
+    message: `${name} appears twice in this manifest: rename or remove one`,
   };
 }
 

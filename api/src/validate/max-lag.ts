@@ -8,6 +8,6 @@ export const checkMaxLag: ProblemRule = ({ spec }) =>
         {
           field: 'spec.ha.maxLag',
           reason: 'FieldValueInvalid',
-          message: 'must be at least 1s: members are looked at twice a second',
+          message: 'must be at least 1s: members are polled twice a second',
         },
       ];

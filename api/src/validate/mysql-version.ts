@@ -10,7 +10,7 @@ export function checkNoDowngrade(before: string, after: string): readonly FieldP
     {
       field: 'spec.mysql.version',
       reason: 'FieldValueForbidden',
-      message: `cannot go from ${before} back to ${after}: MySQL cannot read the newer data; put "${before}" back, or load a dump into a new cluster`,
+      message: `cannot be downgraded from ${before} to ${after}, because MySQL cannot read data of a newer series: restore "${before}", or load a dump into a new cluster`,
     },
   ];
 }
@@ -26,7 +26,7 @@ export function checkVersionKept(
     {
       field: 'spec.mysql.version',
       reason: 'FieldValueRequired',
-      message: `cannot be left out any more, or the newest would be run: put "${version}" back`,
+      message: `cannot be removed, because the newest series would be used: restore "${version}"`,
     },
   ];
 }
@@ -45,6 +45,6 @@ export const checkImageFollows: ChangeRule<CompleteMysqlCluster> = (
         {
           field: 'spec.mysql.image',
           reason: 'FieldValueInvalid',
-          message: `is still ${old.image}, the one for ${old.version}: name an image of ${now.version} as well, or remove it (null) to have the operator's`,
+          message: `is still ${old.image}, the image for ${old.version}: set an image of ${now.version}, or remove the field (null) to use the default image`,
         },
       ];

@@ -26,10 +26,10 @@ export const checkTolerations: ProblemRule = ({ spec }) =>
       add('value', 'FieldValueForbidden', 'Exists takes no value: remove it, or use Equal');
     }
     if (operator !== 'Exists' && key === '') {
-      add('key', 'FieldValueRequired', 'must be there unless the operator is Exists');
+      add('key', 'FieldValueRequired', 'is required unless the operator is Exists');
     }
     if (tolerationSeconds !== undefined && effect !== 'NoExecute') {
-      add('tolerationSeconds', 'FieldValueForbidden', 'goes with the effect NoExecute only');
+      add('tolerationSeconds', 'FieldValueForbidden', 'is valid only with the effect NoExecute');
     }
     return problems;
   });
@@ -46,7 +46,7 @@ export const checkSpread: ProblemRule = ({ spec }) => {
       {
         field: `spec.pod.topologySpreadConstraints[${index}]`,
         reason: 'FieldValueDuplicate' as const,
-        message: `there is one for ${spread.topologyKey} with ${spread.whenUnsatisfiable} already: keep one`,
+        message: `a constraint for ${spread.topologyKey} with ${spread.whenUnsatisfiable} already exists: keep one`,
       },
     ];
   });

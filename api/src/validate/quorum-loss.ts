@@ -8,7 +8,7 @@ export const checkQuorumLossTimeout: ProblemRule = ({ spec }) =>
         {
           field: 'spec.ha.quorumLossTimeout',
           reason: 'FieldValueInvalid',
-          message: 'must be at least 30s: members that only restart must not be given up',
+          message: 'must be at least 30s, so that a restart is not mistaken for a lost member',
         },
       ];
 
@@ -19,7 +19,7 @@ export const warnOfDegrade: WarningRule = ({ spec: { ha } }) =>
         {
           field: 'spec.ha.quorumLossPolicy',
           message: ha.failover.enabled
-            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is gone, the cluster goes on with what one member has, and pods that were deleted by force and still run would serve beside it; remove the line to have it wait`
+            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is lost, the cluster recovers from the data of one member, and force-deleted pods that are still running would serve clients beside it; remove this field to wait for the majority instead`
             : 'has no effect while spec.ha.failover.enabled is false',
         },
       ];

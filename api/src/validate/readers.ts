@@ -11,7 +11,7 @@ export const checkReadersDelay: ProblemRule = ({ spec }) =>
         {
           field: 'spec.readers.delay',
           reason: 'FieldValueInvalid',
-          message: 'must be at most 720h: what is not applied yet is kept on the volume',
+          message: 'must be at most 720h: unapplied relay logs are kept on the volume',
         },
       ];
 
@@ -22,7 +22,7 @@ export const checkName: ProblemRule = ({ metadata }) =>
         {
           field: 'metadata.name',
           reason: 'FieldValueForbidden',
-          message: `must not end with ${READERS_SUFFIX}: the readers of another cluster are called so`,
+          message: `must not end with ${READERS_SUFFIX}: that suffix is reserved for the readers of a cluster`,
         },
       ]
     : [];

@@ -11,7 +11,7 @@ export const checkSchemaName: DatabaseRule = ({ spec: { name } }) => {
       {
         field: FIELD,
         reason: 'FieldValueForbidden',
-        message: `${name} is a schema of the server or of the operator: take another name`,
+        message: `${name} is a system or operator schema: choose another name`,
       },
     ];
   }
@@ -32,7 +32,7 @@ export const checkSchemaNameKept: ChangeRule<CompleteMysqlDatabase> = (before, a
         {
           field: FIELD,
           reason: 'FieldValueForbidden',
-          message: `cannot be changed: put ${before.spec.name} back, and make another MysqlDatabase for the other name`,
+          message: `cannot be changed: restore ${before.spec.name}, and create another MysqlDatabase for the other name`,
         },
       ];
 

@@ -26,7 +26,7 @@ export const checkStorageKept: ChangeRule<CompleteMysqlCluster> = (before, after
           {
             field: 'spec.storage.size',
             reason: 'FieldValueForbidden' as const,
-            message: `cannot shrink: put ${old.size} back, or load a dump into a new cluster`,
+            message: `cannot shrink: restore ${old.size}, or load a dump into a new cluster`,
           },
         ]
       : []),
@@ -35,9 +35,7 @@ export const checkStorageKept: ChangeRule<CompleteMysqlCluster> = (before, after
           {
             field: 'spec.storage.storageClassName',
             reason: 'FieldValueForbidden' as const,
-            message: `cannot be changed: ${
-              old.storageClassName === undefined ? 'remove it' : `put ${old.storageClassName} back`
-            }, or load a dump into a new cluster`,
+            message: `cannot be changed: ${old.storageClassName === undefined ? 'remove it' : `restore ${old.storageClassName}`}, or load a dump into a new cluster`,
           },
         ]
       : []),

@@ -39,7 +39,11 @@ suite('a rebuild that is asked for by annotation', () => {
   });
 
   for (const [why, value, expected, prepare] of [
-    ['names no member', 'a', /radondb\.com\/rebuild names no member.*It must be ID member=MEMBER/],
+    [
+      'names no member',
+      'a',
+      /radondb\.com\/rebuild does not name a member.*It must be ID member=MEMBER/,
+    ],
     ['names nobody', 'a member=demo-7', /demo-7 is no member/],
     ['names the primary', 'a member=demo-0', /demo-0 is the primary.*move it first/],
     [

@@ -229,9 +229,9 @@ const NEW: readonly ClusterCase[] = [
     },
     refused: [
       { field: 'spec.pod.labels', message: 'keys must be letters' },
-      { field: 'spec.pod.labels[team]', message: 'must be the value of a label' },
+      { field: 'spec.pod.labels[team]', message: 'must be a label value' },
       { field: 'spec.pod.annotations', message: 'keys must be letters' },
-      { field: 'spec.pod.nodeSelector[a]', message: 'must be the value of a label' },
+      { field: 'spec.pod.nodeSelector[a]', message: 'must be a label value' },
       { field: 'spec.routing.service.annotations', message: 'keys must be letters' },
     ],
   },
@@ -246,7 +246,7 @@ const NEW: readonly ClusterCase[] = [
     }),
     refused: [
       { field: 'spec.pod.tolerations[0].key', message: 'must be letters, digits' },
-      { field: 'spec.pod.tolerations[0].value', message: 'must be the value of a label' },
+      { field: 'spec.pod.tolerations[0].value', message: 'must be a label value' },
       { field: 'spec.pod.topologySpreadConstraints[0].topologyKey', message: 'must be letters' },
     ],
   },
@@ -267,7 +267,10 @@ const NEW: readonly ClusterCase[] = [
     good: toleration({ key: 'a', effect: 'NoExecute', tolerationSeconds: 30 }),
     bad: toleration({ key: 'a', tolerationSeconds: 30 }),
     refused: [
-      { field: 'spec.pod.tolerations[0].tolerationSeconds', message: 'the effect NoExecute only' },
+      {
+        field: 'spec.pod.tolerations[0].tolerationSeconds',
+        message: 'only with the effect NoExecute',
+      },
     ],
   },
   {
@@ -387,21 +390,21 @@ const CHANGES: readonly ClusterCase[] = [
     before: { mysql: { version: '9.7' } },
     good: { mysql: { version: '9.7', config: { max_connections: 100 } } },
     bad: { mysql: { version: '8.4' } },
-    refused: [{ field: 'spec.mysql.version', message: 'cannot go back' }],
+    refused: [{ field: 'spec.mysql.version', message: 'cannot be downgraded' }],
   },
   {
     name: 'a version that is no longer said',
     before: { mysql: { version: '8.4' } },
     good: { mysql: { version: '9.7' } },
     bad: {},
-    refused: [{ field: 'spec.mysql.version', message: 'cannot be left out any more' }],
+    refused: [{ field: 'spec.mysql.version', message: 'cannot be removed' }],
   },
   {
     name: 'another version with the image of the former one',
     before: { mysql: { version: '8.4', image: 'mysql:8.4' } },
     good: { mysql: { version: '9.7', image: 'mysql:9.7' } },
     bad: { mysql: { version: '9.7', image: 'mysql:8.4' } },
-    refused: [{ field: 'spec.mysql.image', message: 'name an image of the new one' }],
+    refused: [{ field: 'spec.mysql.image', message: 'set an image of the new version' }],
   },
 ];
 

@@ -36,31 +36,31 @@ spec:
         - name: Ready
           type: string
           jsonPath: ".status.readyMembers"
-          description: "Members that do their part, of those declared."
+          description: Healthy members out of the desired members.
         - name: Status
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
-          description: Why it is ready or not.
+          description: Reason of the Ready condition.
         - name: Primary
           type: string
           jsonPath: ".status.primary"
-          description: The member that takes writes.
+          description: The member that accepts writes.
         - name: Redundant
           type: string
           jsonPath: '.status.conditions[?(@.type=="Redundant")].status'
-          description: Whether it can lose one more member.
+          description: Whether the cluster can tolerate the loss of another member.
         - name: Version
           type: string
           jsonPath: ".spec.mysql.version"
-          description: Series of MySQL.
+          description: MySQL release series.
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
-          description: When it was made.
+          description: Creation time.
         - name: Message
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].message'
-          description: What to do next.
+          description: Message of the Ready condition.
           priority: 1
       selectableFields:
         - jsonPath: ".spec.mysql.version"
@@ -74,7 +74,7 @@ spec:
           description: A highly available cluster of MySQL servers.
           x-kubernetes-validations:
             - rule: "!self.metadata.name.endsWith('-reader')"
-              message: "must not end with -reader: the readers of another cluster are called so"
+              message: "must not end with -reader: that suffix is reserved for the readers of a cluster"
               reason: FieldValueForbidden
               fieldPath: ".metadata.name"
           properties:
@@ -83,7 +83,7 @@ spec:
               description: "Group and version of the kind: radondb.com/v1."
             kind:
               type: string
-              description: The kind of object.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -94,18 +94,18 @@ spec:
                   description: "DNS label of at most 40 characters: the names of members and services start with it."
             spec:
               type: object
-              description: What the cluster should be.
+              description: Desired state of the cluster.
               x-kubernetes-validations:
                 - rule: "!isQuantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')) || quantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')).compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
-                  message: "cannot shrink: put the former size back, or load a dump into a new cluster"
+                  message: "cannot shrink: restore the previous size, or load a dump into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: ".storage.size"
                 - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') == (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '')"
-                  message: "cannot be changed: put the former class back, or load a dump into a new cluster"
+                  message: "cannot be changed: restore the previous class, or load a dump into a new cluster"
                   reason: FieldValueForbidden
                   fieldPath: ".storage.storageClassName"
                 - rule: "!has(oldSelf.mysql) || !has(oldSelf.mysql.version) || has(self.mysql) && has(self.mysql.version)"
-                  message: "cannot be left out any more, or the newest would be run: put the former version back"
+                  message: "cannot be removed, because the newest series would be used: restore the previous version"
                   reason: FieldValueRequired
                   fieldPath: ".mysql.version"
               properties:
@@ -114,32 +114,32 @@ spec:
                   minimum: 0
                   maximum: 7
                   default: 3
-                  description: "Members that vote: an odd number. 0 stops all members, readers too, and keeps their volumes."
+                  description: "Number of voting members, preferably odd. 0 hibernates the cluster: all members, including readers, stop and their volumes are kept."
                 readers:
                   type: object
-                  description: "Members that replicate and are never primary, never vote and acknowledge no write: for more reads, for reports, or as a copy of some time ago."
+                  description: "Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting or delayed replication."
                   properties:
                     replicas:
                       type: integer
                       minimum: 0
                       maximum: 8
                       default: 0
-                      description: How many.
+                      description: Number of readers.
                     delay:
                       type: string
                       maxLength: 32
                       default: "0s"
-                      description: "How long they wait before they apply a write, to get back what somebody deletes: 30m, 6h. At most 720h. Delayed readers are in no Service: connect to one by its name. Changed without a restart."
+                      description: "Replication delay, such as 30m or 6h, for recovering accidentally deleted data. At most 720h. Delayed readers are not behind any Service: connect to one by its pod name. Changing the delay needs no restart."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")'
                           message: "must be a duration of whole seconds like 30s, 10m or 6h"
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
-                          message: "must be at most 720h: what is not applied yet is kept on the volume"
+                          message: "must be at most 720h: unapplied relay logs are kept on the volume"
                           reason: FieldValueInvalid
                     resources:
                       type: object
-                      description: "CPU and memory of each reader. Default: mysql.resources."
+                      description: CPU and memory of each reader. Defaults to mysql.resources.
                       x-kubernetes-validations:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
@@ -152,7 +152,7 @@ spec:
                       properties:
                         requests:
                           type: object
-                          description: "What a node must have free for the member. Where there is neither a request nor a limit: 250m and 512Mi."
+                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
@@ -163,7 +163,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Cores: 2, or 500m for half of one."
+                              description: "CPU cores, such as 2 or 500m."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -176,7 +176,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Bytes: 2Gi. At least 512Mi."
+                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -187,7 +187,7 @@ spec:
                                 - type: string
                         limits:
                           type: object
-                          description: What the member may use at most.
+                          description: Maximum resources of each member.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
@@ -198,7 +198,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Cores: 2, or 500m for half of one."
+                              description: "CPU cores, such as 2 or 500m."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -211,7 +211,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Bytes: 2Gi. At least 512Mi."
+                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -222,10 +222,10 @@ spec:
                                 - type: string
                 mysql:
                   type: object
-                  description: The MySQL servers.
+                  description: MySQL server settings.
                   x-kubernetes-validations:
                     - rule: "!has(self.image) || !has(oldSelf.image) || self.image != oldSelf.image || (has(self.version) ? self.version : '9.7') == (has(oldSelf.version) ? oldSelf.version : '9.7')"
-                      message: "is the one for the former version: name an image of the new one as well, or remove it (null) to have the operator's"
+                      message: "is the image of the previous version: set an image of the new version, or remove the field (null) to use the default image"
                       reason: FieldValueInvalid
                       fieldPath: ".image"
                   properties:
@@ -234,16 +234,16 @@ spec:
                         - "9.7"
                         - "8.4"
                       type: string
-                      description: "Series of MySQL. Default: 9.7; pinned when the cluster is made."
+                      description: MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.
                       x-kubernetes-validations:
                         - rule: "double(self) >= double(oldSelf)"
-                          message: "cannot go back: MySQL cannot read the newer data; put the version back, or load a dump into a new cluster"
+                          message: "cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster"
                           reason: FieldValueForbidden
                     image:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Image with mysqld of that series; the operator adds its agent. Default: the operator's, pinned when the cluster is made. A new version needs another one: name it, or remove this."
+                      description: "Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")'
                           message: "must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…"
@@ -251,12 +251,12 @@ spec:
                     config:
                       type: object
                       maxProperties: 300
-                      description: "Settings of mysqld, by name (max_connections: 500). Checked against the settings that this MySQL version knows; those that no acknowledged write would be safe with are refused."
+                      description: "MySQL server variables by name, such as max_connections: 500. They are validated against this MySQL version. Settings that could endanger acknowledged writes are rejected."
                       additionalProperties:
                         x-kubernetes-preserve-unknown-fields: true
                     resources:
                       type: object
-                      description: "CPU and memory of each member. InnoDB takes half of the memory limit at most for its buffer pool, less below 1.5 GiB, unless mysql.config says otherwise; 128 MiB when there is no limit."
+                      description: "CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), or 128 MiB when there is no limit."
                       x-kubernetes-validations:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
@@ -269,7 +269,7 @@ spec:
                       properties:
                         requests:
                           type: object
-                          description: "What a node must have free for the member. Where there is neither a request nor a limit: 250m and 512Mi."
+                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
@@ -280,7 +280,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Cores: 2, or 500m for half of one."
+                              description: "CPU cores, such as 2 or 500m."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -293,7 +293,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Bytes: 2Gi. At least 512Mi."
+                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -304,7 +304,7 @@ spec:
                                 - type: string
                         limits:
                           type: object
-                          description: What the member may use at most.
+                          description: Maximum resources of each member.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
@@ -315,7 +315,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Cores: 2, or 500m for half of one."
+                              description: "CPU cores, such as 2 or 500m."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -328,7 +328,7 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Bytes: 2Gi. At least 512Mi."
+                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
                               x-kubernetes-validations:
                                 - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
                                   message: "must be an amount like 500m, 2, 512Mi or 20Gi"
@@ -339,13 +339,13 @@ spec:
                                 - type: string
                 storage:
                   type: object
-                  description: "The members' volumes."
+                  description: Storage of the members.
                   properties:
                     size:
                       type: string
                       maxLength: 32
                       default: "10Gi"
-                      description: "Size of each member's volume. It can grow, when the storage class allows it, and never shrink."
+                      description: "Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased."
                       x-kubernetes-validations:
                         - rule: "self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$\")"
                           message: must be an amount of bytes like 500Mi or 20Gi
@@ -357,7 +357,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
-                      description: "StorageClass of the volumes; cannot be changed. Absent: the cluster's default class."
+                      description: StorageClass of the volumes. Immutable. Defaults to the default StorageClass.
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
@@ -368,42 +368,42 @@ spec:
                         - Delete
                       type: string
                       default: Retain
-                      description: What becomes of the volumes when the MysqlCluster is deleted. A new one of the same name takes retained ones over.
+                      description: Whether the volumes are deleted with the MysqlCluster. A new cluster with the same name reuses retained volumes.
                 ha:
                   type: object
-                  description: High availability.
+                  description: High availability settings.
                   properties:
                     failover:
                       type: object
-                      description: Unplanned change of primary.
+                      description: Automatic failover settings.
                       properties:
                         enabled:
                           type: boolean
                           default: true
-                          description: Whether another member takes over by itself when the primary fails.
+                          description: Whether a replica is promoted automatically when the primary fails.
                         delay:
                           type: string
                           maxLength: 32
                           default: "0s"
-                          description: "For how long the primary must have been gone first: 5s, 1m30s. At most 1h."
+                          description: "How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h."
                           x-kubernetes-validations:
                             - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
                               message: "must be a duration like 30s, 1m30s or 500ms"
                               reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
-                              message: "must be at most 1h: to have no automatic failover, set spec.ha.failover.enabled to false"
+                              message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
                     maxLag:
                       type: string
                       maxLength: 32
                       default: "30s"
-                      description: "A member that is further behind the primary is not read from through the Services until it has caught up: 30s, 5m."
+                      description: "Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
                           message: "must be a duration like 30s, 1m30s or 500ms"
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
-                          message: "must be at least 1s: members are looked at twice a second"
+                          message: "must be at least 1s: members are polled twice a second"
                           reason: FieldValueInvalid
                     quorumLossPolicy:
                       enum:
@@ -411,18 +411,18 @@ spec:
                         - degrade
                       type: string
                       default: block
-                      description: "block: without a majority of the voters there are no writes. degrade: when the majority is known to be gone for quorumLossTimeout, the cluster goes on with the data of a member that is left; acknowledged writes can be lost."
+                      description: "block: writes stop without a majority of the voters. degrade: when the majority is known to be lost for quorumLossTimeout, the cluster recovers from the data of a surviving member, which can lose acknowledged writes."
                     quorumLossTimeout:
                       type: string
                       maxLength: 32
                       default: "10m"
-                      description: "How long quorumLossPolicy: degrade waits for the majority. Choose more than a pod needs to start on another node."
+                      description: "How long quorumLossPolicy: degrade waits for the majority. Set it higher than the time a pod needs to start on another node."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
                           message: "must be a duration like 30s, 1m30s or 10m"
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
-                          message: "must be at least 30s: members that only restart must not be given up"
+                          message: "must be at least 30s, so that a restart is not mistaken for a lost member"
                           reason: FieldValueInvalid
                     durability:
                       enum:
@@ -430,17 +430,17 @@ spec:
                         - strict
                       type: string
                       default: standard
-                      description: "standard: an acknowledged write survives the loss of any minority of members, and a power loss of all if the last primary's disk comes back. strict: replicas sync what they receive before they acknowledge it; then any majority of the disks is enough, and commits take longer."
+                      description: "standard: an acknowledged write survives the loss of any minority of members, and a power loss of all if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer."
                 accounts:
                   type: object
-                  description: Who may declare accounts and schemas of this cluster.
+                  description: Controls which namespaces can manage accounts and schemas in this cluster.
                   properties:
                     namespaces:
                       type: object
-                      description: Namespaces whose MysqlUsers and MysqlDatabases may name this cluster.
+                      description: Namespaces whose MysqlUser and MysqlDatabase objects can refer to this cluster.
                       x-kubernetes-validations:
                         - rule: "has(self.selector) == (has(self.from) && self.from == 'Selector')"
-                          message: "goes with from: Selector, and only with it"
+                          message: "is required with from: Selector and not allowed otherwise"
                           reason: FieldValueInvalid
                           fieldPath: ".selector"
                       properties:
@@ -451,10 +451,10 @@ spec:
                             - Selector
                           type: string
                           default: Same
-                          description: "Same: the cluster's own namespace. Selector: its own, and those selected."
+                          description: "Same: only the namespace of the cluster. Selector: that namespace and the namespaces that match the selector."
                         selector:
                           type: object
-                          description: "Which namespaces, by their labels. Only with from: Selector."
+                          description: "Label selector for namespaces. Valid only with from: Selector."
                           properties:
                             matchLabels:
                               type: object
@@ -462,26 +462,26 @@ spec:
                               description: Labels that must have these values.
                               x-kubernetes-validations:
                                 - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                  message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                  message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                   reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                     reason: FieldValueInvalid
                             matchExpressions:
                               type: array
                               maxItems: 16
                               x-kubernetes-list-type: atomic
-                              description: Requirements that must all hold.
+                              description: Label selector requirements. All must match.
                               items:
                                 type: object
                                 required:
                                   - key
                                   - operator
-                                description: One requirement of a label.
+                                description: A label selector requirement.
                                 x-kubernetes-validations:
                                   - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                     message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -495,7 +495,7 @@ spec:
                                     description: Label.
                                     x-kubernetes-validations:
                                       - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                         reason: FieldValueInvalid
                                   operator:
                                     enum:
@@ -504,18 +504,18 @@ spec:
                                       - Exists
                                       - DoesNotExist
                                     type: string
-                                    description: How the label is compared.
+                                    description: Comparison operator.
                                   values:
                                     type: array
                                     maxItems: 32
                                     x-kubernetes-list-type: atomic
-                                    description: "Values for In and NotIn; none for the others."
+                                    description: Values for In and NotIn. Must be empty for other operators.
                                     items:
                                       type: string
                                       maxLength: 63
                                       x-kubernetes-validations:
                                         - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                          message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                          message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                           reason: FieldValueInvalid
                 routing:
                   type: object
@@ -532,29 +532,29 @@ spec:
                             - LoadBalancer
                           type: string
                           default: ClusterIP
-                          description: From where they can be reached.
+                          description: Type of the Services.
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: "Annotations for them, as load balancers of clouds want them."
+                          description: "Annotations for the Services, for example to configure a cloud load balancer."
                           x-kubernetes-validations:
                             - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                              message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                              message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                               reason: FieldValueInvalid
                           additionalProperties:
                             type: string
                             maxLength: 16384
                 pod:
                   type: object
-                  description: "The members' pods: what may be set of them."
+                  description: Settings for the member pods.
                   properties:
                     labels:
                       type: object
                       maxProperties: 64
-                      description: More labels for the pods.
+                      description: Additional labels for the pods.
                       x-kubernetes-validations:
                         - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                           reason: FieldValueInvalid
                         - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
@@ -564,7 +564,7 @@ spec:
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                            message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     annotations:
                       type: object
@@ -572,7 +572,7 @@ spec:
                       description: Annotations for the pods.
                       x-kubernetes-validations:
                         - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                           reason: FieldValueInvalid
                         - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
@@ -586,35 +586,35 @@ spec:
                       description: Labels that a node must have.
                       x-kubernetes-validations:
                         - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                           reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
                           - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                            message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     affinity:
                       type: object
-                      description: "Where members run; as in a pod's affinity."
+                      description: "Scheduling constraints for members, as in the affinity field of a pod."
                       properties:
                         nodeAffinity:
                           type: object
-                          description: Which nodes.
+                          description: Node affinity rules.
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: object
                               required:
                                 - nodeSelectorTerms
-                              description: Nodes on which members may run.
+                              description: Nodes that members must be scheduled on.
                               properties:
                                 nodeSelectorTerms:
                                   type: array
                                   minItems: 1
                                   maxItems: 8
                                   x-kubernetes-list-type: atomic
-                                  description: Any of these.
+                                  description: Node selector terms. At least one must match.
                                   items:
                                     type: object
                                     description: Nodes that meet all of these requirements.
@@ -623,13 +623,13 @@ spec:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Requirements of the labels; all must hold."
+                                        description: Requirements on node labels. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a node.
+                                          description: A node selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -644,10 +644,10 @@ spec:
                                               type: string
                                               minLength: 1
                                               maxLength: 317
-                                              description: Label or field of the node.
+                                              description: Node label key.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -658,7 +658,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: How it is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -669,32 +669,32 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Requirements of the name; all must hold."
+                                        description: Requirements on the node name. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
                                             - values
-                                          description: One requirement of the name of a node.
+                                          description: A requirement on the node name.
                                           properties:
                                             key:
                                               enum:
                                                 - metadata.name
                                               type: string
-                                              description: Field of the node.
+                                              description: Node field.
                                             operator:
                                               enum:
                                                 - In
                                                 - NotIn
                                               type: string
-                                              description: Whether it is this node or any other.
+                                              description: Whether to select or exclude the node.
                                             values:
                                               type: array
                                               minItems: 1
@@ -712,19 +712,19 @@ spec:
                               type: array
                               maxItems: 8
                               x-kubernetes-list-type: atomic
-                              description: Nodes on which members should run.
+                              description: Nodes that the scheduler prefers for members.
                               items:
                                 type: object
                                 required:
                                   - weight
                                   - preference
-                                description: One preference.
+                                description: A scheduling preference.
                                 properties:
                                   weight:
                                     type: integer
                                     minimum: 1
                                     maximum: 100
-                                    description: How much it counts.
+                                    description: Weight of this preference.
                                   preference:
                                     type: object
                                     description: Nodes that meet all of these requirements.
@@ -733,13 +733,13 @@ spec:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Requirements of the labels; all must hold."
+                                        description: Requirements on node labels. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a node.
+                                          description: A node selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -754,10 +754,10 @@ spec:
                                               type: string
                                               minLength: 1
                                               maxLength: 317
-                                              description: Label or field of the node.
+                                              description: Node label key.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -768,7 +768,7 @@ spec:
                                                 - Gt
                                                 - Lt
                                               type: string
-                                              description: How it is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
@@ -779,32 +779,32 @@ spec:
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Requirements of the name; all must hold."
+                                        description: Requirements on the node name. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
                                             - values
-                                          description: One requirement of the name of a node.
+                                          description: A requirement on the node name.
                                           properties:
                                             key:
                                               enum:
                                                 - metadata.name
                                               type: string
-                                              description: Field of the node.
+                                              description: Node field.
                                             operator:
                                               enum:
                                                 - In
                                                 - NotIn
                                               type: string
-                                              description: Whether it is this node or any other.
+                                              description: Whether to select or exclude the node.
                                             values:
                                               type: array
                                               minItems: 1
@@ -820,22 +820,22 @@ spec:
                                                     reason: FieldValueInvalid
                         podAffinity:
                           type: object
-                          description: Near which pods.
+                          description: Pod affinity rules.
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
                               x-kubernetes-list-type: atomic
-                              description: Must hold.
+                              description: Rules that must be met.
                               items:
                                 type: object
                                 required:
                                   - topologyKey
-                                description: "Pods, and what counts as the same place."
+                                description: A set of pods and a topology domain.
                                 properties:
                                   labelSelector:
                                     type: object
-                                    description: Which pods.
+                                    description: Label selector for the pods.
                                     properties:
                                       matchLabels:
                                         type: object
@@ -843,26 +843,26 @@ spec:
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
                                           - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                              message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                              message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all hold.
+                                        description: Label selector requirements. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a label.
+                                          description: A label selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -876,7 +876,7 @@ spec:
                                               description: Label.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -885,22 +885,22 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: How the label is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: "Values for In and NotIn; none for the others."
+                                              description: Values for In and NotIn. Must be empty for other operators.
                                               items:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
-                                    description: "Namespaces of those pods, by label."
+                                    description: Label selector for the namespaces of those pods.
                                     properties:
                                       matchLabels:
                                         type: object
@@ -908,26 +908,26 @@ spec:
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
                                           - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                              message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                              message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all hold.
+                                        description: Label selector requirements. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a label.
+                                          description: A label selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -941,7 +941,7 @@ spec:
                                               description: Label.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -950,24 +950,24 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: How the label is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: "Values for In and NotIn; none for the others."
+                                              description: Values for In and NotIn. Must be empty for other operators.
                                               items:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
-                                    description: "Namespaces of those pods, by name. Default: the cluster's."
+                                    description: Namespaces of those pods. Defaults to the namespace of the cluster.
                                     items:
                                       type: string
                                       minLength: 1
@@ -976,37 +976,37 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 317
-                                    description: Label of nodes that says what counts as the same place.
+                                    description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
                                       - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
                               x-kubernetes-list-type: atomic
-                              description: Should hold.
+                              description: Rules that the scheduler tries to meet.
                               items:
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
-                                description: One preference.
+                                description: A scheduling preference.
                                 properties:
                                   weight:
                                     type: integer
                                     minimum: 1
                                     maximum: 100
-                                    description: How much it counts.
+                                    description: Weight of this preference.
                                   podAffinityTerm:
                                     type: object
                                     required:
                                       - topologyKey
-                                    description: "Pods, and what counts as the same place."
+                                    description: A set of pods and a topology domain.
                                     properties:
                                       labelSelector:
                                         type: object
-                                        description: Which pods.
+                                        description: Label selector for the pods.
                                         properties:
                                           matchLabels:
                                             type: object
@@ -1014,26 +1014,26 @@ spec:
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
                                               - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                  message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                  message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all hold.
+                                            description: Label selector requirements. All must match.
                                             items:
                                               type: object
                                               required:
                                                 - key
                                                 - operator
-                                              description: One requirement of a label.
+                                              description: A label selector requirement.
                                               x-kubernetes-validations:
                                                 - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                                   message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1047,7 +1047,7 @@ spec:
                                                   description: Label.
                                                   x-kubernetes-validations:
                                                     - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1056,22 +1056,22 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: How the label is compared.
+                                                  description: Comparison operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: "Values for In and NotIn; none for the others."
+                                                  description: Values for In and NotIn. Must be empty for other operators.
                                                   items:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                        message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                        message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
-                                        description: "Namespaces of those pods, by label."
+                                        description: Label selector for the namespaces of those pods.
                                         properties:
                                           matchLabels:
                                             type: object
@@ -1079,26 +1079,26 @@ spec:
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
                                               - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                  message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                  message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all hold.
+                                            description: Label selector requirements. All must match.
                                             items:
                                               type: object
                                               required:
                                                 - key
                                                 - operator
-                                              description: One requirement of a label.
+                                              description: A label selector requirement.
                                               x-kubernetes-validations:
                                                 - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                                   message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1112,7 +1112,7 @@ spec:
                                                   description: Label.
                                                   x-kubernetes-validations:
                                                     - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1121,24 +1121,24 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: How the label is compared.
+                                                  description: Comparison operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: "Values for In and NotIn; none for the others."
+                                                  description: Values for In and NotIn. Must be empty for other operators.
                                                   items:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                        message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                        message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Namespaces of those pods, by name. Default: the cluster's."
+                                        description: Namespaces of those pods. Defaults to the namespace of the cluster.
                                         items:
                                           type: string
                                           minLength: 1
@@ -1147,29 +1147,29 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 317
-                                        description: Label of nodes that says what counts as the same place.
+                                        description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
                                           - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
-                          description: Away from which pods.
+                          description: Pod anti-affinity rules.
                           properties:
                             requiredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
                               x-kubernetes-list-type: atomic
-                              description: Must hold.
+                              description: Rules that must be met.
                               items:
                                 type: object
                                 required:
                                   - topologyKey
-                                description: "Pods, and what counts as the same place."
+                                description: A set of pods and a topology domain.
                                 properties:
                                   labelSelector:
                                     type: object
-                                    description: Which pods.
+                                    description: Label selector for the pods.
                                     properties:
                                       matchLabels:
                                         type: object
@@ -1177,26 +1177,26 @@ spec:
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
                                           - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                              message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                              message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all hold.
+                                        description: Label selector requirements. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a label.
+                                          description: A label selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1210,7 +1210,7 @@ spec:
                                               description: Label.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1219,22 +1219,22 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: How the label is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: "Values for In and NotIn; none for the others."
+                                              description: Values for In and NotIn. Must be empty for other operators.
                                               items:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
                                     type: object
-                                    description: "Namespaces of those pods, by label."
+                                    description: Label selector for the namespaces of those pods.
                                     properties:
                                       matchLabels:
                                         type: object
@@ -1242,26 +1242,26 @@ spec:
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
                                           - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
                                             - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                              message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                              message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
                                         type: array
                                         maxItems: 16
                                         x-kubernetes-list-type: atomic
-                                        description: Requirements that must all hold.
+                                        description: Label selector requirements. All must match.
                                         items:
                                           type: object
                                           required:
                                             - key
                                             - operator
-                                          description: One requirement of a label.
+                                          description: A label selector requirement.
                                           x-kubernetes-validations:
                                             - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                               message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1275,7 +1275,7 @@ spec:
                                               description: Label.
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1284,24 +1284,24 @@ spec:
                                                 - Exists
                                                 - DoesNotExist
                                               type: string
-                                              description: How the label is compared.
+                                              description: Comparison operator.
                                             values:
                                               type: array
                                               maxItems: 32
                                               x-kubernetes-list-type: atomic
-                                              description: "Values for In and NotIn; none for the others."
+                                              description: Values for In and NotIn. Must be empty for other operators.
                                               items:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
                                                   - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                    message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                    message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
                                     type: array
                                     maxItems: 8
                                     x-kubernetes-list-type: atomic
-                                    description: "Namespaces of those pods, by name. Default: the cluster's."
+                                    description: Namespaces of those pods. Defaults to the namespace of the cluster.
                                     items:
                                       type: string
                                       minLength: 1
@@ -1310,37 +1310,37 @@ spec:
                                     type: string
                                     minLength: 1
                                     maxLength: 317
-                                    description: Label of nodes that says what counts as the same place.
+                                    description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
                                       - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
                               maxItems: 8
                               x-kubernetes-list-type: atomic
-                              description: Should hold.
+                              description: Rules that the scheduler tries to meet.
                               items:
                                 type: object
                                 required:
                                   - weight
                                   - podAffinityTerm
-                                description: One preference.
+                                description: A scheduling preference.
                                 properties:
                                   weight:
                                     type: integer
                                     minimum: 1
                                     maximum: 100
-                                    description: How much it counts.
+                                    description: Weight of this preference.
                                   podAffinityTerm:
                                     type: object
                                     required:
                                       - topologyKey
-                                    description: "Pods, and what counts as the same place."
+                                    description: A set of pods and a topology domain.
                                     properties:
                                       labelSelector:
                                         type: object
-                                        description: Which pods.
+                                        description: Label selector for the pods.
                                         properties:
                                           matchLabels:
                                             type: object
@@ -1348,26 +1348,26 @@ spec:
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
                                               - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                  message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                  message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all hold.
+                                            description: Label selector requirements. All must match.
                                             items:
                                               type: object
                                               required:
                                                 - key
                                                 - operator
-                                              description: One requirement of a label.
+                                              description: A label selector requirement.
                                               x-kubernetes-validations:
                                                 - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                                   message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1381,7 +1381,7 @@ spec:
                                                   description: Label.
                                                   x-kubernetes-validations:
                                                     - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1390,22 +1390,22 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: How the label is compared.
+                                                  description: Comparison operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: "Values for In and NotIn; none for the others."
+                                                  description: Values for In and NotIn. Must be empty for other operators.
                                                   items:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                        message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                        message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
                                         type: object
-                                        description: "Namespaces of those pods, by label."
+                                        description: Label selector for the namespaces of those pods.
                                         properties:
                                           matchLabels:
                                             type: object
@@ -1413,26 +1413,26 @@ spec:
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
                                               - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
                                                 - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                  message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                  message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
                                             type: array
                                             maxItems: 16
                                             x-kubernetes-list-type: atomic
-                                            description: Requirements that must all hold.
+                                            description: Label selector requirements. All must match.
                                             items:
                                               type: object
                                               required:
                                                 - key
                                                 - operator
-                                              description: One requirement of a label.
+                                              description: A label selector requirement.
                                               x-kubernetes-validations:
                                                 - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
                                                   message: "In and NotIn need values, Exists and DoesNotExist take none"
@@ -1446,7 +1446,7 @@ spec:
                                                   description: Label.
                                                   x-kubernetes-validations:
                                                     - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1455,24 +1455,24 @@ spec:
                                                     - Exists
                                                     - DoesNotExist
                                                   type: string
-                                                  description: How the label is compared.
+                                                  description: Comparison operator.
                                                 values:
                                                   type: array
                                                   maxItems: 32
                                                   x-kubernetes-list-type: atomic
-                                                  description: "Values for In and NotIn; none for the others."
+                                                  description: Values for In and NotIn. Must be empty for other operators.
                                                   items:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
                                                       - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                                        message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                                        message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
                                         type: array
                                         maxItems: 8
                                         x-kubernetes-list-type: atomic
-                                        description: "Namespaces of those pods, by name. Default: the cluster's."
+                                        description: Namespaces of those pods. Defaults to the namespace of the cluster.
                                         items:
                                           type: string
                                           minLength: 1
@@ -1481,30 +1481,30 @@ spec:
                                         type: string
                                         minLength: 1
                                         maxLength: 317
-                                        description: Label of nodes that says what counts as the same place.
+                                        description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
                                           - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                             reason: FieldValueInvalid
                     tolerations:
                       type: array
                       maxItems: 32
                       x-kubernetes-list-type: atomic
-                      description: Taints of nodes that members tolerate.
+                      description: Tolerations of the pods.
                       items:
                         type: object
-                        description: One taint that is tolerated.
+                        description: A toleration.
                         x-kubernetes-validations:
                           - rule: "!has(self.operator) || self.operator != 'Exists' || !has(self.value) || self.value == ''"
                             message: "Exists takes no value: remove it, or use Equal"
                             reason: FieldValueForbidden
                             fieldPath: ".value"
                           - rule: "(has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')"
-                            message: must be there unless the operator is Exists
+                            message: is required unless the operator is Exists
                             reason: FieldValueRequired
                             fieldPath: ".key"
                           - rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')"
-                            message: goes with the effect NoExecute only
+                            message: is valid only with the effect NoExecute
                             reason: FieldValueForbidden
                             fieldPath: ".tolerationSeconds"
                         properties:
@@ -1512,24 +1512,24 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Taint. Absent with Exists: every taint."
+                            description: "Taint key. If omitted with Exists, all taints match."
                             x-kubernetes-validations:
                               - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                 reason: FieldValueInvalid
                           operator:
                             enum:
                               - Equal
                               - Exists
                             type: string
-                            description: "Whether the value counts. Absent: Equal."
+                            description: How the value is compared. Defaults to Equal.
                           value:
                             type: string
                             maxLength: 63
                             description: Value for Equal.
                             x-kubernetes-validations:
                               - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
-                                message: 'must be the value of a label: at most 63 letters, digits, "-", "_" and "."; in quotes where YAML reads a number or true'
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                 reason: FieldValueInvalid
                           effect:
                             enum:
@@ -1537,12 +1537,12 @@ spec:
                               - PreferNoSchedule
                               - NoExecute
                             type: string
-                            description: "Effect of the taint. Absent: every effect."
+                            description: "Taint effect to match. If omitted, all effects match."
                           tolerationSeconds:
                             type: integer
                             minimum: 0
                             maximum: 2147483647
-                            description: "How long a NoExecute taint is tolerated. Absent: for ever."
+                            description: "How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely."
                     topologySpreadConstraints:
                       type: array
                       maxItems: 8
@@ -1550,39 +1550,39 @@ spec:
                       x-kubernetes-list-map-keys:
                         - topologyKey
                         - whenUnsatisfiable
-                      description: "How members are spread. Absent: over nodes and over zones as evenly as can be. [] leaves it to the scheduler."
+                      description: "Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints."
                       items:
                         type: object
                         required:
                           - topologyKey
                           - whenUnsatisfiable
                           - maxSkew
-                        description: "How members are spread. Their labels are the operator's concern."
+                        description: A topology spread constraint. The operator sets the label selector.
                         properties:
                           topologyKey:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Label of nodes, as topology.kubernetes.io/zone."
+                            description: "Node label that defines the topology domain, such as topology.kubernetes.io/zone."
                             x-kubernetes-validations:
                               - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be letters, digits, "-", "_" and ".", at most 63, behind an optional prefix like example.com/'
+                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
                                 reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
                               - DoNotSchedule
                               - ScheduleAnyway
                             type: string
-                            description: What happens to a member that cannot be placed so.
+                            description: What the scheduler does when the constraint cannot be met.
                           maxSkew:
                             type: integer
                             minimum: 1
                             maximum: 7
-                            description: By how many members two places may differ.
+                            description: Maximum difference in the number of members between two domains.
                     priorityClassName:
                       type: string
                       maxLength: 253
-                      description: PriorityClass of the pods. Change it and the members are restarted in turn.
+                      description: PriorityClass of the pods. Changing it causes a rolling restart.
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
@@ -1590,24 +1590,24 @@ spec:
                 paused:
                   type: boolean
                   default: false
-                  description: "Hands off: the operator changes nothing of this cluster. Its members fail over all the same."
+                  description: "Pauses reconciliation: the operator makes no changes to this cluster. Automatic failover stays active."
                 deletionProtection:
                   type: boolean
                   default: false
-                  description: "Refuses to delete the MysqlCluster while it is true. Not what is around it: who deletes the namespace deletes the volume claims."
+                  description: Rejects deletion of the MysqlCluster while true. Deleting the namespace still deletes the volume claims.
             status:
               type: object
-              description: What was seen of the cluster.
+              description: Observed state of the cluster.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status is about.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "What holds now; Ready, Reconciling and Stalled as kstatus means them."
+                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
                   items:
                     type: object
                     required:
@@ -1616,51 +1616,51 @@ spec:
                       - reason
                       - message
                       - lastTransitionTime
-                    description: One thing that holds or does not.
+                    description: One aspect of the current state.
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition.
                       status:
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                       reason:
                         type: string
-                        description: "CamelCase, stable; for programs."
+                        description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "For people; says what to do next."
+                        description: "Human-readable details, including what to do next."
                       lastTransitionTime:
                         type: string
                         description: "When the status last changed (RFC 3339)."
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that it is about.
+                        description: The metadata.generation that the condition is based on.
                 primary:
                   type: string
-                  description: The member that takes writes.
+                  description: The member that accepts writes.
                 epoch:
                   type: integer
-                  description: Number of the current primaryship.
+                  description: Current epoch. It increases with every change of primary.
                 replicas:
                   type: integer
-                  description: Voters that exist.
+                  description: Number of existing voters.
                 readyMembers:
                   type: string
-                  description: "Members that do their part, of those declared: 3/3."
+                  description: "Healthy members out of the desired members, such as 3/3."
                 selector:
                   type: string
-                  description: "Labels of the voters' pods, for the scale subresource."
+                  description: "Label selector of the voter pods, for the scale subresource."
                 members:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - name
-                  description: Every member.
+                  description: Status of each member.
                   items:
                     type: object
                     required:
@@ -1669,7 +1669,7 @@ spec:
                       - state
                       - why
                       - fenced
-                    description: One member.
+                    description: Status of one member.
                     properties:
                       name:
                         type: string
@@ -1680,51 +1680,51 @@ spec:
                           - replica
                           - reader
                         type: string
-                        description: What it is now.
+                        description: Current role of the member.
                       state:
                         type: string
-                        description: "A member state of the agent, or unreachable."
+                        description: "State reported by the agent, or unreachable."
                       why:
                         type: string
-                        description: One sentence about the state.
+                        description: Human-readable explanation of the state.
                       gtidExecuted:
                         type: string
-                        description: Transactions that it has executed.
+                        description: GTID set that the member has executed.
                       lagMs:
                         type: number
-                        description: Milliseconds behind the primary. Absent on the primary and when unknown.
+                        description: Replication lag in milliseconds. Omitted on the primary and when unknown.
                       errant:
                         type: string
-                        description: GTIDs that the cluster does not have.
+                        description: "Errant GTIDs: transactions that are not part of the history of the cluster."
                       fenced:
                         type: boolean
-                        description: Whether clients are kept out.
+                        description: Whether client connections are blocked.
                       version:
                         type: string
-                        description: Version of its mysqld.
+                        description: Version of mysqld.
                       local:
                         type: object
                         required:
                           - agentPid
                           - mysqlPort
                           - dataDir
-                        description: "Only on a laptop: the processes behind the member."
+                        description: Processes of the member. Set only for local clusters.
                         properties:
                           agentPid:
                             type: integer
-                            description: Process of the agent.
+                            description: Process ID of the agent.
                           mysqldPid:
                             type: integer
-                            description: Process of mysqld.
+                            description: Process ID of mysqld.
                           mysqlPort:
                             type: integer
                             description: Port of mysqld on 127.0.0.1.
                           mysqlAddress:
                             type: string
-                            description: "Where mysqld itself listens, host:port."
+                            description: "Address that mysqld listens on, as host:port."
                           dataDir:
                             type: string
-                            description: Folder of the data.
+                            description: Data directory.
                 lastFailover:
                   type: object
                   required:
@@ -1736,48 +1736,48 @@ spec:
                   properties:
                     at:
                       type: string
-                      description: "When the new primary opened (RFC 3339)."
+                      description: "When the new primary started to accept clients (RFC 3339)."
                     from:
                       type: string
-                      description: The primary before.
+                      description: The previous primary.
                     to:
                       type: string
-                      description: The primary after.
+                      description: The new primary.
                     cause:
                       type: string
                       description: Why.
                     unavailableMs:
                       type: integer
-                      description: Milliseconds without writes.
+                      description: Write outage in milliseconds.
                     lostTransactions:
                       type: integer
-                      description: "Acknowledged transactions lost. Absent after a recovery from a lost majority: nobody knows how many."
+                      description: "Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown."
                 quorumLoss:
                   type: object
                   required:
                     - since
                     - term
-                  description: "Only while quorumLossPolicy: degrade waits for a majority that is known to be gone."
+                  description: "Set only while quorumLossPolicy: degrade waits for a majority that is known to be lost."
                   properties:
                     since:
                       type: string
-                      description: "From when spec.ha.quorumLossTimeout counts (RFC 3339)."
+                      description: "Start of spec.ha.quorumLossTimeout (RFC 3339)."
                     term:
                       type: integer
-                      description: "Raft's term at the members that are left: with another one the time begins anew."
+                      description: Raft term of the surviving members. The timeout restarts when it changes.
                 endpoints:
                   type: object
                   required:
                     - primary
                     - replicas
-                  description: Where clients connect.
+                  description: Client endpoints.
                   properties:
                     primary:
                       type: string
-                      description: "For writes: host:port."
+                      description: "Address for writes, as host:port."
                     replicas:
                       type: string
-                      description: "For reads: host:port."
+                      description: "Address for reads, as host:port."
                 failovers:
                   type: array
                   x-kubernetes-list-type: atomic
@@ -1794,53 +1794,53 @@ spec:
                     properties:
                       epoch:
                         type: integer
-                        description: The epoch that began with it.
+                        description: The epoch that this change started.
                       kind:
                         enum:
                           - bootstrap
                           - failover
                           - switchover
                         type: string
-                        description: "Whether it was the first primary, unplanned or planned."
+                        description: "Whether this was the first election, a failover or a switchover."
                       cause:
                         type: string
                         description: Why.
                       from:
                         type: string
-                        description: The primary before.
+                        description: The previous primary.
                       to:
                         type: string
-                        description: The primary after. Absent until one is elected.
+                        description: The new primary. Omitted until one is elected.
                       noticedAt:
                         type: string
-                        description: "When it was noticed, or when writes were shut (RFC 3339)."
+                        description: "When the failure was detected or writes were blocked (RFC 3339)."
                       unavailableMs:
                         type: integer
-                        description: Milliseconds without writes. Absent while it is going on.
+                        description: Write outage in milliseconds. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
-                        description: "What took how long, in the order of time."
+                        description: "Steps of the change, in chronological order."
                         items:
                           type: object
                           required:
                             - name
                             - afterMs
-                          description: One step.
+                          description: One step of the change.
                           properties:
                             name:
                               type: string
-                              description: What was reached.
+                              description: Name of the step.
                             afterMs:
                               type: number
-                              description: Milliseconds after it was noticed.
+                              description: Milliseconds since the start of the change.
                 operations:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - operation
                     - id
-                  description: "The latest planned operations, newest first: none is carried out twice."
+                  description: "The latest planned operations, newest first. A request listed here is not executed again."
                   items:
                     type: object
                     required:
@@ -1849,16 +1849,16 @@ spec:
                       - state
                       - message
                       - startedAt
-                    description: "One planned operation, asked for by annotation."
+                    description: "One planned operation, requested by annotation."
                     properties:
                       operation:
                         type: string
                         maxLength: 63
-                        description: "What was asked for: switchover, restart, restart-member, rebuild or recover."
+                        description: "Requested operation: switchover, restart, restart-member, rebuild or recover."
                       id:
                         type: string
                         maxLength: 63
-                        description: "Which request: the ID in its annotation, or degrade/TIME where quorumLossPolicy has asked."
+                        description: "Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy."
                       state:
                         enum:
                           - Running
@@ -1866,40 +1866,40 @@ spec:
                           - Refused
                           - Failed
                         type: string
-                        description: "Running: being carried out. Done. Refused: nothing was done. Failed: it was begun and has not succeeded."
+                        description: "Running: in progress. Done: succeeded. Refused: rejected without any change. Failed: started but did not succeed."
                       message:
                         type: string
-                        description: "For people; says what happened, or what to do."
+                        description: "Human-readable result, or what to do next."
                       member:
                         type: string
-                        description: "The member that it is about, as far as the request names one."
+                        description: "The member named in the request, if any."
                       from:
                         type: string
-                        description: "Switchover: the primary before."
+                        description: "Switchover: the previous primary."
                       to:
                         type: string
-                        description: "Switchover: the primary after."
+                        description: "Switchover: the new primary."
                       epoch:
                         type: integer
-                        description: "Switchover: epoch of the primary before, then of the one after. Recover: the last epoch of what was lost."
+                        description: "Switchover: the old epoch while running, then the new epoch. Recover: the last epoch before the recovery."
                       podUid:
                         type: string
-                        description: "Restart of a member: its pod that was there before."
+                        description: "Member restart: the pod that is being replaced."
                       acceptedAt:
                         type: string
-                        description: "Rebuild: when the member took it up (RFC 3339). Absent until then."
+                        description: "Rebuild: when the member accepted the request (RFC 3339)."
                       writesShutMs:
                         type: integer
-                        description: "Switchover: milliseconds without writes."
+                        description: "Switchover: write outage in milliseconds."
                       startedAt:
                         type: string
-                        description: "When it was taken up (RFC 3339)."
+                        description: "When the operation started (RFC 3339)."
                       finishedAt:
                         type: string
-                        description: "When it ended (RFC 3339). Absent while it runs."
+                        description: "When the operation finished (RFC 3339). Omitted while it is running."
                 credentialsSecret:
                   type: string
-                  description: Secret with what an application needs to log in.
+                  description: Secret that holds the credentials of the application account.
 ---
 # Generated from api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
@@ -1933,32 +1933,32 @@ spec:
         - name: Ready
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].status'
-          description: Whether it is as declared.
+          description: Whether MySQL matches the spec.
         - name: Status
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
-          description: Why it is ready or not.
+          description: Reason of the Ready condition.
         - name: Cluster
           type: string
           jsonPath: ".spec.clusterRef.name"
-          description: The MysqlCluster.
+          description: Name of the MysqlCluster.
         - name: User
           type: string
           jsonPath: ".spec.user"
-          description: "Name to log in with, when it is not the object's."
+          description: "MySQL user name, if it differs from the object name."
         - name: Hosts
           type: string
           jsonPath: ".spec.hosts"
-          description: From where.
+          description: Hosts that the account can connect from.
           priority: 1
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
-          description: When it was made.
+          description: Creation time.
         - name: Message
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].message'
-          description: What to do next.
+          description: Message of the Ready condition.
           priority: 1
       selectableFields:
         - jsonPath: ".spec.clusterRef.name"
@@ -1971,15 +1971,15 @@ spec:
           description: "An account of a MysqlCluster: hosts, grants, TLS, limits, password."
           x-kubernetes-validations:
             - rule: "(has(self.spec.user) ? self.spec.user : self.metadata.name) == (has(oldSelf.spec.user) ? oldSelf.spec.user : oldSelf.metadata.name)"
-              message: "cannot be changed: put it back, and make another MysqlUser for the other name"
+              message: "cannot be changed: restore the previous value, and create another MysqlUser for the other name"
               reason: FieldValueForbidden
               fieldPath: ".spec.user"
             - rule: "size((has(self.spec.user) ? self.spec.user : self.metadata.name)) <= 32"
-              message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object''s name is longer, so write spec.user'
+              message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
               fieldPath: ".spec.user"
             - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
-              message: "is an account of the server or of the operator (root, mysql.…, radondb_…): take another name"
+              message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
               fieldPath: ".spec.user"
           properties:
@@ -1988,7 +1988,7 @@ spec:
               description: "Group and version of the kind: radondb.com/v1."
             kind:
               type: string
-              description: The kind of object.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -2002,16 +2002,16 @@ spec:
               required:
                 - clusterRef
                 - passwordSecretRef
-              description: What the account should be.
+              description: Desired state of the account.
               properties:
                 clusterRef:
                   type: object
                   required:
                     - name
-                  description: The cluster. It cannot be changed.
+                  description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
                     - rule: "self == oldSelf"
-                      message: "cannot be changed: put it back, and make another object for the other cluster"
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
                     name:
@@ -2027,7 +2027,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, which must allow this object's namespace (spec.accounts). Absent: the same."
+                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
@@ -2036,7 +2036,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 32
-                  description: "Name to log in with; cannot be changed. Default: the object's name."
+                  description: MySQL user name. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
                     - rule: 'self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")'
                       message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"'
@@ -2046,45 +2046,45 @@ spec:
                   minItems: 1
                   maxItems: 32
                   x-kubernetes-list-type: set
-                  description: "From where: addresses, patterns (10.0.%) and networks (10.0.0.0/16), as the server sees them. Default: [%], pinned when the object is made."
+                  description: "Hosts that the account can connect from, as seen by the server: addresses, patterns (10.0.%) and networks (10.0.0.0/16). Defaults to [%] and is pinned when the object is created."
                   items:
                     type: string
                     minLength: 1
                     maxLength: 255
                     x-kubernetes-validations:
                       - rule: 'self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")'
-                        message: "must be an address (10.0.0.7), a pattern (10.0.%) or a network (10.0.0.0/255.255.0.0 or /16), or %: names of hosts are not looked up"
+                        message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
                         reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "What the account may do. What is not declared here is revoked. Default: nothing but to log in."
+                  description: "Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in."
                   items:
                     type: object
                     required:
                       - privileges
                       - schema
-                    description: Privileges in one place.
+                    description: "Privileges on one schema, table or set of columns."
                     x-kubernetes-validations:
                       - rule: "!has(self.table) || self.schema != '*'"
-                        message: "needs one schema: name it in place of *"
+                        message: "requires a specific schema instead of *"
                         reason: FieldValueInvalid
                         fieldPath: ".table"
                       - rule: "!has(self.columns) || has(self.table)"
-                        message: "need a table: add it beside schema"
+                        message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: ".columns"
                       - rule: "self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])"
-                        message: "must be of SELECT, EXECUTE, SHOW VIEW on sys, which is the server's"
+                        message: "must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys"
                         reason: FieldValueForbidden
                         fieldPath: ".privileges"
                       - rule: "self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])"
-                        message: "must be of SELECT on performance_schema, which is the server's"
+                        message: must be among SELECT on the system schema performance_schema
                         reason: FieldValueForbidden
                         fieldPath: ".privileges"
                       - rule: "!has(self.columns) || self.privileges.all(name, name in ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES', 'ALL'])"
-                        message: "must be of SELECT, INSERT, UPDATE, REFERENCES for columns"
+                        message: "must be among SELECT, INSERT, UPDATE, REFERENCES for columns"
                         reason: FieldValueInvalid
                         fieldPath: ".privileges"
                     properties:
@@ -2093,7 +2093,7 @@ spec:
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Privileges, in capitals: SELECT, CREATE VIEW. ALL is everything that a schema can have. Those that lead past what keeps acknowledged writes safe are refused."
+                        description: "Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected."
                         items:
                           type: string
                           minLength: 1
@@ -2103,67 +2103,67 @@ spec:
                               message: "must be a privilege in capitals, as SELECT or SHOW VIEW"
                               reason: FieldValueInvalid
                             - rule: "!(self in ['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN', 'PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN', 'BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN', 'TRANSACTION_GTID_TAG'])"
-                              message: "is never granted, because it lets an account write where the cluster has shut writes out: remove it"
+                              message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['RELOAD'])"
-                              message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: take FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"
+                              message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['BACKUP_ADMIN'])"
-                              message: "is never granted, because it lets another server clone everything, the accounts and their passwords included: remove it"
+                              message: "is never granted, because it lets another server clone all data, including accounts and password hashes: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['REPLICATION SLAVE', 'REPLICATION_SLAVE_ADMIN', 'REPLICATION_APPLIER', 'GROUP_REPLICATION_ADMIN', 'GROUP_REPLICATION_STREAM'])"
-                              message: "is never granted, because it lets it acknowledge or replay transactions in place of a member: remove it"
+                              message: "is never granted, because it lets an account acknowledge or replay transactions as if it were a member: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['CREATE USER', 'CREATE ROLE', 'DROP ROLE', 'ROLE_ADMIN', 'SYSTEM_USER', 'PROXY', 'SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER', 'AUTHENTICATION_POLICY_ADMIN', 'PASSWORDLESS_USER_ADMIN', 'FLUSH_PRIVILEGES'])"
-                              message: "is never granted, because it leads to any other account, the operator's own included: remove it"
+                              message: "is never granted, because it gives access to other accounts, including those of the operator: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self in ['FILE', 'CREATE TABLESPACE', 'ENCRYPTION_KEY_ADMIN', 'TABLE_ENCRYPTION_ADMIN', 'INNODB_REDO_LOG_ARCHIVE', 'INNODB_REDO_LOG_ENABLE', 'RESOURCE_GROUP_ADMIN', 'SENSITIVE_VARIABLES_OBSERVER', 'AUDIT_ADMIN', 'AUDIT_ABORT_EXEMPT', 'FIREWALL_EXEMPT', 'TELEMETRY_LOG_ADMIN'])"
-                              message: "is never granted, because it reaches the server and its files past SQL: remove it"
+                              message: "is never granted, because it gives access to the server process and its files: remove it"
                               reason: FieldValueForbidden
                       schema:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "A schema, taken literally, or *: all but the server's and the operator's own, which are at most read."
+                        description: "Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible."
                         x-kubernetes-validations:
                           - rule: "self.matches(\"^\\\\*$|^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends; or "*" alone'
+                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone'
                             reason: FieldValueInvalid
                           - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
-                            message: "is a schema of the server or of the operator: nobody is given rights there"
+                            message: "is a system or operator schema: privileges on it cannot be granted"
                             reason: FieldValueForbidden
                       table:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "A table or view. Absent: the whole schema."
+                        description: "Table or view. If omitted, the grant applies to the whole schema."
                         x-kubernetes-validations:
                           - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                             reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Columns of the table. Absent: the whole table."
+                        description: "Columns of the table. If omitted, the grant applies to the whole table."
                         items:
                           type: string
                           minLength: 1
                           maxLength: 64
                           x-kubernetes-validations:
                             - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                               reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
-                        description: "Whether the account may hand them on; the same in all grants in one place. Default: false."
+                        description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
                 tls:
                   type: object
-                  description: What a connection must bring beside the password.
+                  description: TLS requirements for connections of this account.
                   x-kubernetes-validations:
                     - rule: "!(has(self.issuer) || has(self.subject)) || !has(self.require) || self.require == 'x509'"
-                      message: "must be x509, or be left out, beside issuer or subject: they are of a certificate"
+                      message: must be x509 or omitted when issuer or subject is set
                       reason: FieldValueInvalid
                       fieldPath: ".require"
                   properties:
@@ -2173,12 +2173,12 @@ spec:
                         - ssl
                         - x509
                       type: string
-                      description: "ssl: an encrypted connection. x509: also a certificate that the cluster trusts. Default: none, or x509 with issuer or subject."
+                      description: "ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set."
                     issuer:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "The certificate's issuer, as /C=DE/O=Example/CN=CA."
+                      description: "Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA."
                       x-kubernetes-validations:
                         - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
                           message: must be text without line breaks
@@ -2187,44 +2187,44 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "The certificate's subject, as /C=DE/O=Example/CN=app."
+                      description: "Required subject of the client certificate, such as /C=DE/O=Example/CN=app."
                       x-kubernetes-validations:
                         - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                 limits:
                   type: object
-                  description: What the account may use at most.
+                  description: Resource limits of the account.
                   properties:
                     maxQueriesPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Statements in an hour, on each server. 0: any number."
+                      description: Maximum statements per hour on each server. 0 means unlimited.
                     maxUpdatesPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Writes in an hour, on each server. 0: any number."
+                      description: Maximum updates per hour on each server. 0 means unlimited.
                     maxConnectionsPerHour:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "New connections in an hour, on each server. 0: any number."
+                      description: Maximum new connections per hour on each server. 0 means unlimited.
                     maxUserConnections:
                       type: integer
                       minimum: 0
                       maximum: 2147483647
                       default: 0
-                      description: "Connections at a time, on each server. 0: what the setting max_user_connections says."
+                      description: Maximum simultaneous connections on each server. 0 uses the max_user_connections setting.
                 passwordSecretRef:
                   type: object
                   required:
                     - name
-                  description: Where the password is. Change it there and the account has the new one.
+                  description: Secret key that holds the password. Updating the Secret changes the password.
                   properties:
                     name:
                       type: string
@@ -2249,13 +2249,13 @@ spec:
                   type: string
                   maxLength: 32
                   default: "1h"
-                  description: "For how long the former password is valid as well after the Secret has changed, so that clients can be restarted in turn: 30m, 24h; 0s: not at all. At most 168h."
+                  description: "How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h."
                   x-kubernetes-validations:
                     - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
                       message: "must be a duration like 30m, 24h or 0s"
                       reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
-                      message: "must be at most 168h, a week: until then all clients should have the new one"
+                      message: "must be at most 168h (one week)"
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -2263,20 +2263,20 @@ spec:
                     - Delete
                   type: string
                   default: Delete
-                  description: What becomes of the account when the MysqlUser is deleted.
+                  description: Whether the account is dropped when the MysqlUser is deleted.
             status:
               type: object
-              description: What was seen of the account.
+              description: Observed state of the account.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status is about.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "What holds now; Ready, Reconciling and Stalled as kstatus means them."
+                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
                   items:
                     type: object
                     required:
@@ -2285,39 +2285,39 @@ spec:
                       - reason
                       - message
                       - lastTransitionTime
-                    description: One thing that holds or does not.
+                    description: One aspect of the current state.
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition.
                       status:
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                       reason:
                         type: string
-                        description: "CamelCase, stable; for programs."
+                        description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "For people; says what to do next."
+                        description: "Human-readable details, including what to do next."
                       lastTransitionTime:
                         type: string
                         description: "When the status last changed (RFC 3339)."
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that it is about.
+                        description: The metadata.generation that the condition is based on.
                 accounts:
                   type: array
                   x-kubernetes-list-type: set
-                  description: "Accounts that exist for this object: 'app'@'%'."
+                  description: "MySQL accounts that exist for this object, such as 'app'@'%'."
                   items:
                     type: string
                 passwordVersion:
                   type: string
-                  description: resourceVersion of the Secret whose password is in force.
+                  description: resourceVersion of the Secret whose password is in effect.
 ---
 # Generated from api/src/v1 by npm run generate.
 apiVersion: apiextensions.k8s.io/v1
@@ -2351,31 +2351,31 @@ spec:
         - name: Ready
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].status'
-          description: Whether it is as declared.
+          description: Whether MySQL matches the spec.
         - name: Status
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
-          description: Why it is ready or not.
+          description: Reason of the Ready condition.
         - name: Cluster
           type: string
           jsonPath: ".spec.clusterRef.name"
-          description: The MysqlCluster.
+          description: Name of the MysqlCluster.
         - name: Schema
           type: string
           jsonPath: ".status.schema"
-          description: The schema that there is.
+          description: Name of the schema in MySQL.
         - name: Charset
           type: string
           jsonPath: ".spec.characterSet"
-          description: Character set of new tables.
+          description: Default character set of new tables.
         - name: Age
           type: date
           jsonPath: ".metadata.creationTimestamp"
-          description: When it was made.
+          description: Creation time.
         - name: Message
           type: string
           jsonPath: '.status.conditions[?(@.type=="Ready")].message'
-          description: What to do next.
+          description: Message of the Ready condition.
           priority: 1
       selectableFields:
         - jsonPath: ".spec.clusterRef.name"
@@ -2388,15 +2388,15 @@ spec:
           description: "A schema of a MysqlCluster: character set, collation, reclaim policy."
           x-kubernetes-validations:
             - rule: "(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)"
-              message: "cannot be changed: put it back, and make another MysqlDatabase for the other name"
+              message: "cannot be changed: restore the previous value, and create another MysqlDatabase for the other name"
               reason: FieldValueForbidden
               fieldPath: ".spec.name"
             - rule: "size((has(self.spec.name) ? self.spec.name : self.metadata.name)) <= 64"
-              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends: the object''s name is longer, so write spec.name'
+              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces: the object name is too long, so set spec.name'
               reason: FieldValueInvalid
               fieldPath: ".spec.name"
             - rule: "!((has(self.spec.name) ? self.spec.name : self.metadata.name).lowerAscii() in ['mysql', 'sys', 'performance_schema', 'information_schema', 'radondb'])"
-              message: "is a schema of the server or of the operator: take another name"
+              message: "is a system or operator schema: choose another name"
               reason: FieldValueForbidden
               fieldPath: ".spec.name"
           properties:
@@ -2405,7 +2405,7 @@ spec:
               description: "Group and version of the kind: radondb.com/v1."
             kind:
               type: string
-              description: The kind of object.
+              description: Kind of the object.
             metadata:
               type: object
               properties:
@@ -2418,7 +2418,7 @@ spec:
               type: object
               required:
                 - clusterRef
-              description: What the schema should be.
+              description: Desired state of the schema.
               x-kubernetes-validations:
                 - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')"
                   message: "must be a collation of the character set: its name begins with it"
@@ -2429,10 +2429,10 @@ spec:
                   type: object
                   required:
                     - name
-                  description: The cluster. It cannot be changed.
+                  description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
                     - rule: "self == oldSelf"
-                      message: "cannot be changed: put it back, and make another object for the other cluster"
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
                     name:
@@ -2448,7 +2448,7 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, which must allow this object's namespace (spec.accounts). Absent: the same."
+                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
                       x-kubernetes-validations:
                         - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
@@ -2457,10 +2457,10 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: "Name of the schema; cannot be changed. Default: the object's name."
+                  description: Name of the schema. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
                     - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or a blank at its ends'
+                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
                       reason: FieldValueInvalid
                 characterSet:
                   enum:
@@ -2507,12 +2507,12 @@ spec:
                     - ujis
                   type: string
                   default: utf8mb4
-                  description: Character set of new tables.
+                  description: Default character set of new tables.
                 collation:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: "Collation of new tables. Absent: the character set's own."
+                  description: Default collation of new tables. Defaults to the default collation of the character set.
                   x-kubernetes-validations:
                     - rule: 'self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")'
                       message: "must be the name of a collation, as utf8mb4_0900_ai_ci"
@@ -2523,20 +2523,20 @@ spec:
                     - Delete
                   type: string
                   default: Retain
-                  description: What becomes of the schema and all its tables when the MysqlDatabase is deleted.
+                  description: Whether the schema and all its tables are dropped when the MysqlDatabase is deleted.
             status:
               type: object
-              description: What was seen of the schema.
+              description: Observed state of the schema.
               properties:
                 observedGeneration:
                   type: integer
-                  description: Generation of the spec that this status is about.
+                  description: The metadata.generation that this status is based on.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "What holds now; Ready, Reconciling and Stalled as kstatus means them."
+                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
                   items:
                     type: object
                     required:
@@ -2545,31 +2545,31 @@ spec:
                       - reason
                       - message
                       - lastTransitionTime
-                    description: One thing that holds or does not.
+                    description: One aspect of the current state.
                     properties:
                       type:
                         type: string
-                        description: What it is about.
+                        description: Type of the condition.
                       status:
                         enum:
                           - "True"
                           - "False"
                           - Unknown
                         type: string
-                        description: Whether it holds.
+                        description: Status of the condition.
                       reason:
                         type: string
-                        description: "CamelCase, stable; for programs."
+                        description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "For people; says what to do next."
+                        description: "Human-readable details, including what to do next."
                       lastTransitionTime:
                         type: string
                         description: "When the status last changed (RFC 3339)."
                       observedGeneration:
                         type: integer
-                        description: Generation of the spec that it is about.
+                        description: The metadata.generation that the condition is based on.
                 schema:
                   type: string
-                  description: The schema that exists for this object.
+                  description: Name of the schema in MySQL.
 {{- end }}
