@@ -65,6 +65,10 @@ export const CONDITION_REASONS = Object.freeze({
   notFollowing: 'NotFollowing',
   /** ReplicationHealthy: some replica's replication threads have stopped with an error. */
   replicationError: 'ReplicationError',
+  /** Ready, Redundant: a replica's applier has stopped at an error, so it cannot be promoted. */
+  applierStopped: 'ApplierStopped',
+  /** ReplicationHealthy: a replica is further behind the primary than spec.ha.maxLag. */
+  replicaLagging: 'ReplicaLagging',
   /** ReplicationHealthy: some member has transactions that the cluster does not have. */
   errantTransactions: 'ErrantTransactions',
 });

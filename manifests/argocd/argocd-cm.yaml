@@ -42,6 +42,9 @@ data:
     if ready.status == "True" then
       return {status = "Healthy", message = ready.message}
     end
+    if ready.reason == "ApplierStopped" then
+      return {status = "Degraded", message = ready.message}
+    end
     if ready.reason == "Hibernated" then
       return {status = "Suspended", message = ready.message}
     end

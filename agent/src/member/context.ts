@@ -8,6 +8,7 @@ import type { Lease } from '../cluster/lease.ts';
 import type { AgentConfig, AgentCredentials, PeerConfig } from '../config/agent-config.ts';
 import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-log.ts';
 import type { SpaceVerdict } from '../core/disk-space.ts';
+import type { StoppedApplier } from '../core/repair.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
 import type {
@@ -90,6 +91,7 @@ export class MemberMemory {
   /** A statement that changes replication may still take effect: only a SIGKILL makes this member's promise true. */
   uncertain = false;
   errant: string | null = null;
+  stoppedApplier: StoppedApplier | null = null;
   observation: MysqlObservation | null = null;
   /** Monotonic milliseconds of a moment whose whole content of the primary is here; null: none since the agent started. */
   upToDateAtMs: number | null = null;

@@ -130,6 +130,7 @@ export function describeMember(
         ? null
         : mysqlReport(memory.observation, lagOf(context)),
     errant: memory.errant,
+    ...applierStopped(context),
     endpoints: {
       mysql: at(config.listen.mysql),
       primary: at(config.listen.primaryProxy),
@@ -144,6 +145,12 @@ export function describeMember(
     rssBytes: extras.rssBytes,
     eventLoopDelayP99Ms: extras.eventLoopDelayP99Ms,
   };
+}
+
+function applierStopped(context: MemberContext): { readonly applierStopped?: string } {
+  const { stoppedApplier, serving } = context.memory;
+  const isPrimary = holdsNow(serving, context) !== null;
+  return stoppedApplier === null || isPrimary ? {} : { applierStopped: stoppedApplier.error };
 }
 
 const HANGS_MS = 10_000;

@@ -1,10 +1,8 @@
 /** Looks at mysqld at an interval and draws conclusions that no step waits for: no longer following, unsafe, bypassed. */
 
 import {
-  containsGtids,
   equalGtids,
   formatGtidSet,
-  type GtidSet,
   intersectGtids,
   isEmptyGtids,
   parseGtidSet,
@@ -18,6 +16,7 @@ import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
 import { replaceUnsound } from './rebuild.ts';
+import { ApplierWatch } from './stopped-applier.ts';
 
 const INTERVAL_MS = 500;
 /** Rounds: once a minute. */
@@ -30,11 +29,6 @@ const REPLACE_WITHIN_MS = 8_000;
 const REPLACE_CLONE_MS = 600_000;
 /** After one that did not fit: each try ends a member that others may need. */
 const REPLACE_WITHOUT_ROOM_MS = 3_600_000;
-/** So long no try has got an applier past a transaction. */
-const STANDS_MS = 300_000;
-/** ER_LOCK_WAIT_TIMEOUT, ER_LOCK_DEADLOCK: a reader's locks. */
-const PASSING: ReadonlySet<number> = new Set([1205, 1213]);
-const ASK_MS = 1_000;
 /** Ten years: who waits for an acknowledgement for less may go on without. */
 const FOR_EVER_MS = 10 * 365 * 86_400_000;
 
@@ -51,9 +45,7 @@ export class Observer {
   /** The epoch whose account and events are written, or being written. */
   #settledEpoch: number | null = null;
   #replacedAtMs = Number.NEGATIVE_INFINITY;
-  /** Since when the applier has errors at the same place. */
-  #stands: { readonly executed: GtidSet; readonly sinceMs: number } | null = null;
-  #standsMs = STANDS_MS;
+  readonly #applier: ApplierWatch;
   /** How often places were added for replicas, by start of mysqld. */
   #ways = { generation: 0, made: 0 };
 
@@ -61,6 +53,7 @@ export class Observer {
     this.#context = context;
     this.#onChange = onChange;
     this.#guardSpace = guardSpace;
+    this.#applier = new ApplierWatch(context);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -104,6 +97,7 @@ export class Observer {
       this.#noteHanging(memory.observation, seen);
       memory.observation = seen;
       noteReplicating(this.#context);
+      this.#applier.note(seen);
       // Somebody has changed it at run time.
       if (file.record.syncsRelayLog === true && !seen.syncsRelayLog)
         await file.update({ syncsRelayLog: false });
@@ -260,7 +254,7 @@ export class Observer {
     }
     this.#lookForErrant(current);
     this.#lookForSkipped(current);
-    this.#lookForStandstill(seen);
+    this.#applier.repairWhenDue();
     this.#replaceUnsound();
     this.#forgetPrevious();
     if (this.#receiverOffRounds < 2) return;
@@ -336,43 +330,6 @@ export class Observer {
     file.update({ unsound }).catch((error: unknown) => {
       log.warn({ error: String(error) }, 'that could not be written down');
     });
-  }
-
-  /** Where the disk is full an applier stands too, and a clone does not fit. */
-  #lookForStandstill({ executed, applierError }: MysqlObservation): void {
-    const { clock, memory, file } = this.#context;
-    const isSame = this.#stands !== null && equalGtids(this.#stands.executed, executed);
-    if (!isSame || memory.space !== 'enough') this.#stands = null;
-    if (applierError === null || PASSING.has(Number.parseInt(applierError, 10))) return;
-    this.#stands ??= { executed, sinceMs: clock.monotonicMs() };
-    if (clock.monotonicMs() - this.#stands.sinceMs < this.#standsMs) return;
-    if (typeof file.record.unsound === 'string') return;
-    this.#stands = null;
-    this.#judgeStandstill(executed, applierError).catch((error: unknown) => {
-      this.#context.log.info({ error: String(error) }, 'its applier stands, and its data stay');
-    });
-  }
-
-  /** Where another replica got past it, it is this copy that differs. Where none did, it may be the primary's, and this one the last that has its rows. */
-  async #judgeStandstill(executed: GtidSet, applierError: string): Promise<void> {
-    const { file, log, cluster, config, peers } = this.#context;
-    const { epoch, config: voting } = cluster.state;
-    const primary = currentPrimaryship(cluster.state)?.primary;
-    const others = voting.voters.filter((name) => name !== config.member && name !== primary);
-    const reports = await Promise.all(
-      others.map((name) => peers.status(name, { timeoutMs: ASK_MS }).catch(() => null)),
-    );
-    const isPast = reports.some((other) => {
-      const theirs = parseGtidSet(other?.mysql?.gtidExecuted ?? '');
-      return containsGtids(theirs, executed) && !equalGtids(theirs, executed);
-    });
-    if (!isPast || cluster.state.epoch !== epoch) return;
-    // Should a clone not help, the next comes later.
-    this.#standsMs *= 2;
-    // Not the message: it quotes rows.
-    const unsound = `its applier does not get past a transaction that others have applied (error ${Number.parseInt(applierError, 10)})`;
-    await file.update({ unsound });
-    log.warn({ unsound }, 'this member must be cloned');
   }
 
   /** What a clone replaced is kept until the clone serves and, where it votes, is whole; then its disk space comes back. */

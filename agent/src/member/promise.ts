@@ -11,6 +11,7 @@ import { lastOpened } from '../core/cluster-log.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { ownSince } from './replica-account.ts';
+import { whyCannotApply } from './stopped-applier.ts';
 import { stopwatch } from './stopwatch.ts';
 
 const RECEIVER_DEADLINE_MS = 2_500;
@@ -137,7 +138,8 @@ export async function answerPromise(
 
 /** As primary it would take no writes, lack some, or end at once: not out of the question, others may have less. */
 function isLastResort({ memory, file }: MemberContext): boolean {
-  return memory.space === 'none' || memory.leaving || Boolean(file.record.unsound);
+  const isImpaired = Boolean(file.record.unsound) || memory.stoppedApplier !== null;
+  return memory.space === 'none' || memory.leaving || isImpaired;
 }
 
 interface HeldContent {
@@ -197,5 +199,5 @@ export function whyNoCandidate(context: MemberContext): string | null {
   if (memory.startFailure !== null) return memory.startFailure;
   if (memory.refused !== null && memory.refused.epoch === cluster.state.epoch)
     return memory.refused.why;
-  return null;
+  return whyCannotApply(context);
 }

@@ -1,6 +1,6 @@
 /** A person asks for this member's data to be replaced by a clone of the primary's. */
 import {
-  containsGtids,
+  EMPTY_GTIDS,
   type GtidSet,
   intersectGtids,
   type MemberReport,
@@ -9,6 +9,7 @@ import {
 } from '@radondb/api';
 import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { type OtherReplica, whyNoSubstitute } from '../core/repair.ts';
 import type { MemberContext } from './context.ts';
 import { SupersededError } from './superseded-error.ts';
 
@@ -143,12 +144,31 @@ function whyNotInSync(
   // Two would leave at once, each relying on the other.
   if (report.leaving === true && (!leaves || name < member)) return [`${name} ends first`];
   if (whyNotSound(report) !== null && name < member) return [`${name} takes a clone first`];
-  const { state, why, amnesiac, mysql } = report;
-  const acknowledges = leaves && ['catching-up', 'fenced'].includes(state);
-  const receives = state === 'following' || acknowledges || whyNotSound(report) !== null;
-  if (!receives || mysql === null) return [`${name} is ${state}${why === '' ? '' : `: ${why}`}`];
-  if (amnesiac) return [`${name} may lack what it acknowledged before it lost data`];
-  if (!mysql.semiSyncReplica) return [`${name} does not acknowledge`];
-  const held = unionGtids(parseGtidSet(mysql.gtidExecuted), parseGtidSet(mysql.gtidRetrieved));
-  return containsGtids(held, all) ? [] : [`${name} has not yet received all that the primary has`];
+  const other = otherReplicaOf(name, report);
+  const stays = leaves && report.mysql !== null && ['catching-up', 'fenced'].includes(report.state);
+  const why = whyNoSubstitute({ ...other, receives: other.receives || stays }, all);
+  return why === null ? [] : [why];
+}
+
+/** @param report null: the member does not answer */
+export function otherReplicaOf(name: string, report: MemberReport | null): OtherReplica {
+  const mysql = report?.mysql ?? null;
+  const isUnsound = whyNotSound(report) !== null;
+  const isStopped = report?.applierStopped !== undefined;
+  const hasRoom = report?.findings.every(({ reason }) => reason !== 'NoRoomForClone') === true;
+  // It reports "catching-up" for as long as it has not applied the base of the epoch.
+  const followsStopped = isStopped && report.state === 'catching-up' && mysql?.ioRunning === true;
+  return {
+    name,
+    doing: report === null ? 'unreachable' : [report.state, report.why].filter(Boolean).join(': '),
+    receives: mysql !== null && (report?.state === 'following' || followsStopped || isUnsound),
+    acknowledges: mysql?.semiSyncReplica === true,
+    amnesiac: report?.amnesiac === true,
+    held:
+      mysql === null
+        ? EMPTY_GTIDS
+        : unionGtids(parseGtidSet(mysql.gtidExecuted), parseGtidSet(mysql.gtidRetrieved)),
+    rebuilds: report?.state === 'cloning' || (isStopped && isUnsound && hasRoom),
+    awaitsRebuild: isStopped && hasRoom,
+  };
 }

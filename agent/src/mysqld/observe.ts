@@ -18,6 +18,9 @@ const DEMANDED: readonly (readonly [name: string, value: string])[] = [
   ['rpl_semi_sync_source_wait_point', 'AFTER_SYNC'],
 ];
 
+/** The error of workers that waited to commit behind the one that failed. */
+const STOPPED_BY_OTHER_WORKER = 3030;
+
 const READ_VARIABLES = [
   ...DEMANDED.map(([name]) => name),
   'sync_relay_log',
@@ -49,7 +52,8 @@ export function observationQuery(ownUsers: readonly string[]): string {
     (SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '') AS retrieved,
     (SELECT SERVICE_STATE FROM performance_schema.replication_applier_status WHERE CHANNEL_NAME = '') AS applier,
     (SELECT CONCAT(LAST_ERROR_NUMBER, ': ', LAST_ERROR_MESSAGE) FROM performance_schema.replication_applier_status_by_worker
-      WHERE CHANNEL_NAME = '' AND LAST_ERROR_NUMBER <> 0 LIMIT 1) AS worker_error,
+      WHERE CHANNEL_NAME = '' AND LAST_ERROR_NUMBER <> 0
+      ORDER BY LAST_ERROR_NUMBER = ${STOPPED_BY_OTHER_WORKER} LIMIT 1) AS worker_error,
     (SELECT CONCAT(LAST_ERROR_NUMBER, ': ', LAST_ERROR_MESSAGE) FROM performance_schema.replication_applier_status_by_coordinator
       WHERE CHANNEL_NAME = '' AND LAST_ERROR_NUMBER <> 0 LIMIT 1) AS coordinator_error,
     (SELECT MAX(TIMESTAMPDIFF(MICROSECOND, APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP, NOW(6)))

@@ -36,7 +36,7 @@ suite('the observer', () => {
     await eventually('made way', () => server.said('makeWay') > 1);
   });
 
-  test('a replica whose applier stands for minutes at what another has applied is to be cloned; where nobody has, its copy may be the good one', async (t) => {
+  test('replicas whose appliers have stopped are rebuilt in the order of their names', async (t) => {
     const harness = await aMember(t);
     const { server, file, reports } = harness;
     await harness.rests('following');
@@ -46,23 +46,26 @@ suite('the observer', () => {
       const before = server.said('observe');
       await eventually('looked twice', () => server.said('observe') > before + 2);
     };
-    const has = (name: string, executed: string) =>
-      reports.set(name, { mysql: { gtidExecuted: String(gtids(executed)) } } as never);
-    has('A', '1:1-20');
-    has('C', '1:1-10');
+    const all = String(gtids('1:1-20'));
+    const stopped = {
+      findings: [],
+      // It has not applied the base of the epoch, and never will.
+      state: 'catching-up',
+      applierStopped: '1062',
+      mysql: { ioRunning: true, semiSyncReplica: true, gtidExecuted: '', gtidRetrieved: all },
+    };
+    reports.set('A', { findings: [], mysql: { gtidExecuted: all } } as never);
+    reports.set('C', { ...stopped, state: 'cloning', mysql: null } as never);
     Object.assign(server, { applying: false, applierError: "1062: Duplicate entry 'bob'" });
     await lookedTwice();
-    server.executed = gtids('1:1-10');
+    assert.equal(harness.health().candidate, false, 'it could not apply its relay log');
+    aheadMs += 11_000;
     await lookedTwice();
-    aheadMs += 200_000;
-    await lookedTwice();
-    aheadMs += 200_000;
-    await lookedTwice();
-    assert.equal(file.record.unsound ?? null, null, 'the other one stands there too');
-    has('C', '1:1-20');
-    aheadMs += 400_000;
-    await eventually('is to be cloned', () => typeof file.record.unsound === 'string');
-    assert.match(file.record.unsound ?? '', /others have applied.*1062/u);
+    assert.equal(file.record.unsound ?? null, null, 'the other replica is being rebuilt');
+    server.make('clone', 'hangs');
+    reports.set('C', stopped as never);
+    await eventually('is rebuilt', () => server.said('clone') > 0);
+    assert.match(file.record.unsound ?? '', /error 1062/u);
     assert.doesNotMatch(file.record.unsound ?? '', /bob/u);
   });
 

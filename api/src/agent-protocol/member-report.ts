@@ -150,6 +150,8 @@ export interface MemberReport {
   readonly mysql: MysqlReport | null;
   /** GTIDs that the cluster does not have (void content); null when there are none. */
   readonly errant: string | null;
+  /** The error at which its applier has stopped. It still receives and acknowledges. */
+  readonly applierStopped?: string;
   /** `host:port` each: its mysqld, and its proxy's ways to the primary and to the replicas. */
   readonly endpoints: {
     readonly mysql: string;
@@ -279,6 +281,7 @@ const memberReportSchema = Type.Object({
   log: logSchema,
   mysql: orNull(mysqlSchema),
   errant: textOrNull,
+  applierStopped: Type.Optional(text),
   endpoints: Type.Object({ mysql: text, primary: text, replicas: text }),
   findings: Type.Array(findingSchema),
   failovers: Type.Array(failoverRecordSchema),

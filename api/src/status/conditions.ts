@@ -1,7 +1,13 @@
 import type { Finding } from '../agent-protocol.ts';
 import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
-import { type ClusterView, type ConditionDraft, describeMembers, quorumOf } from './view.ts';
+import {
+  applierErrorOf,
+  type ClusterView,
+  type ConditionDraft,
+  describeMembers,
+  quorumOf,
+} from './view.ts';
 
 export function available(view: ClusterView): ConditionDraft {
   const no = (reason: string, message: string): ConditionDraft => ({
@@ -90,6 +96,16 @@ function toldObstacle({ members }: ClusterView): Finding | null {
   return told[0] ?? null;
 }
 
+const REPAIR =
+  'Stopped replicas are rebuilt from the primary one at a time, which requires at least three voters.';
+
+function stoppedAppliers(view: ClusterView, names: readonly string[]): readonly string[] {
+  return names.filter((name) => {
+    const report = view.members.get(name) ?? null;
+    return report !== null && applierErrorOf(report) !== null;
+  });
+}
+
 export function redundant(view: ClusterView): ConditionDraft {
   const voters = view.log?.voters ?? [];
   const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
@@ -115,6 +131,13 @@ export function redundant(view: ClusterView): ConditionDraft {
     const losses = spare === 1 ? 'any one more member' : `any ${spare} more members`;
     return draft('True', R.canLoseOne, `Can lose ${losses} and still accept writes.`);
   }
+  const stopped = stoppedAppliers(view, voters);
+  if (view.open && stopped.length > 0)
+    return draft(
+      'False',
+      R.applierStopped,
+      `A failover may not be possible: ${describeMembers(view, stopped)}. ${REPAIR}`,
+    );
   const missing = voters.filter((name) => !whole.includes(name));
   return draft(
     'False',
@@ -152,27 +175,33 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
     return draft('True', R.singleMember, 'There is one member: nothing to replicate.');
   }
   const broken = reports.filter(
-    ({ member, state, mysql }) =>
+    ({ member, state, mysql, applierStopped }) =>
       member !== primary &&
-      state === 'following' &&
       mysql !== null &&
-      !(mysql.ioRunning && mysql.sqlRunning && mysql.lastError === null),
+      (applierStopped !== undefined ||
+        (state === 'following' &&
+          !(mysql.ioRunning && mysql.sqlRunning && mysql.lastError === null))),
   );
   if (broken.length > 0) {
     const list = broken.map(
-      ({ member, mysql }) =>
-        `${member}: ${mysql?.lastError ?? 'a replication thread does not run'}`,
+      ({ member, mysql, applierStopped }) =>
+        `${member}: ${applierStopped ?? mysql?.lastError ?? 'a replication thread is not running'}`,
     );
     return draft(
       'False',
       R.replicationError,
-      `Replication has stopped. ${list.join('; ')}. The agent retries; if this lasts, rebuild the member (kubectl radondb rebuild).`,
+      `Replication has stopped. ${list.join('; ')}. The agent retries; if the error persists, rebuild the member (kubectl radondb rebuild).`,
     );
   }
   const away = replicas.filter((name) => !view.ready.includes(name));
-  return away.length === 0
-    ? draft('True', R.allFollowing, `All ${replicas.length} replicas follow ${primary}.`)
-    : draft('False', R.notFollowing, `${describeMembers(view, away)}.`);
+  if (away.length > 0) return draft('False', R.notFollowing, `${describeMembers(view, away)}.`);
+  if (view.lagging.length > 0)
+    return draft(
+      'False',
+      R.replicaLagging,
+      `Replication lag exceeds spec.ha.maxLag on ${view.lagging.join(', ')}. A lagging replica serves no reads, and a failover to it waits until it has caught up.`,
+    );
+  return draft('True', R.allFollowing, `All ${replicas.length} replicas follow ${primary}.`);
 }
 
 export function ready(view: ClusterView): ConditionDraft {
@@ -188,7 +217,7 @@ export function ready(view: ClusterView): ConditionDraft {
   if (away.length > 0) {
     return draft(
       'False',
-      R.membersNotReady,
+      stoppedAppliers(view, away).length > 0 ? R.applierStopped : R.membersNotReady,
       `Writes are accepted. ${describeMembers(view, away)}.`,
     );
   }

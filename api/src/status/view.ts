@@ -1,7 +1,9 @@
 import type { LogReport, MemberReport } from '../agent-protocol.ts';
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
+import { parseDurationMs } from '../duration.ts';
 import { memberNames, readerNames } from '../names.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
+import { DURATION_PATTERN } from '../v1/values.ts';
 
 /** A condition before it has a time. */
 export interface ConditionDraft {
@@ -24,6 +26,10 @@ export interface ClusterView {
   readonly ready: readonly string[];
   /** Voters that do so. */
   readonly readyVoters: readonly string[];
+  /** Voters that are ready, or would be but for their applier: they still acknowledge commits. */
+  readonly receivingVoters: readonly string[];
+  /** Declared members that are further behind than `spec.ha.maxLag`, other than delayed readers. */
+  readonly lagging: readonly string[];
   /** The primary accepts writes. */
   readonly open: boolean;
 }
@@ -32,7 +38,7 @@ export function viewCluster(
   cluster: MysqlCluster,
   reports: ReadonlyMap<string, MemberReport | null>,
 ): ClusterView {
-  const { replicas, readers } = applyDefaults(cluster).spec;
+  const { replicas, readers, ha } = applyDefaults(cluster).spec;
   const declaredVoters = memberNames(cluster, replicas);
   // 0 hibernates all of them.
   const declared = [
@@ -45,6 +51,11 @@ export function viewCluster(
   }
   const log = latestLog([...members.values()]);
   const works = (name: string): boolean => isWorking(members.get(name) ?? null, log);
+  const receives = (name: string): boolean => isReceiving(members.get(name) ?? null, log);
+  const isDelayed = (name: string): boolean =>
+    log?.readers?.some((it) => it.name === name && it.delaySeconds > 0) === true;
+  const lags = (name: string): boolean =>
+    name !== log?.primary && exceeds(members.get(name)?.mysql?.lagMs ?? 0, ha.maxLag);
   return {
     declared,
     declaredVoters,
@@ -52,6 +63,8 @@ export function viewCluster(
     log,
     ready: declared.filter(works),
     readyVoters: (log?.voters ?? []).filter(works),
+    receivingVoters: (log?.voters ?? []).filter((name) => works(name) || receives(name)),
+    lagging: declared.filter((name) => lags(name) && !isDelayed(name)),
     open: log?.primary !== null && log?.phase === 'open' && works(log.primary),
   };
 }
@@ -75,7 +88,30 @@ function isWorking(report: MemberReport | null, log: LogReport | null): boolean 
   if (report.log.epoch !== log.epoch) return false;
   return report.member === log.primary
     ? report.state === 'primary' && !report.mysql.offline && !report.mysql.readOnly
-    : report.state === 'following';
+    : report.state === 'following' && replicationErrorOf(report) === null;
+}
+
+function isReceiving(report: MemberReport | null, log: LogReport | null): boolean {
+  if (report === null || applierErrorOf(report) === null) return false;
+  return report.log.epoch === log?.epoch && report.mysql?.ioRunning === true;
+}
+
+/** The stored spec may be invalid; the condition Stalled reports that. */
+function exceeds(lagMs: number, maxLag: string): boolean {
+  return new RegExp(DURATION_PATTERN).test(maxLag) && lagMs > parseDurationMs(maxLag);
+}
+
+/** The error at which a replica's applier has stopped. Older agents report only `lastError`. */
+export function applierErrorOf({ applierStopped, mysql, role }: MemberReport): string | null {
+  if (mysql === null || role === 'primary') return null;
+  return applierStopped ?? (mysql.sqlRunning ? null : mysql.lastError);
+}
+
+/** The error at which a replica's applier or receiver has stopped. */
+export function replicationErrorOf(report: MemberReport): string | null {
+  const { mysql, state } = report;
+  const isCutOff = state === 'following' && mysql?.ioRunning === false;
+  return applierErrorOf(report) ?? (isCutOff ? mysql.lastError : null);
 }
 
 /** `demo-1 is cloning: 40 % done; demo-2 does not answer` — for messages. */
@@ -84,6 +120,8 @@ export function describeMembers(view: ClusterView, names: readonly string[]): st
     .map((name) => {
       const report = view.members.get(name) ?? null;
       if (report === null) return `${name} does not answer`;
+      const error = replicationErrorOf(report);
+      if (error !== null) return `${name} has stopped replicating (${error})`;
       return report.why === ''
         ? `${name} is ${report.state}`
         : `${name} is ${report.state}: ${report.why}`;

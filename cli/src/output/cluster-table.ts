@@ -1,4 +1,4 @@
-import type { MemberStatus, MysqlCluster } from '@radondb/api';
+import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
 import { renderTable } from './table.ts';
@@ -36,10 +36,17 @@ function summary(view: ClusterView, terminal: Terminal, isRunning: boolean): str
 }
 
 export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
-  if (isTrue(cluster, 'Ready')) return terminal.paint('green', 'Ready');
-  return isTrue(cluster, 'Available')
-    ? terminal.paint('yellow', 'takes writes, not all members are ready')
-    : terminal.paint('red', 'does not take writes');
+  if (!isTrue(cluster, 'Available') && !isTrue(cluster, 'Ready'))
+    return terminal.paint('red', 'does not take writes');
+  const has = (reason: string): boolean =>
+    cluster.status?.conditions?.some((it) => it.reason === reason) === true;
+  if (has(CONDITION_REASONS.applierStopped))
+    return terminal.paint('red', 'takes writes, replication has stopped');
+  if (!isTrue(cluster, 'Ready'))
+    return terminal.paint('yellow', 'takes writes, not all members are ready');
+  return has(CONDITION_REASONS.replicaLagging)
+    ? terminal.paint('yellow', 'Ready, replication lag exceeds maxLag')
+    : terminal.paint('green', 'Ready');
 }
 
 function memberRow(
@@ -75,8 +82,11 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
     (it) => it.state !== 'primary' && it.state !== 'following',
   );
   const telling = (view.cluster.status?.conditions ?? []).filter(
-    ({ type, status }) =>
-      (type === 'Stalled' && status === 'True') || (type === 'DiskSpace' && status === 'False'),
+    ({ type, status, reason }) =>
+      (type === 'Stalled' && status === 'True') ||
+      (type === 'DiskSpace' && status === 'False') ||
+      (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
+      (type === 'Available' && reason === 'NoCandidate'),
   );
   const reasons = members.map((it) => `${it.name}: ${whyNot(it, viewOf(view, it))}`);
   // A member that has failed has said it already.

@@ -17,10 +17,12 @@ export function isCatchingUp(view: ClusterView, name: string): boolean {
 }
 
 /** It acknowledges what is written now, however long it takes to apply that. */
-export function hasReceivedAll({ log, members, readyVoters }: ClusterView, name: string): boolean {
+export function hasReceivedAll(view: ClusterView, name: string): boolean {
+  const { log, members, receivingVoters } = view;
   const written = members.get(log?.primary ?? '')?.mysql?.gtidExecuted;
   const mysql = members.get(name)?.mysql ?? null;
-  if (written === undefined || !readyVoters.includes(name) || !isConnected(mysql)) return false;
+  if (written === undefined || !receivingVoters.includes(name)) return false;
+  if (mysql?.semiSyncReplica !== true || !mysql.ioRunning) return false;
   const held = unionGtids(parseGtidSet(mysql.gtidExecuted), parseGtidSet(mysql.gtidRetrieved));
   return containsGtids(held, parseGtidSet(written));
 }

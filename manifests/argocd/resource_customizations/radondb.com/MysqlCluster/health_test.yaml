@@ -47,3 +47,7 @@ tests:
       status: Progressing
       message: "Being deleted"
     inputPath: testdata/deleting.yaml
+  - healthStatus:
+      status: Degraded
+      message: "Writes are accepted. demo-1 has stopped replicating (1032: Can't find record)."
+    inputPath: testdata/applier_stopped.yaml

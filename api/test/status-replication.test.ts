@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { computeStatus } from '../src/status.ts';
+import { aCluster, aMemberReport, aMysqlReport } from './builders.ts';
+
+const ERROR = "1032: Can't find record in 'line'";
+
+function conditionsWith(...replicas) {
+  const primary = aMemberReport({
+    member: 'demo-0',
+    role: 'primary',
+    state: 'primary',
+    mysql: aMysqlReport({ readOnly: false, lagMs: null }),
+  });
+  const others = replicas.map((it, i) => aMemberReport({ member: `demo-${i + 1}`, ...it }));
+  const reports = new Map([primary, ...others].map((it) => [it.member, it]));
+  const now = '2026-11-22T10:00:00Z';
+  const { conditions } = computeStatus({ cluster: aCluster(), reports, now, previous: null });
+  return Object.fromEntries(conditions.map((it) => [it.type, it]));
+}
+
+const verdict = ({ status, reason }) => `${status}/${reason}`;
+
+for (const [name, stopped] of [
+  ['between two retries', { applierStopped: ERROR }],
+  ['of an older agent', { mysql: aMysqlReport({ sqlRunning: false, lastError: ERROR }) }],
+]) {
+  test(`a stopped applier ${name} makes the cluster neither ready nor redundant`, () => {
+    const { Ready, Redundant, Available, ReplicationHealthy } = conditionsWith(stopped, stopped);
+    assert.deepEqual([Ready, Redundant, Available, ReplicationHealthy].map(verdict), [
+      'False/ApplierStopped',
+      'False/ApplierStopped',
+      'True/PrimaryOpen',
+      'False/ReplicationError',
+    ]);
+    assert.match(Redundant.message, /demo-1 has stopped replicating \(1032: Can't find record/);
+  });
+}
+
+test('a replica that cannot connect to the primary does not count as redundancy', () => {
+  const mysql = aMysqlReport({ ioRunning: false, lastError: '2003: cannot connect' });
+  const { Ready, Redundant } = conditionsWith({ mysql }, {});
+  assert.deepEqual([Ready, Redundant].map(verdict), [
+    'False/MembersNotReady',
+    'False/VotersMissing',
+  ]);
+});
+
+test('lag above maxLag is reported and leaves the cluster ready', () => {
+  const lagging = (lagMs) => conditionsWith({ mysql: aMysqlReport({ lagMs }) }, {});
+  assert.equal(verdict(lagging(30_000).ReplicationHealthy), 'True/AllFollowing');
+  assert.equal(verdict(lagging(38_000).ReplicationHealthy), 'False/ReplicaLagging');
+  assert.equal(lagging(38_000).Ready.status, 'True');
+});
