@@ -11,6 +11,7 @@ export {
   decideCertificateStep,
   trustedBundle,
 } from './certificates/decide.ts';
+export type { KeyAndCertificate } from './certificates/issue.ts';
 export { type KeepOptions, keepCertificates } from './certificates/keep.ts';
 export {
   CERTIFICATE_NAMES,
@@ -31,7 +32,6 @@ export {
   rotateCertificates,
 } from './certificates/rotate.ts';
 export {
-  type KeyAndCertificate,
   SECRET_KEYS,
   type SecretData,
 } from './certificates/secret-data.ts';

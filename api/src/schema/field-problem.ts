@@ -1,4 +1,5 @@
 import type { ErrorObject } from 'ajv';
+import { isRecord } from '../record.ts';
 import { nearest } from './nearest.ts';
 
 /** One thing that is wrong with a value. `field` is a path like `spec.mysql.config.sync_binlog`. */
@@ -185,7 +186,7 @@ function pointerSegments(pointer: string): readonly string[] {
 function valueAt(root: unknown, segments: readonly string[]): unknown {
   let value = root;
   for (const segment of segments) {
-    value = isRecord(value) ? value[segment] : undefined;
+    value = isRecord(value) || Array.isArray(value) ? Reflect.get(value, segment) : undefined;
   }
   return value;
 }
@@ -198,8 +199,4 @@ function typeWords(type: unknown): string {
 function show(value: unknown): string {
   const text = value === undefined ? 'nothing' : JSON.stringify(value);
   return text.length <= 80 ? text : `${text.slice(0, 77)}...`;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null;
 }

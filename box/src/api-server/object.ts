@@ -1,3 +1,5 @@
+import { isRecord as isObject } from '@radondb/api/record';
+
 /** Any JSON object. Values come from the network: narrow before use. */
 export type JsonObject = Record<string, unknown>;
 
@@ -44,9 +46,7 @@ export interface KubeObject extends JsonObject {
   metadata: ObjectMeta;
 }
 
-export function isObject(value: unknown): value is JsonObject {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+export { isObject };
 
 export function clone<T>(value: T): T {
   return structuredClone(value);

@@ -22,6 +22,4 @@ export async function readText(path: string): Promise<string | null> {
   }
 }
 
-export function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
+export { isRecord } from '@radondb/api/record';

@@ -1,7 +1,11 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from '../pki/issue.ts';
+import {
+  issueAuthority,
+  issueLeaf,
+  type KeyAndCertificate,
+} from '@radondb/webhook/certificates/issue';
 
 /** Somebody who authenticates with a token from the start. */
 export interface TokenUser {

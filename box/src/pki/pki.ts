@@ -1,9 +1,13 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import {
+  issueAuthority,
+  issueLeaf,
+  type KeyAndCertificate,
+} from '@radondb/webhook/certificates/issue';
 import { DataRefusedError } from '../errors.ts';
 import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from './issue.ts';
 
 /** Paths of PEM files: AgentConfig.tls, and what mysqld's ssl_ca, ssl_cert and ssl_key are. */
 export interface TlsFiles {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { quantityNanos } from '@radondb/api/quantity';
 import { fieldErrorBody } from '../../src/api-server/field-error.ts';
 import { applyDefaults } from '../../src/api-server/schema/default.ts';
 import { prune } from '../../src/api-server/schema/prune.ts';
-import { parseQuantity } from '../../src/api-server/schema/quantity.ts';
 import { checkRules, ruleEnvironment } from '../../src/api-server/schema/rules.ts';
 import type { Schema } from '../../src/api-server/schema/schema.ts';
 import { validateSchema } from '../../src/api-server/schema/validate.ts';
@@ -150,13 +150,12 @@ describe('rules', () => {
 
 describe('a quantity', () => {
   it('is read exactly', () => {
-    const nanos = (text: string) => parseQuantity(text)?.nanos;
-    assert.equal(nanos('1'), 1_000_000_000n);
-    assert.equal(nanos('1.5Gi'), 1_610_612_736_000_000_000n);
-    assert.equal(nanos('100m'), 100_000_000n);
-    assert.equal(nanos('2e3'), 2_000_000_000_000n);
-    assert.equal(nanos('-1k'), -1_000_000_000_000n);
+    assert.equal(quantityNanos('1'), 1_000_000_000n);
+    assert.equal(quantityNanos('1.5Gi'), 1_610_612_736_000_000_000n);
+    assert.equal(quantityNanos('100m'), 100_000_000n);
+    assert.equal(quantityNanos('2e3'), 2_000_000_000_000n);
+    assert.equal(quantityNanos('-1k'), -1_000_000_000_000n);
     for (const text of ['', 'x', '1 Gi', '1GiB', '.'])
-      assert.equal(parseQuantity(text), null, text);
+      assert.equal(quantityNanos(text), null, text);
   });
 });

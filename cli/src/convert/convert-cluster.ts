@@ -1,11 +1,11 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
 import { API_VERSION, type ConfigValue, checkConfig } from '@radondb/api';
+import { readQuantity } from '@radondb/api/quantity';
 import {
   RESERVED_SCHEMAS,
   RESERVED_USER_PREFIXES,
   RESERVED_USERS,
 } from '@radondb/api/v1/identifiers';
-import { readQuantity } from '@radondb/controller/quantity';
 import { fieldsOf } from '../kube/fields.ts';
 import type { OldObject } from './old-object.ts';
 

@@ -1,9 +1,18 @@
 /** A cluster's certificates as they lie in its two Secrets: read, decided upon, written anew. */
+
+import {
+  AUTHORITY_LIFETIME_MS,
+  issueAuthority,
+  issueLeaf,
+  type KeyAndCertificate,
+  validFor,
+} from '@radondb/webhook/certificates/issue';
 import { contentDigest } from '../content-digest.ts';
 import { type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from './issue.ts';
 import { type Leaf, memberLeaf, OPERATOR_LEAF } from './names.ts';
+
+export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
 
 /** Decoded data of a Secret; empty when there is none. */
 export type SecretTexts = Readonly<Record<string, string>>;
@@ -69,7 +78,9 @@ export async function renewCertificates(
     certificate: authority['ca.crt'] ?? '',
   };
   for (const leaf of decision.leaves) {
-    const { key, certificate } = await issueLeaf(signer, leaf, nowMs);
+    const { key, certificate } = await issueLeaf(signer, leaf.commonName, leaf.names, {
+      validity: validFor(LEAF_LIFETIME_MS, nowMs),
+    });
     const [into, file] = leaf === OPERATOR_LEAF ? [authority, 'operator'] : [members, fileOf(leaf)];
     into[`${file}.key`] = key;
     into[`${file}.crt`] = certificate;
@@ -112,11 +123,11 @@ async function stepped(
     case 'keep':
       return { ...authority };
     case 'make': {
-      const made = await issueAuthority(commonName, nowMs);
+      const made = await issueAuthority(commonName, validFor(AUTHORITY_LIFETIME_MS, nowMs));
       return { 'ca.crt': made.certificate, 'ca.key': made.key };
     }
     case 'add-next': {
-      const made = await issueAuthority(commonName, nowMs);
+      const made = await issueAuthority(commonName, validFor(AUTHORITY_LIFETIME_MS, nowMs));
       return { ...rest, 'next.crt': made.certificate, 'next.key': made.key };
     }
     case 'promote-next':

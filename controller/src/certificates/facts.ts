@@ -1,5 +1,6 @@
 /** What a decision needs to know of a certificate. */
-import { hash, X509Certificate } from 'node:crypto';
+import { hash } from 'node:crypto';
+import { readCertificate as parse } from '@radondb/webhook/certificates/pem';
 
 export interface CertificateFacts {
   readonly commonName: string;
@@ -31,7 +32,7 @@ export function readCertificate(
 
 function read(pem: string | undefined, authority: string | undefined): CertificateFacts | null {
   const certificate = parse(pem);
-  if (certificate === null) return null;
+  if (certificate === undefined) return null;
   const signer = parse(authority);
   return {
     commonName: /(?:^|\n)CN=([^\n]*)/.exec(certificate.subject)?.[1] ?? '',
@@ -42,20 +43,11 @@ function read(pem: string | undefined, authority: string | undefined): Certifica
         ([, name = '']) => name,
       ),
     ),
-    isCurrent: signer !== null && certificate.verify(signer.publicKey),
+    isCurrent: signer !== undefined && certificate.verify(signer.publicKey),
   };
 }
 
 /** A name has no comma. */
 export function listed(names: readonly string[]): string {
   return `,${names.join(',')},`;
-}
-
-function parse(pem: string | undefined): X509Certificate | null {
-  if (pem === undefined) return null;
-  try {
-    return new X509Certificate(pem);
-  } catch {
-    return null;
-  }
 }

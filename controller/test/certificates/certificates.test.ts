@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { suite, test } from 'node:test';
+import { AUTHORITY_LIFETIME_MS } from '@radondb/webhook/certificates/issue';
 import {
   type CertificateSecrets,
   certificatesDigest,
+  LEAF_LIFETIME_MS,
   planCertificates,
   renewCertificates,
 } from '../../src/certificates/certificates.ts';
 import { isNothing } from '../../src/certificates/decide.ts';
-import { AUTHORITY_LIFETIME_MS, LEAF_LIFETIME_MS } from '../../src/certificates/issue.ts';
 import { memberLeaf } from '../../src/certificates/names.ts';
 
 const NOW = Date.UTC(2026, 10, 22);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MysqlCluster } from '@radondb/api';
+import { readQuantity } from '@radondb/api/quantity';
 import { covers } from '../../src/kinds/cluster/resources/covers.ts';
 import { APPLIED_ANNOTATION } from '../../src/kinds/cluster/resources/metadata.ts';
 import type { ClusterModel } from '../../src/kinds/cluster/resources/model.ts';
@@ -10,7 +11,6 @@ import {
   readerTemplate,
   revisionOf,
 } from '../../src/kinds/cluster/resources/pod-template.ts';
-import { parseQuantity, readQuantity } from '../../src/quantity.ts';
 import { aModel, FULL_SPEC } from './a-model.ts';
 
 suite('all objects of a cluster', () => {
@@ -122,11 +122,13 @@ suite('amounts', () => {
     ['500m', 0.5],
     ['1.5Gi', 1.5 * 2 ** 30],
     ['10G', 1e10],
+    // Not rounded: the restart revision of a running cluster contains this number.
+    ['4.1G', 4_099_999_999.999_999_5],
     // What the API server makes of 1.4Ti and 1.00001Gi.
     ['1539316278886400m', 1.4 * 2 ** 40],
     ['1073752561418240u', 1.00001 * 2 ** 30],
   ] as const)
-    test(text, () => assert.equal(parseQuantity(text), amount));
+    test(text, () => assert.equal(readQuantity(text), amount));
   for (const text of ['', 'x', '-1', '1 Gi', '1e3', '1KiB'])
     test(`${JSON.stringify(text)} is none`, () => assert.equal(readQuantity(text), null));
 });

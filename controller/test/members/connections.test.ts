@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
 import { MemberConnections } from '../../src/agent-client/connections.ts';
 import type { MemberTarget } from '../../src/agent-client/member-client.ts';
-import { issueAuthority, issueLeaf } from '../../src/certificates/issue.ts';
 
-const now = Date.now();
-const authority = await issueAuthority('test', now);
-const leaf = await issueLeaf(authority, { commonName: 'operator/controller', names: [] }, now);
+const authority = await issueAuthority('test');
+const leaf = await issueLeaf(authority, 'operator/controller', []);
 const identity = { ca: authority.certificate, certificate: leaf.certificate, key: leaf.key };
 
 const aTarget = (cluster: string, change: Partial<MemberTarget> = {}): MemberTarget => ({
@@ -84,7 +83,7 @@ describe('connections to members', () => {
     assert.equal(await agentFor({}), first);
     const moved = await agentFor({ host: '127.0.0.2' });
     assert.notEqual(moved, first);
-    const other = await issueLeaf(authority, { commonName: 'operator/controller', names: [] }, now);
+    const other = await issueLeaf(authority, 'operator/controller', []);
     const renewed = { ...identity, certificate: other.certificate, key: other.key };
     assert.notEqual(await agentFor({ host: '127.0.0.2', identity: renewed }), moved);
     connections.close();

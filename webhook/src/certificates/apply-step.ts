@@ -1,7 +1,8 @@
 import type { CertificateStep, CertificateWishes } from './decide.ts';
-import { issueAuthority, issueLeaf } from './issue.ts';
+import { issueAuthority, issueLeaf, type KeyAndCertificate } from './issue.ts';
 import { readCertificate } from './pem.ts';
-import { type KeyAndCertificate, SECRET_KEYS, type SecretData } from './secret-data.ts';
+import { SECRET_KEYS, type SecretData } from './secret-data.ts';
+import { BACKDATED_MS } from './times.ts';
 
 /** A step that changes the Secret. */
 export type SecretStep = Exclude<CertificateStep, { do: 'trust' | 'wait' }>;
@@ -17,7 +18,7 @@ export async function secretAfter(
   const lifetimeMs = wishes.times.authorityLifetimeMs;
   switch (step.do) {
     case 'start': {
-      const authority = await issueAuthority({ nowMs, lifetimeMs });
+      const authority = await newAuthority(nowMs, lifetimeMs);
       return {
         ...(await withLeaf(authority, nowMs, wishes)),
         // Its key is lost, perhaps, but processes serve a leaf of it until they read the new one.
@@ -32,7 +33,7 @@ export async function secretAfter(
       return { ...before, ...(await withLeaf(authority, nowMs, wishes)) };
     }
     case 'make-next-authority': {
-      const next = await issueAuthority({ nowMs, lifetimeMs });
+      const next = await newAuthority(nowMs, lifetimeMs);
       return {
         ...without(before, SECRET_KEYS.nextTrustedSince),
         [SECRET_KEYS.nextAuthority]: next.certificate,
@@ -65,7 +66,13 @@ async function withLeaf(
 ): Promise<SecretData> {
   const latestMs = readCertificate(authority.certificate)?.validToDate.getTime() ?? nowMs;
   const lifetimeMs = times.leafLifetimeMs;
-  const leaf = await issueLeaf({ nowMs, lifetimeMs, authority, names, latestMs });
+  const leaf = await issueLeaf(authority, names[0] ?? 'webhook', names, {
+    validity: {
+      notBeforeMs: nowMs - BACKDATED_MS,
+      notAfterMs: Math.min(nowMs + lifetimeMs, latestMs),
+    },
+    isServerOnly: true,
+  });
   return {
     [SECRET_KEYS.authority]: authority.certificate,
     [SECRET_KEYS.authorityKey]: authority.key,
@@ -82,4 +89,13 @@ function previous(certificate: string | undefined, now: string): SecretData {
 
 function without(data: SecretData, ...keys: readonly string[]): SecretData {
   return Object.fromEntries(Object.entries(data).filter(([key]) => !keys.includes(key)));
+}
+
+/** Its name carries the time, because verifiers look authorities up by name. */
+async function newAuthority(nowMs: number, lifetimeMs: number): Promise<KeyAndCertificate> {
+  const name = `RadonDB MySQL webhook authority ${new Date(nowMs).toISOString()}`;
+  return await issueAuthority(name, {
+    notBeforeMs: nowMs - BACKDATED_MS,
+    notAfterMs: nowMs + lifetimeMs,
+  });
 }

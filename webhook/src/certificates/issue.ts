@@ -1,57 +1,65 @@
+/** Issues every certificate: those of the webhook, of the members and of the local runtime. */
 import { isIP } from 'node:net';
 import type { CertificateExtension as Extension } from 'selfsigned';
-import type { KeyAndCertificate } from './secret-data.ts';
-import { BACKDATED_MS } from './times.ts';
 
-export interface AuthorityRequest {
-  /** Milliseconds since 1970. */
-  readonly nowMs: number;
-  readonly lifetimeMs: number;
+/** PEM texts. */
+export interface KeyAndCertificate {
+  readonly key: string;
+  readonly certificate: string;
 }
 
-export interface LeafRequest extends AuthorityRequest {
-  readonly authority: KeyAndCertificate;
-  /** DNS names and IP addresses. */
-  readonly names: readonly string[];
-  /** The authority's own end, which the leaf must not outlive. Milliseconds since 1970. */
-  readonly latestMs: number;
+/** Milliseconds since 1970. */
+export interface Validity {
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
 }
 
-/** A new certificate authority. Its name carries the time: verifiers look authorities up by name. */
-export async function issueAuthority({
-  nowMs,
-  lifetimeMs,
-}: AuthorityRequest): Promise<KeyAndCertificate> {
-  const name = `RadonDB MySQL webhook authority ${new Date(nowMs).toISOString()}`;
-  return await issue(
-    name,
-    [nowMs - BACKDATED_MS, nowMs + lifetimeMs],
-    [
-      { name: 'basicConstraints', cA: true, pathLenConstraint: 0, critical: true },
-      { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
-    ],
-  );
+const DAY_MS = 24 * 60 * 60 * 1_000;
+export const AUTHORITY_LIFETIME_MS = 10 * 365 * DAY_MS;
+
+/** Starts a day early, because a node that keeps local time can be half a day behind. */
+export function validFor(lifetimeMs: number, nowMs: number = Date.now()): Validity {
+  return { notBeforeMs: nowMs - DAY_MS, notAfterMs: nowMs + lifetimeMs };
 }
 
-/** A certificate to serve with. */
-export async function issueLeaf(request: LeafRequest): Promise<KeyAndCertificate> {
-  const { nowMs, lifetimeMs, authority, names, latestMs } = request;
-  const altNames = names.map((name) =>
+export async function issueAuthority(
+  commonName: string,
+  validity: Validity = validFor(AUTHORITY_LIFETIME_MS),
+): Promise<KeyAndCertificate> {
+  return await issue(commonName, validity, [
+    { name: 'basicConstraints', cA: true, pathLenConstraint: 0, critical: true },
+    { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
+  ]);
+}
+
+/**
+ * Unless `isServerOnly` is set, the certificate also authenticates a client and is valid for the
+ * loopback addresses. Agents need both.
+ *
+ * @param names DNS names and IP addresses
+ */
+export async function issueLeaf(
+  authority: KeyAndCertificate,
+  commonName: string,
+  names: readonly string[],
+  options: { readonly validity?: Validity; readonly isServerOnly?: boolean } = {},
+): Promise<KeyAndCertificate> {
+  const { validity = validFor(AUTHORITY_LIFETIME_MS), isServerOnly = false } = options;
+  const altNames = [...names, ...(isServerOnly ? [] : ['127.0.0.1', '::1'])].map((name) =>
     isIP(name) === 0 ? ({ type: 2, value: name } as const) : ({ type: 7, ip: name } as const),
   );
   const extensions: readonly Extension[] = [
     { name: 'basicConstraints', cA: false, critical: true },
     { name: 'keyUsage', digitalSignature: true, critical: true },
-    { name: 'extKeyUsage', serverAuth: true },
+    { name: 'extKeyUsage', serverAuth: true, clientAuth: !isServerOnly },
     { name: 'subjectAltName', altNames },
   ];
-  const until = Math.min(nowMs + lifetimeMs, latestMs);
-  return await issue(names[0] ?? 'webhook', [nowMs - BACKDATED_MS, until], extensions, authority);
+  return await issue(commonName, validity, extensions, authority);
 }
 
 async function issue(
   commonName: string,
-  [notBeforeMs, notAfterMs]: readonly [number, number],
+  { notBeforeMs, notAfterMs }: Validity,
   extensions: readonly Extension[],
   authority?: KeyAndCertificate,
 ): Promise<KeyAndCertificate> {

@@ -3,8 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import type { Logger } from '../log.ts';
+import type { KeyAndCertificate } from './issue.ts';
 import { readPair } from './pem.ts';
-import { type KeyAndCertificate, SECRET_KEYS } from './secret-data.ts';
+import { SECRET_KEYS } from './secret-data.ts';
 import { TlsHolder, type TlsSource } from './tls-source.ts';
 
 export interface MountedSecretOptions {

@@ -1,5 +1,5 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { KeyAndCertificate } from './secret-data.ts';
+import type { KeyAndCertificate } from './issue.ts';
 
 /** A certificate and its key that fit together. Milliseconds since 1970. */
 export interface ReadCertificate extends KeyAndCertificate {

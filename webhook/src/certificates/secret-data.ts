@@ -21,9 +21,3 @@ export const SECRET_KEYS = {
 } as const;
 
 export type SecretData = Readonly<Record<string, string>>;
-
-/** PEM texts. */
-export interface KeyAndCertificate {
-  readonly key: string;
-  readonly certificate: string;
-}

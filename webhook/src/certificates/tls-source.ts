@@ -1,4 +1,4 @@
-import type { KeyAndCertificate } from './secret-data.ts';
+import type { KeyAndCertificate } from './issue.ts';
 
 /** The certificate that is served now, and word of each new one. */
 export interface TlsSource {

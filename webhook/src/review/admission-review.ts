@@ -1,18 +1,13 @@
 /** `admission.k8s.io/v1` AdmissionReview: the part that we read, and what we answer. */
-import type { Status } from './status.ts';
+import { isRecord } from '@radondb/api/record';
+import type { ObjectAddress, Status } from './status.ts';
+
+export type { ObjectAddress };
 
 export const ADMISSION_API_VERSION = 'admission.k8s.io/v1';
 
 export const OPERATIONS = ['CREATE', 'UPDATE', 'DELETE', 'CONNECT'] as const;
 export type Operation = (typeof OPERATIONS)[number];
-
-/** How an object is named in an answer. */
-export interface ObjectAddress {
-  readonly group: string;
-  readonly kind: string;
-  /** Empty when the API server is to make one up (`generateName`). */
-  readonly name: string;
-}
 
 /** A request whose envelope is sound. The objects may be anything. */
 export interface AdmissionRequest {
@@ -96,9 +91,7 @@ export function reviewAnswer(response: AdmissionResponse): AdmissionReviewAnswer
 
 /** The value as an object with fields; undefined for null, lists and everything else. */
 export function recordOf(value: unknown): Readonly<Record<string, unknown>> | undefined {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Readonly<Record<string, unknown>>)
-    : undefined;
+  return isRecord(value) ? value : undefined;
 }
 
 /** An own field of an object: `__proto__` and `constructor` are names like any other here. */

@@ -1,6 +1,13 @@
 /** `metav1.Status` as kube-apiserver and kubectl read it, and the refusals that we give. */
 import type { FieldProblem } from '@radondb/api';
-import type { ObjectAddress } from './admission-review.ts';
+
+/** How an object is named in an answer. */
+export interface ObjectAddress {
+  readonly group: string;
+  readonly kind: string;
+  /** Empty when the API server is to make one up (`generateName`). */
+  readonly name: string;
+}
 
 /** Why one field is refused. kubectl prints `* field: message` for each. */
 export interface StatusCause {

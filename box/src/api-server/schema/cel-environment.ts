@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import { Environment, type ParseResult } from '@marcbachmann/cel-js';
+import { NANO, quantityNanos } from '@radondb/api/quantity';
 import { isCidr } from './formats.ts';
-import { parseQuantity, Quantity } from './quantity.ts';
 import { regularExpression } from './validate.ts';
 
 /**
@@ -56,13 +56,25 @@ export function celErrorText(error: unknown): string {
   return summary.charAt(0).toLowerCase() + summary.slice(1);
 }
 
+class Quantity {
+  readonly nanos: bigint;
+
+  constructor(nanos: bigint) {
+    this.nanos = nanos;
+  }
+
+  isInteger(): boolean {
+    return this.nanos % NANO === 0n;
+  }
+}
+
 function quantity(text: string): Quantity {
-  const parsed = parseQuantity(text);
+  const parsed = quantityNanos(text);
   if (parsed === null)
     throw new Error(
       "quantities must match the regular expression '^([+-]?[0-9.]+)([eEinumkKMGTP]*[-+]?[0-9]*)$'",
     );
-  return parsed;
+  return new Quantity(parsed);
 }
 
 function addQuantities(environment: Environment): void {
@@ -72,7 +84,7 @@ function addQuantities(environment: Environment): void {
     a.nanos < b.nanos ? -1n : a.nanos > b.nanos ? 1n : 0n;
   environment
     .registerFunction(`quantity(string): ${type}`, quantity)
-    .registerFunction('isQuantity(string): bool', (text: string) => parseQuantity(text) !== null)
+    .registerFunction('isQuantity(string): bool', (text: string) => quantityNanos(text) !== null)
     .registerFunction(`${type}.compareTo(${type}): int`, compare)
     .registerFunction(
       `${type}.isGreaterThan(${type}): bool`,

@@ -1,5 +1,7 @@
 /** What a plan is made from: everything that was seen of one cluster, and the time. Data only. */
+
 import type { MemberReport } from '@radondb/api';
+import { isRecord } from '@radondb/api/record';
 import type { SecretTexts } from '../../certificates/certificates.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
@@ -55,7 +57,5 @@ const decoded = new WeakMap<KubeObject, SecretTexts>();
 
 /** An object's fields, none when it is something else. */
 export function recordOf(value: unknown): Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
-    ? (value as Readonly<Record<string, unknown>>)
-    : {};
+  return isRecord(value) ? value : {};
 }

@@ -1,7 +1,7 @@
 /** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
 import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
+import { readQuantity } from '@radondb/api/quantity';
 import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
-import { readQuantity } from '../../quantity.ts';
 import type { Kept } from './kept.ts';
 import { type Observation, objectKey, recordOf, staying } from './observation.ts';
 import { authoritySecretName } from './resources/secrets.ts';

@@ -1,14 +1,11 @@
 /** Parses what the API server answers, at the edge: inside, an object is an object. Pure. */
+import { isRecord } from '@radondb/api/record';
 import type { KubeObject, Resource } from '../kube-object.ts';
 import { apiVersionOf } from '../kube-object.ts';
 import type { ListPage, WatchEvent } from '../ports.ts';
 import { ApiError, type ApiErrorDetails } from './api-error.ts';
 
 type Json = Readonly<Record<string, unknown>>;
-
-function isRecord(value: unknown): value is Json {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
 
 /** @throws TypeError that says what is missing */
 export function parseObject(value: unknown): KubeObject {

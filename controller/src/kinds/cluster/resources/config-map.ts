@@ -3,8 +3,8 @@ import type { HaSettings } from '@radondb/api/agent-protocol/configure';
 import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
+import { readQuantity } from '@radondb/api/quantity';
 import { contentDigest } from '../../../content-digest.ts';
-import { parseQuantity } from '../../../quantity.ts';
 import { CONFIG_MAPS } from '../../../runtime/resources.ts';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, ContainerResources, DesiredObject } from './model.ts';
@@ -53,7 +53,8 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
 }
 
 function memoryOf({ limits: { memory } }: ContainerResources): number | null {
-  return memory === undefined ? null : Math.floor(parseQuantity(memory));
+  const bytes = readQuantity(memory ?? '');
+  return bytes === null ? null : Math.floor(bytes);
 }
 
 /** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
