@@ -89,7 +89,7 @@ describe('the package', () => {
     await cp(path.join(PACKAGE, 'LICENSE'), path.join(source, 'LICENSE'));
     await cp(path.join(ROOT, 'tsconfig.base.json'), path.join(directory, 'tsconfig.base.json'));
     await symlink(path.join(ROOT, 'node_modules'), path.join(directory, 'node_modules'));
-    await run(path.join(BIN, 'tsc'), ['-p', source]);
+    // No build here: `npm pack` must make it, as on a fresh clone.
     const packed = await run('npm', ['pack', '--json', '--pack-destination', directory], {
       cwd: source,
     });

@@ -14,6 +14,9 @@ export interface CallErrors {
   readonly aborted: (reason: unknown) => Error;
 }
 
+/** About 25 days. Node runs a timer with a longer delay at once. */
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
 export class Call<T> {
   readonly promise: Promise<T>;
   #resolve: (value: T) => void = () => undefined;
@@ -30,7 +33,8 @@ export class Call<T> {
       this.#resolve = resolve;
       this.#reject = reject;
     });
-    this.#cleanUp.push(clock.after(options.timeoutMs, () => this.reject(errors.timedOut())));
+    const timeoutMs = Math.min(options.timeoutMs, LONGEST_TIMER_MS);
+    this.#cleanUp.push(clock.after(timeoutMs, () => this.reject(errors.timedOut())));
     const { signal } = options;
     if (signal === undefined) return;
     const abort = (): void => this.reject(errors.aborted(signal.reason));

@@ -1,10 +1,13 @@
 /** The application's calls: each checks what it can at once, and gives a promise that settles. */
+
+import { BYTES, checkType, NUMBER } from '../arguments.ts';
 import { encodeConfChange } from '../core/conf-change.ts';
 import type { RawNode } from '../core/raw-node.ts';
 import { type Entry, type EntryType, message, NONE, type NodeId } from '../core/types.ts';
 import type { Clock } from '../ports.ts';
 import { refusalError } from './admission.ts';
 import { Call, type CallOptions } from './call.ts';
+import { CONSISTENCY, checkCallOptions } from './call-arguments.ts';
 import type { CampaignVeto } from './campaign-veto.ts';
 import type { RaftConfig } from './config.ts';
 import {
@@ -41,6 +44,7 @@ export interface CallsPort {
 
 export class Calls {
   readonly #port: CallsPort;
+  readonly #waitingForLeader = new Set<Call<NodeId>>();
 
   constructor(port: CallsPort) {
     this.#port = port;
@@ -51,32 +55,26 @@ export class Calls {
   }
 
   #check(options: CallOptions): void {
+    checkCallOptions(options);
     options.signal?.throwIfAborted();
     const unavailable = this.#port.unavailable();
     if (unavailable !== null) throw unavailable;
   }
 
   propose(data: Uint8Array, options: CallOptions): Promise<ProposalOutcome> {
-    return this.#propose('normal', options, (key) => encodeProposal(key, data));
+    try {
+      checkType('data', data, BYTES);
+      return this.#open('normal', options, (key) => encodeProposal(key, data));
+    } catch (error) {
+      return Promise.reject(error as Error);
+    }
   }
 
   async proposeChange(changes: readonly MembershipChange[], options: CallOptions): Promise<void> {
     if (changes.length === 0) throw new MembershipError('invalid');
-    await this.#propose('conf-change-v2', options, (key) =>
+    await this.#open('conf-change-v2', options, (key) =>
       encodeConfChange(encodeChange(changes, key, this.#port.replica.members.records)),
     );
-  }
-
-  #propose(
-    type: EntryType,
-    options: CallOptions,
-    encode: (key: ProposalKey) => Uint8Array,
-  ): Promise<ProposalOutcome> {
-    try {
-      return this.#open(type, options, encode);
-    } catch (error) {
-      return Promise.reject(error as Error);
-    }
   }
 
   /** Not async: a promise more for every proposal would be a large part of what it costs. */
@@ -106,11 +104,10 @@ export class Calls {
     return call.promise;
   }
 
-  async read(
-    consistency: 'read-index' | 'lease' | 'stale',
-    options: CallOptions,
-  ): Promise<ReadOutcome> {
+  async read(options: CallOptions & { readonly consistency?: string }): Promise<ReadOutcome> {
     this.#check(options);
+    const consistency = options.consistency ?? 'read-index';
+    checkType('options.consistency', consistency, CONSISTENCY);
     const { node, replica, lease, reads, run } = this.#port;
     const { core } = node;
     const applied = replica.appliedIndex;
@@ -125,7 +122,30 @@ export class Calls {
     return call.promise;
   }
 
+  async waitForLeader(options: CallOptions): Promise<NodeId> {
+    this.#check(options);
+    const { node, clock } = this.#port;
+    if (node.core.lead !== NONE) return node.core.lead;
+    const call = new Call<NodeId>(clock, this.#timeout(options), {
+      timedOut: () => new TimeoutError('the election of a leader'),
+      aborted: (reason) =>
+        reason instanceof Error ? reason : new Error('the wait was aborted', { cause: reason }),
+    });
+    this.#waitingForLeader.add(call);
+    call.finally(() => this.#waitingForLeader.delete(call));
+    return call.promise;
+  }
+
+  /** Settles every `waitForLeader`: with the leader, or with the reason why the node stopped. */
+  endWaitsForLeader(outcome: NodeId | Error): void {
+    for (const call of this.#waitingForLeader) {
+      if (typeof outcome === 'number') call.resolve(outcome);
+      else call.reject(outcome);
+    }
+  }
+
   async transferLeadership(to: NodeId, options: CallOptions): Promise<void> {
+    checkType('to', to, NUMBER);
     this.#check(options);
     const { node, clock, bus, lease, run } = this.#port;
     const { core } = node;

@@ -1,4 +1,5 @@
 /** The driver's configuration: one frozen default, merged once, checked together. */
+import { arrayOf, BOOLEAN, type Expected, NUMBER, optional, typeProblems } from '../arguments.ts';
 import { ConfigError } from './errors.ts';
 
 /** Options of a node, in milliseconds, bytes and entries; all have defaults (`RAFT_DEFAULTS`). */
@@ -106,13 +107,21 @@ const POSITIVE = [
 ] as const;
 const NOT_NEGATIVE = ['fastFailoverJitterMs', 'keepEntries', 'promotionMaxLag'] as const;
 
+/** An option has the type of its default. */
+function typeOfOption(name: string): Expected {
+  const standard = RAFT_DEFAULTS[name as keyof RaftConfig];
+  if (Array.isArray(standard)) return arrayOf(NUMBER);
+  return optional(typeof standard === 'boolean' ? BOOLEAN : NUMBER);
+}
+
 /** Everything that makes no sense in what was given. */
 export function configProblems(given: Partial<RaftConfig>): string[] {
   const config = { ...RAFT_DEFAULTS, ...given };
-  const problems: string[] = [];
-  for (const name of Object.keys(given)) {
-    if (!(name in RAFT_DEFAULTS)) problems.push(`${name} is no option`);
-  }
+  const problems = Object.entries(given).flatMap(([name, value]) =>
+    name in RAFT_DEFAULTS
+      ? typeProblems(name, value, typeOfOption(name))
+      : [`${name} is no option`],
+  );
   for (const name of POSITIVE) {
     if (!(config[name] > 0)) problems.push(`${name} must be greater than 0`);
   }

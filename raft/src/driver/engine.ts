@@ -177,7 +177,7 @@ export class Engine {
         this.#cutOffReplaced(before.appliedIndex);
         this.#membershipChanged();
       },
-      onFailure: (error) => this.#fail(error),
+      onFailure: (error) => this.#fail(error, 'the log could not be written'),
     });
   }
 
@@ -359,6 +359,7 @@ export class Engine {
     if (this.#proposals.count > 0) this.#proposals.leaderIs(lead, term, this.#unappliedProposals());
     this.#reads.leaderIs(lead, term);
     if (lead !== NONE) this.#failover.stop();
+    if (lead !== NONE) this.calls.endWaitsForLeader(lead);
     if (role !== 'leader') this.#lease.end();
     this.bus.emit({ type: 'leadership', role, term, leader: lead === NONE ? null : lead });
   }
@@ -374,13 +375,15 @@ export class Engine {
   }
 
   /** The end: nothing is sent, written or applied any more, for none of it could be trusted. */
-  #fail(cause: unknown): void {
+  #fail(cause: unknown, otherwise: string | null = null): void {
     if (this.#failure !== null) return;
-    this.#failure = new FatalError(cause);
+    const failure = this.#replica.failedCall ?? otherwise;
+    this.#failure = new FatalError(cause, { id: this.#node.core.id, failure });
     this.#halt();
     this.#proposals.rejectAll(this.#failure);
     this.#reads.rejectAll(this.#failure);
-    this.bus.emit({ type: 'fatal', error: this.#failure });
+    this.calls.endWaitsForLeader(this.#failure);
+    this.bus.emitLast({ type: 'fatal', error: this.#failure });
     this.#reportFailure(this.#failure);
     // Peers must see at once that this node is gone.
     void this.#transport.close().catch(() => undefined);
@@ -394,11 +397,12 @@ export class Engine {
   }
 
   status(): RaftStatus {
-    return statusOf({
+    const status = statusOf({
       ...{ node: this.#node, replica: this.#replica, storage: this.#storage },
       ...{ transport: this.#transport, log: this.#log, proposals: this.#proposals },
       refusedMessages: this.#messages.refused,
     });
+    return this.#failure === null ? status : { ...status, failure: this.#failure.message };
   }
 
   close(): Promise<void> {
@@ -410,6 +414,7 @@ export class Engine {
     this.#halt();
     this.#proposals.rejectAll(new AmbiguousError('closed'));
     this.#reads.rejectAll(new ClosedError());
+    this.calls.endWaitsForLeader(new ClosedError());
     await this.#transport.close();
     await this.#persister.stop();
     await this.#log.close();

@@ -1,4 +1,5 @@
 /** The driver's errors: one class per decision of the caller, each with a stable `code`. */
+import { inspect } from 'node:util';
 import type { NodeId } from '../core/types.ts';
 
 /** Nothing happened: ask `leader`, or, when it is null, try again once there is one. Safe to retry. */
@@ -62,11 +63,15 @@ export class MembershipError extends Error {
   }
 }
 
-/** The node stopped for good: its log cannot be written, or an invariant broke. Restart the process. */
+/** The node stopped for good: its log or state machine failed, or an invariant broke. */
 export class FatalError extends Error {
   readonly code = 'RAFT_FATAL';
-  constructor(cause: unknown) {
-    super('this raft node stopped: what it would do could not be trusted', { cause });
+  /** @param where which node stopped, and which of its operations failed */
+  constructor(cause: unknown, where?: { readonly id: NodeId; readonly failure: string | null }) {
+    const node = where === undefined ? 'Raft node' : `Raft node ${where.id}`;
+    const detail = cause instanceof Error ? cause.message : inspect(cause);
+    const reason = where?.failure ? `${where.failure}: ${detail}` : detail;
+    super(`${node} stopped: ${reason}`, { cause });
     this.name = 'FatalError';
   }
 }

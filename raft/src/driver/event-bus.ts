@@ -12,4 +12,15 @@ export class EventBus {
   emit(event: RaftEvent): void {
     for (const listener of this.#listeners) listener(event);
   }
+
+  /** Reaches every listener even if one throws, which may be why the node stops. */
+  emitLast(event: RaftEvent): void {
+    for (const listener of this.#listeners) {
+      try {
+        listener(event);
+      } catch {
+        // The node has stopped already and reports its first failure.
+      }
+    }
+  }
 }

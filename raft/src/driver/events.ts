@@ -58,4 +58,6 @@ export interface RaftStatus {
   readonly pendingProposals: number;
   /** Messages of nodes that are no members. */
   readonly refusedMessages: number;
+  /** Why the node stopped for good; the other fields then show its last state. */
+  readonly failure?: string;
 }

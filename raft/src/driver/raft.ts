@@ -1,6 +1,9 @@
 /** One node of a replicated log: the core, driven by a clock, a log, a network and a state machine. */
+
+import { checkType, FUNCTION, STRING } from '../arguments.ts';
 import type { NodeId } from '../core/types.ts';
 import type { CallOptions } from './call.ts';
+import { CHANGES, checkCallOptions, VETO_OPTIONS } from './call-arguments.ts';
 import { Engine } from './engine.ts';
 import type { EngineOptions } from './engine-options.ts';
 import { type FatalError, MembershipError } from './errors.ts';
@@ -25,7 +28,8 @@ const RETRY_CHANGE_MS = 50;
 
 /**
  * A node. Every promise it gives settles: with the outcome, or with one of NotLeaderError, AmbiguousError,
- * OverloadedError, TimeoutError, MembershipError, ClosedError, FatalError.
+ * OverloadedError, TimeoutError, MembershipError, ClosedError, FatalError. An argument of the
+ * wrong type is a TypeError, and nothing has happened.
  */
 export class Raft implements AsyncDisposable {
   readonly #engine: Engine;
@@ -55,7 +59,16 @@ export class Raft implements AsyncDisposable {
    * (`read-index`: one round to a quorum; `lease`: at once on a leader with a lease; `stale`: at once, no promise).
    */
   read(options: ReadOptions = {}): Promise<ReadOutcome> {
-    return this.#engine.calls.read(options.consistency ?? 'read-index', options);
+    return this.#engine.calls.read(options);
+  }
+
+  /**
+   * Resolves with the id of the leader as soon as this node knows one. Leadership can change at any
+   * time, so the next call may still reject with NotLeaderError. Rejects with TimeoutError,
+   * ClosedError, FatalError or the reason of the signal.
+   */
+  waitForLeader(options: CallOptions = {}): Promise<NodeId> {
+    return this.#engine.calls.waitForLeader(options);
   }
 
   status(): RaftStatus {
@@ -64,6 +77,7 @@ export class Raft implements AsyncDisposable {
 
   /** Calls the listener on every event, synchronously; returns a function that stops it. It must not throw. */
   watch(listener: (event: RaftEvent) => void): () => void {
+    checkType('listener', listener, FUNCTION);
     return this.#engine.bus.watch(listener);
   }
 
@@ -86,6 +100,8 @@ export class Raft implements AsyncDisposable {
     changes: readonly MembershipChange[],
     options: CallOptions = {},
   ): Promise<void> {
+    checkType('changes', changes, CHANGES);
+    checkCallOptions(options);
     const engine = this.#engine;
     const timeoutMs = options.timeoutMs ?? engine.config.defaultTimeoutMs;
     const deadline = engine.clock.now() + timeoutMs;
@@ -109,6 +125,8 @@ export class Raft implements AsyncDisposable {
    * overrides it. It must end: nodes that veto each other for ever would never have a leader. A later veto replaces it.
    */
   vetoCampaign(reason: string, options: { readonly forMs: number }): () => void {
+    checkType('reason', reason, STRING);
+    checkType('options', options, VETO_OPTIONS);
     return this.#engine.calls.vetoCampaign(reason, options.forMs);
   }
 

@@ -1,4 +1,5 @@
 /** The replicated state of one node: the application's state machine and the table of members, applied in order. */
+import { BYTES, checkType } from '../arguments.ts';
 import { type ConfChange, decodeConfChange } from '../core/conf-change.ts';
 import { ConfChangeError, invariant } from '../core/errors.ts';
 import { toConfState } from '../core/membership.ts';
@@ -20,6 +21,8 @@ export class Replica {
   readonly #proposals: Proposals;
   readonly #events: ReplicaEvents;
   appliedIndex = 0;
+  /** The call of the state machine that threw, for the message of FatalError. */
+  failedCall: string | null = null;
   #appliedTerm = 0;
   #applying = false;
   /** False until anything was applied: the initial snapshot holds no state of the application. */
@@ -35,7 +38,7 @@ export class Replica {
     const { members, state } = decodeSnapshotData(snapshot.data);
     this.members.replace(members);
     if (state !== null) {
-      this.#machine.restore(state);
+      this.#call('restore() threw', snapshot.index, () => this.#machine.restore(state));
       this.#hasState = true;
     }
     this.appliedIndex = snapshot.index;
@@ -69,7 +72,25 @@ export class Replica {
     );
     if (witness || data === null) return undefined;
     this.#hasState = true;
-    return this.#machine.apply({ index, term, data });
+    return this.#call('apply() threw', index, () => this.#machine.apply({ index, term, data }));
+  }
+
+  #call<T>(failure: string, index: number, call: () => T): T {
+    try {
+      return call();
+    } catch (error) {
+      this.failedCall = `${failure} at index ${index}`;
+      throw error;
+    }
+  }
+
+  /** Anything but bytes would be stored as zeros, in place of the entries that it compacts. */
+  #state(): Uint8Array {
+    return this.#call('snapshot() failed', this.appliedIndex, () => {
+      const state = this.#machine.snapshot();
+      checkType('its result', state, BYTES);
+      return state;
+    });
   }
 
   #applyChange(node: RawNode, { index, term, data }: Entry): void {
@@ -98,7 +119,7 @@ export class Replica {
       confState: toConfState(node.core.tracker.membership),
       data: encodeSnapshotData({
         members: [...this.members.records],
-        state: this.#hasState ? this.#machine.snapshot() : null,
+        state: this.#hasState ? this.#state() : null,
       }),
     };
   }

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import path from 'node:path';
 import { performance } from 'node:perf_hooks';
+import { checkType, NUMBER, objectWith, STRING } from '../arguments.ts';
 import { EMPTY_HARD_STATE } from '../core/types.ts';
 import type { FsyncStats, LogBatch, LogIdentity, LogState, LogStore } from '../ports.ts';
 import { type DirectoryLock, lockDirectory } from './directory-lock.ts';
@@ -37,6 +38,8 @@ export interface FileLogOptions {
    */
   readonly faults?: { readonly beforeWrite?: () => void; readonly afterWrite?: () => void };
 }
+
+const OPTIONS = objectWith({ directory: STRING, clusterId: STRING, nodeId: NUMBER });
 
 /** The LogStore of a real node. Every method rejects with FileLogError. */
 export class FileLog implements LogStore {
@@ -75,6 +78,7 @@ export class FileLog implements LogStore {
    * names the file and the offset.
    */
   static async open(options: FileLogOptions): Promise<FileLog> {
+    checkType('options', options, OPTIONS);
     const { directory } = options;
     await mkdir(directory, { recursive: true });
     await syncDirectory(path.dirname(path.resolve(directory)));

@@ -6,6 +6,7 @@ import type { Buffer } from 'node:buffer';
 import net from 'node:net';
 import { performance } from 'node:perf_hooks';
 import tls from 'node:tls';
+import { checkType, FUNCTION, NUMBER, objectWith, optional, STRING } from '../arguments.ts';
 import type { Message, NodeId } from '../core/types.ts';
 import type { LogIdentity, PeerStatus, Transport, TransportHandlers } from '../ports.ts';
 import { CodecError, decodeMessage } from '../wire/codec.ts';
@@ -43,6 +44,19 @@ export interface TcpTransportOptions {
   /** Told of the first refusal of each kind and each peer, for a log; `refused` counts them all. */
   readonly onRefused?: (refusal: Refusal) => void;
 }
+
+const OPTIONS = objectWith({
+  host: STRING,
+  // Node also accepts a port from the environment as it is.
+  port: { name: 'a port number', test: (value) => /^\d+$/.test(String(value)) },
+  advertise: optional(STRING),
+  localAddress: optional(STRING),
+  lookup: optional(FUNCTION),
+  tls: optional(objectWith({})),
+  maxFrameBytes: optional(NUMBER),
+  maxQueueBytes: optional(NUMBER),
+  onRefused: optional(FUNCTION),
+});
 
 interface Peer {
   main: Outbound | null;
@@ -110,6 +124,7 @@ export class TcpTransport implements Transport {
 
   /** Binds the port. Rejects as `net.Server.listen` does. */
   static async listen(options: TcpTransportOptions): Promise<TcpTransport> {
+    checkType('options', options, OPTIONS);
     const transport = new TcpTransport(options);
     const server = transport.#server;
     await new Promise<void>((resolve, reject) => {
