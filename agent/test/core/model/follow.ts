@@ -13,6 +13,7 @@ import { checkWhole } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';
 import type { Node, Trim } from './node.ts';
+import { dropForNewSource } from './repair.ts';
 import type { World } from './world.ts';
 
 function mustReseed(world: World, node: Node, why: string): void {
@@ -122,7 +123,8 @@ function trim(
 function point(world: World, node: Node, job: JobOf<'follow'>): void {
   node.job = null;
   const { mysql, memory } = node;
-  if (node.record.promise !== job.epoch) return;
+  if (node.record.promise !== job.epoch || !dropForNewSource(world, node, job)) return;
+  mysql.source = job.primaryship.primary;
   mysql.readOnly = true;
   mysql.wait = null;
   const acknowledge = node.mayAcknowledge(world.rules);
@@ -148,7 +150,9 @@ export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>
     node.job = null;
     return;
   }
-  if (job.epoch > lost || !world.rules.wholeOnlyAfterAMark) {
+  // A stopped applier never reaches the base: a marker transaction that is received must do.
+  const needsMark = mysql.isStopped && node.state.phase === 'open';
+  if ((job.epoch > lost && !needsMark) || !world.rules.wholeOnlyAfterAMark) {
     const whole =
       job.epoch > lost
         ? world.rules.isWholeAgain(lost, mysql.executed, job.primaryship)

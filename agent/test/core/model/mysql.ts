@@ -12,6 +12,8 @@ export interface Tx {
   readonly epoch: number;
   /** A client waits for it; the others are barriers and marks. */
   readonly client: boolean;
+  /** Every applier stops at it: only a clone gets a replica past it. */
+  readonly stopsAppliers?: boolean;
 }
 
 export interface Receiver {
@@ -61,6 +63,8 @@ export class Mysql {
   /** Members whose replication account is locked here. On disk. */
   lockedOut: ReadonlySet<string> = new Set();
   applying = false;
+  /** The member that its receiver was last pointed at. On disk. */
+  source: string | null = null;
   /** How far into `binlog` each replica has acknowledged (a position covers all before it). */
   acknowledged = new Map<string, number>();
 
@@ -149,10 +153,14 @@ export class Mysql {
     return this.relay.filter((tx) => !this.committed.has(tx));
   }
 
+  get isStopped(): boolean {
+    return this.relay.find((tx) => !this.committed.has(tx))?.stopsAppliers === true;
+  }
+
   /** The applier takes one transaction; false when there is none. */
   applyOne(): boolean {
     const tx = this.relay.find((t) => !this.committed.has(t));
-    if (tx === undefined || this.applierError) return false;
+    if (tx === undefined || this.applierError || tx.stopsAppliers) return false;
     this.binlog.push(tx);
     this.committed.add(tx);
     return true;

@@ -40,7 +40,8 @@ export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
       return;
     case 1:
       if (containsGtids(mysql.executed, base)) job.stage = 2;
-      else if (mysql.applierError) refuse(world, node, job, 'its applier stopped');
+      else if (mysql.applierError || mysql.isStopped)
+        refuse(world, node, job, 'its applier stopped');
       else if (mysql.unapplied.length === 0 && !rules.electedChecksBase) job.stage = 2;
       else if (mysql.unapplied.length === 0) refuse(world, node, job, 'lacks a part of base');
       return;

@@ -4,6 +4,7 @@ import { choosePrimary } from '../../../src/core/choose.ts';
 import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
 import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
+import { rebuiltBefore, whyNoSubstitute } from '../../../src/core/repair.ts';
 import { decideRewind, whyNotRewound } from '../../../src/core/rewind.ts';
 import { planVoterChange } from '../../../src/core/voter-change.ts';
 import { amnesiaAfterBoot, boundByLog } from '../../../src/disk/member-file.ts';
@@ -17,6 +18,9 @@ export interface Rules {
   readonly amnesiaAfterBoot: typeof amnesiaAfterBoot;
   readonly decideRewind: typeof decideRewind;
   readonly whyNotRewound: typeof whyNotRewound;
+  readonly rebuiltBefore: typeof rebuiltBefore;
+  readonly whyNoSubstitute: typeof whyNoSubstitute;
+  readonly rebuildsStoppedAppliers: boolean;
   /** Acknowledgements that the primary of so many voters waits for (I1, I2). */
   readonly waitFor: (voters: number) => number;
   readonly readersAcknowledge: boolean;
@@ -69,6 +73,9 @@ export const SOUND: Rules = Object.freeze({
   amnesiaAfterBoot,
   decideRewind,
   whyNotRewound,
+  rebuiltBefore,
+  whyNoSubstitute,
+  rebuildsStoppedAppliers: true,
   waitFor: acknowledgementsFor,
   readersAcknowledge: false,
   promiseFencesThePrimary: true,

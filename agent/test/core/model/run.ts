@@ -17,6 +17,8 @@ export interface RunOptions {
   readonly destroys?: boolean;
   /** Voters join and leave. */
   readonly changes?: boolean;
+  /** Some transactions cannot be applied by any replica. */
+  readonly stopsAppliers?: boolean;
   readonly traced?: boolean;
 }
 
@@ -104,7 +106,7 @@ function to(able: Able, then: (world: World, node: Node) => unknown): (world: Wo
   };
 }
 
-function eventsOf({ destroys, changes }: RunOptions): readonly Event[] {
+function eventsOf({ destroys, changes, stopsAppliers }: RunOptions): readonly Event[] {
   const events: Event[] = [
     [36, to(runs, acts)],
     [
@@ -141,6 +143,7 @@ function eventsOf({ destroys, changes }: RunOptions): readonly Event[] {
     [0.2, to(runs, stopsCleanly)],
   ];
   if (destroys === true) events.push([0.4, to(() => true, destroysData)]);
+  if (stopsAppliers === true) events.push([1, (w) => clientWrites(w, true)]);
   if (changes === true) {
     const hasChange: Able = (n) => runs(n) && (n.change !== null || n.memory.serving !== null);
     events.push([4, beginsChange], [16, to(hasChange, proceedsWithChange)], [1, raftFollows]);
@@ -155,7 +158,7 @@ function acts(world: World, node: Node): void {
   for (let i = world.random.below(4); i >= 0; i -= 1) act(world, node);
 }
 
-export function clientWrites(world: World): void {
+export function clientWrites(world: World, stopsAppliers = false): void {
   const writable = world.nodes.filter(
     ({ mysql }) => mysql.up && !mysql.frozen && !mysql.readOnly && !mysql.offline,
   );
@@ -164,7 +167,7 @@ export function clientWrites(world: World): void {
   const epoch = node.memory.serving?.epoch ?? node.memory.prepared?.epoch ?? node.state.epoch;
   // Sessions write at the same time: what waits for acknowledgements is often more than one.
   const sessions = world.random.chance(0.2) ? 1 + world.random.below(5) : 1;
-  for (let i = 0; i < sessions; i += 1) world.write(node, epoch, true);
+  for (let i = 0; i < sessions; i += 1) world.write(node, epoch, true, stopsAppliers);
 }
 
 function applies(node: Node): void {

@@ -7,6 +7,7 @@ import { fence, kill, start } from './mysqld-control.ts';
 import type { Job, Node } from './node.ts';
 import { promise } from './promise.ts';
 import { letClientsIn, promote, proposeOpen } from './promote.ts';
+import { repair } from './repair.ts';
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
 import { handOver, revert } from './switchover.ts';
@@ -40,6 +41,7 @@ export function act(world: World, node: Node): boolean {
     return true;
   }
   observe(node);
+  repair(world, node);
   const step = world.rules.nextMemberStep(node.view(world.now, world.rules, world.msPerStep));
   perform(world, node, step);
   return step.do !== 'rest';

@@ -185,9 +185,10 @@ export class World {
   }
 
   /** A transaction enters the binlog and waits for its acknowledgements (AFTER_SYNC). */
-  write(node: Node, epoch: number, client: boolean): Tx {
+  write(node: Node, epoch: number, client: boolean, stopsAppliers = false): Tx {
     const { mysql } = node;
-    const tx = { id: this.#nextTx, uuid: mysql.uuid, number: mysql.nextNumber(), epoch, client };
+    const number = mysql.nextNumber();
+    const tx = { id: this.#nextTx, uuid: mysql.uuid, number, epoch, client, stopsAppliers };
     this.#nextTx += 1;
     checkName(this, tx);
     mysql.binlog.push(tx);
