@@ -48,6 +48,7 @@ import { checkRewound } from './rewind-check.ts';
 import { runServer } from './run-server.ts';
 import { startArgs } from './server-args.ts';
 import { type RecoveryBegin, StartMarker } from './start-marker.ts';
+import { prepareTimeZones } from './time-zones.ts';
 
 /** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
 const START_MS = 600_000;
@@ -178,6 +179,8 @@ class MysqldServerAdapter implements MysqldServer {
       const rewound = await recordOfCut(this.#layout);
       if (rewound?.state === 'failed')
         throw new RewindFailedError(rewound.why ?? 'an earlier rewind failed');
+      const { configFile } = this.#config.mysqld;
+      const timeZones = await prepareTimeZones(this.#layout, configFile, this.#log);
       const relayed = await this.#newestRelayed();
       const logFrom = await logSize(this.#layout.log);
       const binlog = (await readLogIndex(this.#layout.data, BINLOG_INDEX)).at(-1) ?? null;
@@ -190,7 +193,7 @@ class MysqldServerAdapter implements MysqldServer {
       try {
         const child = await runServer({
           config: this.#config,
-          args: startArgs(this.#config, this.#layout.data, 'closed'),
+          args: startArgs(this.#config, this.#layout.data, 'closed', timeZones.args),
           logFile: this.#layout.log,
           deadlineMs: START_MS,
           signal,
@@ -200,6 +203,7 @@ class MysqldServerAdapter implements MysqldServer {
         if (rewound !== null) await this.#verify(rewound, child);
         await this.#tell(found, began, rewound?.voidXids.length ?? 0);
         await this.#marker.afterStart();
+        await timeZones.finish(this.#sql);
         if (child.ended) throw new MysqldStateError('mysqld ended right after its start');
         this.#state = 'up';
         this.#log.info(

@@ -56,11 +56,18 @@ const SCRATCH_ARGS = [
   '--event-scheduler=OFF',
 ];
 
-/** Arguments of a start. `closed` is the one way to start a member's data. */
+/** mysqld does not start in a named zone while its time zone tables are empty. */
+export const WITHOUT_NAMED_TIME_ZONE: readonly string[] = ['--default-time-zone=SYSTEM'];
+
+/**
+ * Arguments of a start. `closed` is the one way to start a member's data.
+ * @param timeZoneArgs from `prepareTimeZones`; the default suits any data directory
+ */
 export function startArgs(
   config: AgentConfig,
   dataFolder: string,
   mode: 'closed' | 'scratch',
+  timeZoneArgs: readonly string[] = WITHOUT_NAMED_TIME_ZONE,
 ): readonly string[] {
   const { listen, mysqld, tls } = config;
   return [
@@ -77,6 +84,7 @@ export function startArgs(
     `--ssl-ca=${tls.caFile}`,
     `--ssl-cert=${tls.certFile}`,
     `--ssl-key=${tls.keyFile}`,
+    ...timeZoneArgs,
     ...INVARIANT_ARGS,
     ...(mode === 'closed' ? CLOSED_ARGS : SCRATCH_ARGS),
   ];
@@ -90,6 +98,7 @@ export function initialiseArgs(
 ): readonly string[] {
   return [
     ...commonArgs(config, dataFolder),
+    ...WITHOUT_NAMED_TIME_ZONE,
     '--initialize-insecure',
     `--init-file=${initFile}`,
     '--auto-generate-certs=OFF',

@@ -137,10 +137,8 @@ const REPLICATION: readonly Line[] = [
   ['skip_replica_start', 'ON'],
 ];
 
+/** The agent loads the plugins on the command line; mysqld logs an error for a second load. */
 const SEMI_SYNC: readonly Line[] = [
-  ['plugin_load_add', 'semisync_source.so'],
-  ['plugin_load_add', 'semisync_replica.so'],
-  ['plugin_load_add', 'mysql_clone.so'],
   ['loose_rpl_semi_sync_source_enabled', 'OFF'],
   ['loose_rpl_semi_sync_replica_enabled', 'OFF'],
   // Milliseconds, 3,000 years: a commit waits until it is acknowledged, whatever the wall clock is set to.
