@@ -164,7 +164,7 @@ export class Agent {
       monitor: this.#monitor,
       peerWatch: this.#peerWatch,
     });
-    const api = createAgentApi({ ...handlers, routes: this.#routes, log });
+    const api = createAgentApi(handlers, { routes: this.#routes, log });
     const listeners = [
       await listenHttps(api, { ...config.listen.api, tls: config.tls, signal, log }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),

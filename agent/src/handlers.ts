@@ -12,7 +12,7 @@ import { NotPrimaryError } from './accounts/errors.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
-import type { AgentApiDeps } from './http/agent-api.ts';
+import type { AgentHandlers } from './http/agent-api.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { type Member, SupersededError } from './member/member.ts';
 import { isSameMembership } from './member/membership.ts';
@@ -28,7 +28,7 @@ export interface HandlerParts {
   readonly settings: Settings | undefined;
 }
 
-export function createHandlers(parts: HandlerParts): Omit<AgentApiDeps, 'routes'> {
+export function createHandlers(parts: HandlerParts): AgentHandlers {
   const { context, member, monitor, peerWatch, settings } = parts;
   const { config, credentials, server, clock, log } = context;
   const { agent, replication } = credentials;
@@ -39,20 +39,20 @@ export function createHandlers(parts: HandlerParts): Omit<AgentApiDeps, 'routes'
     log,
   });
   return {
-    report: () => monitor.report(),
-    promise: (request, _caller, signal) => {
+    status: () => monitor.report(),
+    promise: (request, { signal }) => {
       if (request.clusterId !== config.clusterId) throw new SupersededError('of another cluster');
       return member.promise(request, signal);
     },
-    health: (health, _caller, socket) => peerWatch.hear(health, socket),
-    switchover: (request, signal) => switchover(parts, request, signal),
-    applied: (request, signal) => waitUntilApplied(context, request, signal),
-    mark: (epoch) => member.mark(epoch),
-    members: (request) => setMembers(context, request),
+    health: (health, { response }) => peerWatch.hear(health, response.req.socket),
+    switchover: (request, { signal }) => switchover(parts, request, signal),
+    applied: (request, { signal }) => waitUntilApplied(context, request, signal),
+    mark: async ({ epoch }) => ({ gtid: await member.mark(epoch) }),
+    setMembers: (request) => setMembers(context, request),
     silence: (request) => member.silence(request),
-    rebuild: (request, signal) => member.rebuild(request, signal),
-    fence: (fenced) => member.fence(fenced),
-    accounts: (request, signal) => applyAccounts(context, accounts, request, signal),
+    rebuild: (request, { signal }) => member.rebuild(request, signal),
+    fence: ({ fenced }) => member.fence(fenced),
+    accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
     ...(settings && { configure: (request) => configure(context, settings, request) }),
   };
 }

@@ -2,17 +2,8 @@
  * What the agent's decisions need from the world, in the domain's words. Adapters implement these; the core and the
  * member's steps know nothing else. Every wait takes an AbortSignal or has a deadline of its own.
  */
-import type {
-  AppliedRequest,
-  GtidSet,
-  MemberHealth,
-  MemberReport,
-  PromiseAnswer,
-  PromiseRequest,
-  SwitchoverAnswer,
-  SwitchoverRequest,
-} from '@radondb/api';
-import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
+import type { GtidSet } from '@radondb/api';
+import type { AgentClient } from '@radondb/api/agent-protocol/client';
 import type { SettingChange } from './config/settings.ts';
 
 /** Address of a MySQL server. */
@@ -391,35 +382,14 @@ export interface RaftStatus {
   readonly fsync: { readonly p50Ms: number; readonly p99Ms: number; readonly count: number };
 }
 
-/** What the agent asks of its peers. */
-export interface Peers {
-  promise(
-    member: string,
-    request: PromiseRequest,
-    options: { readonly signal: AbortSignal; readonly timeoutMs: number },
-  ): Promise<PromiseAnswer>;
-  health(member: string, health: MemberHealth): Promise<void>;
-  /** Has the primary of `epoch` write a transaction now; its GTID, once acknowledged (I8). */
-  mark(
-    member: string,
-    epoch: number,
-    options: { readonly timeoutMs: number; readonly signal: AbortSignal },
-  ): Promise<string>;
-  /** Has a voter that is to leave promise durably not to acknowledge; resolves when it does not any more. */
-  silence(
-    member: string,
-    request: SilenceRequest,
-    options: { readonly timeoutMs: number },
-  ): Promise<void>;
-  status(member: string, options: { readonly timeoutMs: number }): Promise<MemberReport>;
-  /** Resolves when the member has applied all of that; rejects when time is up. */
-  applied(member: string, request: AppliedRequest): Promise<void>;
-  switchover(
-    member: string,
-    request: SwitchoverRequest,
-    options: { readonly signal: AbortSignal },
-  ): Promise<SwitchoverAnswer>;
+export interface CallOptions {
+  readonly signal?: AbortSignal;
+  /** Milliseconds for connection, request and answer together. @default the endpoint's */
+  readonly timeoutMs?: number;
 }
+
+/** The other members' endpoints, called by member name. */
+export type Peers = AgentClient<'member', string, [options?: CallOptions]>;
 
 /** Fields first, then a constant message: pino's order. */
 export interface Logger {

@@ -72,5 +72,5 @@ test('a member that is named no more is a rejection like any other, not an excep
   await assert.rejects(peers.health('demo-4', HEALTH), /names no member demo-4/);
   const options = { timeoutMs: 1, signal: AbortSignal.timeout(1_000) };
   await assert.rejects(peers.status('demo-4', options), /names no member demo-4/);
-  await assert.rejects(peers.mark('demo-4', 1, options), /names no member demo-4/);
+  await assert.rejects(peers.mark('demo-4', { epoch: 1 }, options), /names no member demo-4/);
 });

@@ -90,16 +90,8 @@ const stop = new AbortController();
 const refuse = (): never => {
   throw Object.assign(new Error('this agent is not real'), { code: 'REFUSED' });
 };
-// Whatever else the real API wants of an agent, this one refuses.
-const deps = {
-  report,
-  routes,
-  promise: refuse,
-  health: () => {},
-  switchover: refuse,
-  prepare: refuse,
-};
-const listener = await listenHttps(createAgentApi(deps), {
+const handlers = { status: report, promise: refuse, switchover: refuse };
+const listener = await listenHttps(createAgentApi(handlers, { routes }), {
   ...config.listen.api,
   tls: config.tls,
   signal: stop.signal,

@@ -1,38 +1,11 @@
 /**
- * The agent's API under /v1, for its peers and for operators. It knows HTTP and the protocol's types; what a request does
- * is up to `deps`. Serve it with `listenHttps`: without a client certificate everything is refused.
+ * Serves `AGENT_ENDPOINTS` to peers and operators. It knows HTTP; the handlers do the work. Serve
+ * it with `listenHttps`: every request without a client certificate is refused.
  */
-import type { Socket } from 'node:net';
-import {
-  type AccountsAnswer,
-  type AccountsRequest,
-  type ApiError,
-  type AppliedRequest,
-  type MemberHealth,
-  type MemberReport,
-  type PromiseAnswer,
-  type PromiseRequest,
-  parseAccountsRequest,
-  parseAppliedRequest,
-  parseMarkRequest,
-  parseMemberHealth,
-  parsePromiseRequest,
-  parseSwitchoverRequest,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from '@radondb/api';
-import {
-  type ConfigureRequest,
-  parseConfigureRequest,
-} from '@radondb/api/agent-protocol/configure';
-import { parseFenceRequest } from '@radondb/api/agent-protocol/fence';
-import {
-  type MembersRequest,
-  parseMembersRequest,
-  parseSilenceRequest,
-  type SilenceRequest,
-} from '@radondb/api/agent-protocol/members';
-import { parseRebuildRequest, type RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
+import type { ApiError } from '@radondb/api';
+import type { AnswerOf, EndpointName, RequestOf } from '@radondb/api/agent-protocol/client';
+import type { Endpoint } from '@radondb/api/agent-protocol/endpoint';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
 import express, {
   type Express,
   type NextFunction,
@@ -47,137 +20,73 @@ import { type Caller, callerOf } from './caller.ts';
 import { prepareParsers } from './prepare-parsers.ts';
 import { streamRoutes } from './route-stream.ts';
 
-/**
- * What the API does. Signals abort when the caller goes away. Errors thrown with a `code` become a status: NOT_LEADER 421
- * (`leader` in the details), NOT_PRIMARY 421 (the primary in the details), REFUSED 409, TIMEOUT 504, others 500; `details` is handed on.
- */
-export interface AgentApiDeps {
-  report(): Promise<MemberReport> | MemberReport;
-  readonly routes: RouteSource;
-  /** `caller` is the member that asks. */
-  promise(request: PromiseRequest, caller: string, signal: AbortSignal): Promise<PromiseAnswer>;
-  /** Called for a member's report about itself only. `socket` has the addresses of both ends. */
-  health(
-    health: MemberHealth,
-    caller: string,
-    socket: Pick<Socket, 'remoteAddress' | 'localAddress'>,
-  ): void;
-  switchover(request: SwitchoverRequest, signal: AbortSignal): Promise<SwitchoverAnswer>;
-  /** Resolves when this member has applied all of that. Without it `POST /v1/applied` is not found. */
-  applied?(request: AppliedRequest, signal: AbortSignal): Promise<void>;
-  /** Has this primary write a transaction now; its GTID (I8). Without it `POST /v1/mark` is not found. */
-  mark?(epoch: number): Promise<string>;
-  /** Accounts and schemas, on the open primary. Without it `POST /v1/accounts` is not found. */
-  accounts?(request: AccountsRequest, signal: AbortSignal): Promise<AccountsAnswer>;
-  /** Who should vote, kept in the cluster log. Without it `POST /v1/members` is not found. */
-  members?(request: MembersRequest): Promise<void>;
-  /** Replaces this member's data by a clone of the primary's. Without it `POST /v1/rebuild` is not found. */
-  rebuild?(request: RebuildRequest, signal: AbortSignal): Promise<void>;
-  /** This voter is to leave. Without it `POST /v1/silence` is not found. */
-  silence?(request: SilenceRequest): Promise<void>;
-  /** Applies settings without a restart. Without it `POST /v1/configure` is not found. */
-  configure?(request: ConfigureRequest): Promise<void>;
-  /** Keeps clients out of this replica, or lets them in. Without it `POST /v1/fence` is not found. */
-  fence?(fenced: boolean): Promise<void>;
-  /** Restarts mysqld. Without it `POST /v1/restart` is not found. */
-  restart?(signal: AbortSignal): Promise<void>;
-  readonly log?: EventLog;
+export interface Call {
+  readonly caller: Caller;
+  /** Aborts when the caller goes away. */
+  readonly signal: AbortSignal;
+  /** Only the handler of an endpoint that streams writes to it. */
+  readonly response: Response;
 }
+
+/**
+ * An endpoint without a handler is not found. The `code` of a thrown error becomes the status:
+ * NOT_LEADER and NOT_PRIMARY 421, REFUSED 409, TIMEOUT 504, any other 500.
+ */
+export type AgentHandlers = {
+  readonly [Name in EndpointName]?: (
+    request: RequestOf<Name>,
+    call: Call,
+  ) => AnswerOf<Name> | Promise<AnswerOf<Name>>;
+};
 
 /** Largest body of a request. Bytes. */
 export const BODY_LIMIT_BYTES = 1024 * 1024;
 
 /** An express app, not listening. */
-export function createAgentApi(deps: AgentApiDeps): Express {
-  prepareParsers(
-    parsePromiseRequest,
-    parseMemberHealth,
-    parseSwitchoverRequest,
-    parseAppliedRequest,
-  );
+export function createAgentApi(
+  handlers: AgentHandlers,
+  { routes, log }: { readonly routes: RouteSource; readonly log?: EventLog },
+): Express {
+  const { promise, health, switchover, applied } = AGENT_ENDPOINTS;
+  prepareParsers(promise.request, health.request, switchover.request, applied.request);
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');
   const body = express.json({ limit: BODY_LIMIT_BYTES, inflate: false, strict: false });
-  const anyone = admit('member', 'operator');
-  const members = admit('member');
-  const operators = admit('operator');
-
-  // What keeps a peer's connection warm; it answers before anything else could be slow.
-  app.get('/v1/ping', anyone, (_request, response) => {
-    response.status(204).end();
-  });
-  app.get('/v1/status', anyone, async (_request, response) => {
-    response.json(await deps.report());
-  });
-  app.get('/v1/route', anyone, (_request, response) => streamRoutes(response, deps.routes));
-  app.post('/v1/promise', members, body, async (request, response) => {
-    const wanted = parsePromiseRequest(request.body);
-    const { name } = requireCaller(request);
-    response.json(await deps.promise(wanted, name, goneSignal(response)));
-  });
-  app.post('/v1/health', members, body, (request, response) => {
-    const health = parseMemberHealth(request.body);
-    const { name } = requireCaller(request);
-    if (health.member !== name) {
-      throw new ApiFailureError(403, 'FORBIDDEN', 'a member reports its own health only');
-    }
-    deps.health(health, name, request.socket);
-    response.status(204).end();
-  });
-  app.post('/v1/switchover', anyone, body, async (request, response) => {
-    const wanted = parseSwitchoverRequest(request.body);
-    response.json(await deps.switchover(wanted, goneSignal(response)));
-  });
-  app.post('/v1/applied', members, body, async (request, response, next) => {
-    if (deps.applied === undefined) return next();
-    await deps.applied(parseAppliedRequest(request.body), goneSignal(response));
-    response.status(204).end();
-  });
-  app.post('/v1/mark', members, body, async (request, response, next) => {
-    if (deps.mark === undefined) return next();
-    response.json({ gtid: await deps.mark(parseMarkRequest(request.body).epoch) });
-  });
-  app.post('/v1/accounts', operators, body, async (request, response, next) => {
-    if (deps.accounts === undefined) return next();
-    const wanted = parseAccountsRequest(request.body);
-    response.json(await deps.accounts(wanted, goneSignal(response)));
-  });
-  app.post('/v1/members', operators, body, async (request, response, next) => {
-    if (deps.members === undefined) return next();
-    await deps.members(parseMembersRequest(request.body));
-    response.status(204).end();
-  });
-  app.post('/v1/rebuild', operators, body, async (request, response, next) => {
-    if (deps.rebuild === undefined) return next();
-    await deps.rebuild(parseRebuildRequest(request.body), goneSignal(response));
-    response.status(204).end();
-  });
-  app.post('/v1/silence', members, body, async (request, response, next) => {
-    if (deps.silence === undefined) return next();
-    await deps.silence(parseSilenceRequest(request.body));
-    response.status(204).end();
-  });
-  app.post('/v1/configure', operators, body, async (request, response, next) => {
-    if (deps.configure === undefined) return next();
-    await deps.configure(parseConfigureRequest(request.body));
-    response.status(204).end();
-  });
-  app.post('/v1/fence', operators, body, async (request, response, next) => {
-    if (deps.fence === undefined) return next();
-    await deps.fence(parseFenceRequest(request.body).fenced);
-    response.status(204).end();
-  });
-  app.post('/v1/restart', anyone, async (_request, response, next) => {
-    if (deps.restart === undefined) return next();
-    await deps.restart(goneSignal(response));
-    response.status(204).end();
-  });
+  const all: AgentHandlers = {
+    ...handlers,
+    ping: () => {},
+    route: (_request, { response }) => streamRoutes(response, routes),
+    health: (report, call) => {
+      if (report.member !== call.caller.name)
+        throw new ApiFailureError(403, 'FORBIDDEN', 'a member reports its own health only');
+      return handlers.health?.(report, call);
+    },
+  };
+  for (const [name, endpoint] of Object.entries<Endpoint>(AGENT_ENDPOINTS)) {
+    const handler = all[name as EndpointName] as Handler | undefined;
+    const steps = [admit(...endpoint.callers)];
+    if (endpoint.request !== undefined) steps.push(body);
+    if (handler !== undefined) steps.push(serve(endpoint, handler));
+    app[endpoint.method === 'GET' ? 'get' : 'post'](endpoint.path, steps);
+  }
   app.use(admit('member', 'operator'), (request) => {
     throw new ApiFailureError(404, 'NOT_FOUND', `nothing answers ${request.method} here`);
   });
-  app.use(answerFailure(deps.log));
+  app.use(answerFailure(log));
   return app;
+}
+
+type Handler = (request: object | undefined, call: Call) => unknown;
+
+function serve(endpoint: Endpoint, handler: Handler): RequestHandler {
+  return async (request, response) => {
+    const call = { caller: requireCaller(request), signal: goneSignal(response), response };
+    const answer = await handler(endpoint.request?.(request.body), call);
+    if (endpoint.streams) return;
+    if (endpoint.answer === undefined) response.status(204).end();
+    else response.json(answer);
+  };
 }
 
 /** Lets these callers pass, before a body is read. */

@@ -1,10 +1,11 @@
 /** Who is speaking, by the certificate that the TLS handshake has checked. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import type { CallerKind } from '@radondb/api/agent-protocol/endpoint';
 
 /** A member of this cluster, or somebody who operates it: the controller, the box, a person's command line. */
 export interface Caller {
-  readonly kind: 'member' | 'operator';
+  readonly kind: CallerKind;
   readonly name: string;
 }
 

@@ -3,19 +3,12 @@ import { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
-  type AppliedRequest,
-  type MemberHealth,
-  type MemberReport,
-  type PromiseAnswer,
-  type PromiseRequest,
-  parseMarkAnswer,
-  parseMemberReport,
-  parsePromiseAnswer,
-  parseSwitchoverAnswer,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from '@radondb/api';
-import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
+  type AgentCall,
+  type AgentClient,
+  createAgentClient,
+} from '@radondb/api/agent-protocol/client';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import type { CallOptions } from '../ports.ts';
 import type { EventLog } from '../runtime/event-log.ts';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
@@ -23,36 +16,11 @@ import { prepareParsers } from './prepare-parsers.ts';
 import { tlsForPeer } from './tls-client.ts';
 import { type TlsFilePaths, TlsFiles } from './tls-files.ts';
 
-export interface CallOptions {
-  readonly signal?: AbortSignal;
-  /** Milliseconds for connection, request and answer together. */
-  readonly timeoutMs?: number;
-}
-
 /**
  * Methods reject with PeerUnreachableError (no answer), PeerRefusedError (an error was the answer), ProtocolError (the
  * answer is not what the protocol says) or the signal's reason.
  */
-export interface PeerClient {
-  promise(
-    peer: PeerEndpoint,
-    request: PromiseRequest,
-    options?: CallOptions,
-  ): Promise<PromiseAnswer>;
-  health(peer: PeerEndpoint, health: MemberHealth, options?: CallOptions): Promise<void>;
-  switchover(
-    peer: PeerEndpoint,
-    request: SwitchoverRequest,
-    options?: CallOptions,
-  ): Promise<SwitchoverAnswer>;
-  /** Resolves when the peer has applied all of that. */
-  applied(peer: PeerEndpoint, request: AppliedRequest, options?: CallOptions): Promise<void>;
-  /** Has the primary of the epoch write a transaction; its GTID as text (I8). */
-  mark(peer: PeerEndpoint, epoch: number, options?: CallOptions): Promise<string>;
-  /** To a voter that is to leave. */
-  silence(peer: PeerEndpoint, request: SilenceRequest, options?: CallOptions): Promise<void>;
-  restart(peer: PeerEndpoint, options?: CallOptions): Promise<void>;
-  status(peer: PeerEndpoint, options?: CallOptions): Promise<MemberReport>;
+export interface PeerClient extends AgentClient<'member', PeerEndpoint, [options?: CallOptions]> {
   /** Follows the peer's route, reconnecting, until the signal aborts; resolves then. */
   route(peer: PeerEndpoint, options: RouteFollowOptions): Promise<void>;
   /** Keeps a connection to the peer open and proven, until the returned function is called. Calling it again for the same peer is free. */
@@ -76,19 +44,31 @@ export interface PeerClientOptions {
   readonly warmMs?: number;
 }
 
-/** Milliseconds for the way there and back, beyond what the question allows. */
-const APPLIED_SLACK_MS = 500;
-
-/** Milliseconds, where the caller does not say. */
-export const CALL_TIMEOUT_MS = Object.freeze({ small: 2_000, promise: 5_000, planned: 60_000 });
-
 /** @throws what `TlsFiles` throws: the files are read at once. */
 export function createPeerClient(options: PeerClientOptions): PeerClient {
-  prepareParsers(parsePromiseAnswer);
-  return new PooledPeerClient(options);
+  prepareParsers(AGENT_ENDPOINTS.promise.answer);
+  const pool = new PeerConnections(options);
+  return {
+    ...pool.calls,
+    route: (peer, follow) => pool.route(peer, follow),
+    warm: (peer) => pool.warm(peer),
+    isWarm: (peer) => pool.isWarm(peer),
+    close: () => pool.close(),
+  };
 }
 
-class PooledPeerClient implements PeerClient {
+class PeerConnections {
+  readonly calls = createAgentClient(
+    'member',
+    (peer: PeerEndpoint, call: AgentCall, options?: CallOptions) =>
+      sendToPeer({
+        ...call,
+        agent: this.#agent(peer),
+        peer,
+        signal: options?.signal,
+        timeoutMs: options?.timeoutMs ?? call.timeoutMs,
+      }),
+  );
   readonly #files: TlsFiles;
   readonly #dialling: Pick<PeerClientOptions, 'localAddress' | 'lookup'>;
   readonly #log: EventLog;
@@ -107,49 +87,6 @@ class PooledPeerClient implements PeerClient {
       for (const agent of this.#agents.values()) closeFreeSockets(agent);
       this.#agents.clear();
     });
-  }
-
-  async promise(peer: PeerEndpoint, request: PromiseRequest, options?: CallOptions) {
-    // A promise given twice is the same promise.
-    const fields = { path: '/v1/promise', body: request, idempotent: true } as const;
-    return parsePromiseAnswer(await this.#post(peer, fields, CALL_TIMEOUT_MS.promise, options));
-  }
-
-  async health(peer: PeerEndpoint, health: MemberHealth, options?: CallOptions): Promise<void> {
-    const fields = { path: '/v1/health', body: health, idempotent: true } as const;
-    await this.#post(peer, fields, CALL_TIMEOUT_MS.small, options);
-  }
-
-  async switchover(peer: PeerEndpoint, request: SwitchoverRequest, options?: CallOptions) {
-    const fields = { path: '/v1/switchover', body: request, idempotent: false } as const;
-    // The member's own deadline comes first, so that its reason is heard.
-    const timeoutMs = request.timeoutMs + CALL_TIMEOUT_MS.small;
-    return parseSwitchoverAnswer(await this.#post(peer, fields, timeoutMs, options));
-  }
-
-  async applied(peer: PeerEndpoint, request: AppliedRequest, options?: CallOptions) {
-    const fields = { path: '/v1/applied', body: request, idempotent: true } as const;
-    // Writes may be shut meanwhile: a peer that is gone is not waited for much longer than one that says no.
-    await this.#post(peer, fields, request.timeoutMs + APPLIED_SLACK_MS, options);
-  }
-
-  async mark(peer: PeerEndpoint, epoch: number, options?: CallOptions): Promise<string> {
-    const fields = { path: '/v1/mark', body: { epoch }, idempotent: true } as const;
-    return parseMarkAnswer(await this.#post(peer, fields, CALL_TIMEOUT_MS.promise, options)).gtid;
-  }
-
-  async silence(peer: PeerEndpoint, request: SilenceRequest, options?: CallOptions) {
-    const fields = { path: '/v1/silence', body: request, idempotent: true } as const;
-    await this.#post(peer, fields, CALL_TIMEOUT_MS.promise, options);
-  }
-
-  async restart(peer: PeerEndpoint, options?: CallOptions): Promise<void> {
-    const fields = { path: '/v1/restart', idempotent: false } as const;
-    await this.#post(peer, fields, CALL_TIMEOUT_MS.planned, options);
-  }
-
-  async status(peer: PeerEndpoint, options?: CallOptions): Promise<MemberReport> {
-    return parseMemberReport(await this.#get(peer, '/v1/status', CALL_TIMEOUT_MS.small, options));
   }
 
   route(peer: PeerEndpoint, options: RouteFollowOptions): Promise<void> {
@@ -196,7 +133,7 @@ class PooledPeerClient implements PeerClient {
     while (!signal.aborted) {
       let answered = true;
       try {
-        await this.#get(peer, '/v1/ping', this.#warmMs, { signal });
+        await this.calls.ping(peer, { signal, timeoutMs: this.#warmMs });
       } catch (error) {
         answered = false;
         if (entry.answered) this.#log.debug({ peer: peer.name, error }, 'peer is silent');
@@ -205,27 +142,6 @@ class PooledPeerClient implements PeerClient {
       // Its only rejection is the abort.
       await pause(this.#warmMs, undefined, { signal, ref: false }).catch(() => {});
     }
-  }
-
-  #get(peer: PeerEndpoint, path: string, timeoutMs: number, options: CallOptions = {}) {
-    const agent = this.#agent(peer);
-    return sendToPeer({
-      ...{ agent, peer, path, method: 'GET', idempotent: true },
-      ...{ signal: options.signal, timeoutMs: options.timeoutMs ?? timeoutMs },
-    });
-  }
-
-  #post(
-    peer: PeerEndpoint,
-    fields: { readonly path: string; readonly body?: object; readonly idempotent: boolean },
-    timeoutMs: number,
-    options: CallOptions = {},
-  ): Promise<unknown> {
-    const agent = this.#agent(peer);
-    return sendToPeer({
-      ...{ agent, peer, method: 'POST', ...fields },
-      ...{ signal: options.signal, timeoutMs: options.timeoutMs ?? timeoutMs },
-    });
   }
 
   #agent(peer: PeerEndpoint): Agent {

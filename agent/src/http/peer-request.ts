@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request } from 'node:https';
 import { parseApiError } from '@radondb/api';
+import type { AgentCall } from '@radondb/api/agent-protocol/client';
 import { PeerRefusedError, PeerUnreachableError } from './peer-errors.ts';
 
 /** A PeerConfig is one. */
@@ -12,16 +13,10 @@ export interface PeerEndpoint {
   readonly apiPort: number;
 }
 
-export interface PeerRequest {
+export interface PeerRequest extends AgentCall {
   readonly agent: Agent;
   readonly peer: PeerEndpoint;
-  readonly method: 'GET' | 'POST';
-  readonly path: string;
-  readonly body?: object;
   readonly signal?: AbortSignal | undefined;
-  readonly timeoutMs: number;
-  /** Whether it may be sent a second time when a kept connection turns out to be closed. */
-  readonly idempotent: boolean;
 }
 
 /** Longest answer that is read: a report with large GTID sets stays far below. Bytes. */

@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseRoute, type Route } from '@radondb/api';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
 import { PeerUnreachableError } from './peer-errors.ts';
 import { type PeerEndpoint, refusal } from './peer-request.ts';
 import { ROUTE_HEARTBEAT_MS } from './route-stream.ts';
@@ -58,7 +59,7 @@ function readStream(
     const target = {
       host: peer.host,
       port: peer.apiPort,
-      path: '/v1/route',
+      path: AGENT_ENDPOINTS.route.path,
       agent: false,
     } as const;
     const outgoing = request({ ...tls, ...target });

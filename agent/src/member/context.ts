@@ -1,6 +1,6 @@
 /** What the steps of a member share: its ports, and the little that it remembers between two steps. */
 import { isIP } from 'node:net';
-import type { Finding } from '@radondb/api';
+import type { Finding, GtidSet } from '@radondb/api';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
@@ -19,8 +19,7 @@ import type {
   Peers,
   ReplicationSource,
 } from '../ports.ts';
-import type { ToldByPrimary } from './lag.ts';
-import { ownAccount, ownSince } from './replica-account.ts';
+import { ownAccount, ownSince } from './own-account.ts';
 import { SupersededError } from './superseded-error.ts';
 
 export interface MemberContext {
@@ -60,6 +59,14 @@ export interface Following extends ForThisStart {
   /** As which member of raft it logged in. */
   readonly memberSince: number;
   readonly delaySeconds: number;
+}
+
+/** What the primary had when it said so. */
+export interface ToldByPrimary {
+  readonly primary: string;
+  readonly executed: GtidSet;
+  /** Monotonic milliseconds. */
+  readonly atMs: number;
 }
 
 /** Lost with the agent, on purpose: after a restart everything is found out anew. */

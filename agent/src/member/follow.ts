@@ -20,8 +20,8 @@ import {
   sourceOf,
   startServer,
 } from './context.ts';
+import { ownSince } from './own-account.ts';
 import { whyNotSound } from './rebuild.ts';
-import { ownSince } from './replica-account.ts';
 import { mustBePrepared } from './reseed.ts';
 import { isRewindFailed } from './rewind.ts';
 
@@ -320,7 +320,7 @@ async function receivesMark(
   if ((await server.sql.observe(STATUS_MS)).receiver !== 'ON') return false;
   const untilMs = clock.monotonicMs() + BASE_SLICE_MS;
   const { primary, epoch } = primaryship;
-  const mark = parseGtidSet(await peers.mark(primary, epoch, { timeoutMs: 5_000, signal }));
+  const mark = parseGtidSet((await peers.mark(primary, { epoch }, { signal })).gtid);
   while (clock.monotonicMs() < untilMs) {
     const held = await server.sql.content();
     if (containsGtids(unionGtids(held.executed, held.retrieved), mark)) return true;

@@ -1,21 +1,13 @@
 /** How old what a replica shows may be. */
-import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api';
+import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { holdsNow, type MemberContext, type ToldByPrimary } from './context.ts';
 
 /** An applier that stopped for good (an error) serves ever older data; one that is restarted is back long before. */
 const APPLIER_MAY_REST_MS = 10_000;
 /** The primary says so often what it has, and so often that is looked for here. Less than this is no lag. */
 const BETWEEN_LOOKS_MS = 2_000;
 const MOST_TOLD = 32;
-
-/** What the primary had when it said so. */
-export interface ToldByPrimary {
-  readonly primary: string;
-  readonly executed: GtidSet;
-  /** Monotonic milliseconds. */
-  readonly atMs: number;
-}
 
 /**
  * After each look at mysqld. The server itself only knows of what it has received: one that comes back after an hour, and has received nothing yet, says that it

@@ -25,10 +25,10 @@ import {
 } from './context.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';
 import { aimAtTarget, becomeWhole, followPrimary, openForReads } from './follow.ts';
+import { ownSince } from './own-account.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { fencePrimary, letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import { askForRebuild } from './rebuild.ts';
-import { ownSince } from './replica-account.ts';
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
 import { fallSilent } from './silence.ts';

@@ -10,7 +10,7 @@ import {
 import { lastOpened } from '../core/cluster-log.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
-import { ownSince } from './replica-account.ts';
+import { ownSince } from './own-account.ts';
 import { whyCannotApply } from './stopped-applier.ts';
 import { stopwatch } from './stopwatch.ts';
 

@@ -2,41 +2,8 @@
  * Which receivers get in at a primary. Each member has an account of its own, so that one that cannot be reached can be locked out (docs/design/failover.md, "Membership"), and another
  * password each time that raft takes it in anew: a pod that was replaced, disk and all, and still runs somewhere, gets in nowhere, even if its agent is frozen (X14).
  */
-import { createHmac } from 'node:crypto';
-import type { ReplicaAccount } from '../ports.ts';
 import type { MemberContext } from './context.ts';
-
-/** Most that CHANGE REPLICATION SOURCE takes. */
-const PASSWORD_LENGTH = 32;
-
-/** `Cluster.memberSince` of this member; once raft has removed it, what it was. */
-export function ownSince({ cluster, config, file }: MemberContext): number {
-  return cluster.memberSince(config.raftId) ?? file.record.memberSince ?? 0;
-}
-
-export function ownAccount(context: MemberContext): ReplicaAccount {
-  return replicaAccount(context, context.config.raftId, ownSince(context));
-}
-
-function replicaAccount(
-  { credentials, config }: Pick<MemberContext, 'credentials' | 'config'>,
-  raftId: number,
-  memberSince: number,
-): ReplicaAccount {
-  const { user, password } = credentials.replication;
-  // A cluster that begins anew over the old data counts from the beginning, too.
-  const joined = memberSince === 0 ? '' : `${config.clusterId}/${memberSince}`;
-  return {
-    user: `${user}_${raftId}`,
-    password: joined === '' ? password : passwordOf(`${raftId}/${joined}`, password),
-    joined,
-  };
-}
-
-function passwordOf(member: string, secret: string): string {
-  const mac = createHmac('sha256', secret).update(member).digest('base64url');
-  return mac.slice(0, PASSWORD_LENGTH);
-}
+import { replicaAccount } from './own-account.ts';
 
 /** Whoever is not named, or not in raft just now, is locked out. One that nobody told this agent of is gone: a cluster made again, smaller, over the volumes of a larger one. */
 export async function admitMembers(context: MemberContext, names: Iterable<string>): Promise<void> {

@@ -1,11 +1,12 @@
 /** A member's API on a free port, for tests. */
 import type { TestContext } from 'node:test';
 import type { MemberHealth, MemberReport, PromiseAnswer, PromiseRequest } from '@radondb/api';
-import { type AgentApiDeps, createAgentApi } from '../../src/http/agent-api.ts';
+import { type AgentHandlers, createAgentApi } from '../../src/http/agent-api.ts';
 import { type Listener, listenHttps } from '../../src/http/listen.ts';
 import type { PeerEndpoint } from '../../src/http/peer-request.ts';
 import type { TlsFilePaths } from '../../src/http/tls-files.ts';
 import { RouteTable } from '../../src/proxy/route-table.ts';
+import type { EventLog } from '../../src/runtime/event-log.ts';
 
 export const HOST = '127.0.0.1';
 
@@ -97,20 +98,25 @@ export interface Member {
 export async function aMember(
   t: TestContext,
   tls: TlsFilePaths,
-  options: { deps?: Partial<AgentApiDeps>; port?: number; name?: string; tlsPollMs?: number } = {},
+  options: {
+    deps?: AgentHandlers;
+    log?: EventLog;
+    port?: number;
+    name?: string;
+    tlsPollMs?: number;
+  } = {},
 ): Promise<Member> {
   const routes = new RouteTable();
   const healths: Member['healths'] = [];
-  const deps: AgentApiDeps = {
-    report: () => aReport(),
-    routes,
+  const deps: AgentHandlers = {
+    status: () => aReport(),
     promise: async (request) => aPromise({ epoch: request.epoch }),
-    health: (health, caller) => healths.push({ health, caller }),
+    health: (health, { caller }) => void healths.push({ health, caller: caller.name }),
     switchover: async () => ({ from: 'demo-0', to: 'demo-1', epoch: 5, writesShutMs: 12 }),
     ...options.deps,
   };
   const end = new AbortController();
-  const listener = await listenHttps(createAgentApi(deps), {
+  const listener = await listenHttps(createAgentApi(deps, { routes, log: options.log }), {
     host: HOST,
     port: options.port ?? 0,
     tls,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
 import { BODY_LIMIT_BYTES } from '../../src/http/agent-api.ts';
 import { A_PROMISE_REQUEST, aHealth, aMember, aPromise, aReport } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';
@@ -28,8 +29,8 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
     const callers: string[] = [];
     const { listener } = await aMember(t, server, {
       deps: {
-        async promise(request, caller) {
-          callers.push(caller);
+        async promise(request, { caller }) {
+          callers.push(caller.name);
           return aPromise({ epoch: request.epoch });
         },
       },
@@ -84,7 +85,7 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
 
   test('an operator fences a replica by hand, another member does not', async (t) => {
     const asked: boolean[] = [];
-    const fence = async (fenced: boolean): Promise<void> => void asked.push(fenced);
+    const fence = async ({ fenced }): Promise<void> => void asked.push(fenced);
     const { listener } = await aMember(t, server, { deps: { fence } });
     const path = '/v1/fence';
     const fenced = JSON.stringify({ fenced: true });
@@ -212,7 +213,8 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
     const log = { debug() {}, info() {}, warn: (fields: object) => lines.push(fields) };
     const error = Object.assign(new Error('password=hunter2'), { code: 'ER_X', errno: 1 });
     const { listener } = await aMember(t, server, {
-      deps: { report: () => Promise.reject(error), log },
+      deps: { status: () => Promise.reject(error) },
+      log,
     });
     const answer = await send(listener.port, operator, { method: 'GET', path: '/v1/status' });
     assert.equal(answer.status, 500);
@@ -251,4 +253,9 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
     const answer = await send(listener.port, peer, { method: 'GET', path: '/v1/%ff' });
     assert.ok([400, 404].includes(answer.status), String(answer.status));
   });
+});
+
+test('no two endpoints share a route', () => {
+  const routes = Object.values(AGENT_ENDPOINTS).map(({ method, path }) => `${method} ${path}`);
+  assert.equal(new Set(routes).size, routes.length);
 });

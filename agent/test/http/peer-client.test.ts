@@ -134,7 +134,7 @@ describe('the peer client', { skip: NO_OPENSSL }, () => {
 
   test('an answer that is not what the protocol says is refused', async (t) => {
     const report = () => ({ ...aReport(), promise: -1 }) as MemberReport;
-    const { peer } = await aMember(t, server, { deps: { report } });
+    const { peer } = await aMember(t, server, { deps: { status: report } });
     await assert.rejects(aClient(t).status(peer), { name: 'ProtocolError' });
   });
 
@@ -142,7 +142,7 @@ describe('the peer client', { skip: NO_OPENSSL }, () => {
     const asked: AbortSignal[] = [];
     const { peer } = await aMember(t, server, {
       deps: {
-        promise: (_request, _caller, signal) => {
+        promise: (_request, { signal }) => {
           asked.push(signal);
           return new Promise<PromiseAnswer>((_resolve, reject) => {
             signal.addEventListener('abort', () => reject(signal.reason), { once: true });
@@ -163,7 +163,7 @@ describe('the peer client', { skip: NO_OPENSSL }, () => {
     const signals: AbortSignal[] = [];
     const { peer, stop } = await aMember(t, server, {
       deps: {
-        promise: async (_request, _caller, signal) => {
+        promise: async (_request, { signal }) => {
           signals.push(signal);
           return aPromise();
         },

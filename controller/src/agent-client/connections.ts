@@ -7,7 +7,7 @@ import { hash } from 'node:crypto';
 import { Agent, type RequestOptions } from 'node:https';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, TLSSocket } from 'node:tls';
-import type { MemberTarget, OperatorIdentity } from './member-client.ts';
+import type { MemberTarget, OperatorIdentity } from './member-target.ts';
 import { MemberSessions } from './sessions.ts';
 
 /** Clusters whose connections are kept. */

@@ -1,40 +1,17 @@
 /** Talks to the agents' HTTPS API, as an operator: the certificate of the cluster's own CA says so, on both sides. */
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request } from 'node:https';
+import { parseApiError } from '@radondb/api';
 import {
-  type AccountsAnswer,
-  type AccountsRequest,
-  type MemberReport,
-  parseAccountsAnswer,
-  parseApiError,
-  parseMemberReport,
-  parseSwitchoverAnswer,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from '@radondb/api';
-import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
-import type { FenceRequest } from '@radondb/api/agent-protocol/fence';
-import type { MembersRequest } from '@radondb/api/agent-protocol/members';
-import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
+  type AgentCall,
+  type AgentClient,
+  createAgentClient,
+} from '@radondb/api/agent-protocol/client';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { MemberConnections } from './connections.ts';
+import type { MemberTarget } from './member-target.ts';
 
-/** PEM texts: whom to trust, and who we are to this cluster. */
-export interface OperatorIdentity {
-  readonly ca: string;
-  readonly certificate: string;
-  readonly key: string;
-}
-
-/** A member and where it can be reached: its pod's address, which needs no DNS. */
-export interface MemberTarget {
-  /** Pod name: its certificate has to say `member/<name>`. */
-  readonly member: string;
-  /** `namespace/name` of its cluster. */
-  readonly cluster: string;
-  readonly host: string;
-  readonly identity: OperatorIdentity;
-}
+export type { MemberTarget, OperatorIdentity } from './member-target.ts';
 
 export interface MemberCallOptions {
   readonly signal: AbortSignal;
@@ -43,35 +20,8 @@ export interface MemberCallOptions {
 }
 
 /** Methods reject with MemberError, ProtocolError (the answer is not what the protocol says) or the signal's reason. */
-export interface MemberClient {
-  status(target: MemberTarget, options: MemberCallOptions): Promise<MemberReport>;
-  switchover(
-    target: MemberTarget,
-    order: SwitchoverRequest,
-    options: MemberCallOptions,
-  ): Promise<SwitchoverAnswer>;
-  /** Accounts and schemas; the open primary only, others answer NOT_PRIMARY with its name in `details`. */
-  accounts(
-    target: MemberTarget,
-    order: AccountsRequest,
-    options: MemberCallOptions,
-  ): Promise<AccountsAnswer>;
-  /** Settings that need no restart. */
-  configure(
-    target: MemberTarget,
-    request: ConfigureRequest,
-    options: MemberCallOptions,
-  ): Promise<void>;
-  /** Who should vote. */
-  setMembers(
-    target: MemberTarget,
-    request: MembersRequest,
-    options: MemberCallOptions,
-  ): Promise<void>;
-  /** Keeps clients out of a replica, or lets them in. */
-  fence(target: MemberTarget, request: FenceRequest, options: MemberCallOptions): Promise<void>;
-  /** Replaces a replica's data by a clone of the primary's: the answer says that it is begun, the reports what comes of it. */
-  rebuild(target: MemberTarget, request: RebuildRequest, options: MemberCallOptions): Promise<void>;
+export interface MemberClient
+  extends AgentClient<'operator', MemberTarget, [options: MemberCallOptions]> {
   /** Drops every connection. */
   close(): void;
 }
@@ -95,60 +45,16 @@ export class MemberError extends Error {
 const ANSWER_LIMIT = 16 * 1024 * 1024;
 export function createMemberClient(): MemberClient {
   const connections = new MemberConnections();
-  const ask = async (target: MemberTarget, what: Call): Promise<unknown> =>
-    await connections.with(target, async (agent) => await call(agent, target, what));
-  return {
-    status: async (target, options) =>
-      parseMemberReport(await ask(target, { method: 'GET', path: '/v1/status', ...options })),
-    switchover: async (target, order, options) =>
-      parseSwitchoverAnswer(
-        await ask(target, {
-          ...{ method: 'POST', path: '/v1/switchover', body: order },
-          ...options,
-        }),
-      ),
-    accounts: async (target, order, options) =>
-      parseAccountsAnswer(
-        await ask(target, {
-          ...{ method: 'POST', path: '/v1/accounts', body: order },
-          ...options,
-        }),
-      ),
-    configure: async (target, request, options) => {
-      await ask(target, {
-        ...{ method: 'POST', path: '/v1/configure', body: request },
-        ...options,
-      });
-    },
-    setMembers: async (target, request, options) => {
-      await ask(target, {
-        ...{ method: 'POST', path: '/v1/members', body: request },
-        ...options,
-      });
-    },
-    fence: async (target, request, options) => {
-      await ask(target, {
-        ...{ method: 'POST', path: '/v1/fence', body: request },
-        ...options,
-      });
-    },
-    rebuild: async (target, request, options) => {
-      await ask(target, {
-        ...{ method: 'POST', path: '/v1/rebuild', body: request },
-        ...options,
-      });
-    },
-    close: () => connections.close(),
-  };
+  const send = async (target: MemberTarget, what: AgentCall, options: MemberCallOptions) =>
+    await connections.with(target, (agent) => call(agent, target, { ...what, ...options }));
+  return { ...createAgentClient('operator', send), close: () => connections.close() };
 }
 
-interface Call extends MemberCallOptions {
-  readonly method: 'GET' | 'POST';
-  readonly path: string;
-  readonly body?: object;
-}
-
-async function call(agent: Agent, target: MemberTarget, options: Call): Promise<unknown> {
+async function call(
+  agent: Agent,
+  target: MemberTarget,
+  options: AgentCall & MemberCallOptions,
+): Promise<unknown> {
   const { method, path, body, signal, timeoutMs } = options;
   signal.throwIfAborted();
   const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body));

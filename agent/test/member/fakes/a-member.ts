@@ -242,9 +242,9 @@ function fakePeers(reports: Map<string, Partial<MemberReport>>, marks: string[])
   return {
     promise: async () => await Promise.reject(new Error('not asked of a member')),
     health: async () => undefined,
-    mark: async (member, epoch) => {
+    mark: async (member, { epoch }) => {
       marks.push(`${member} ${epoch}`);
-      return gtids('1:10').toString();
+      return { gtid: gtids('1:10').toString() };
     },
     status: async (member) => {
       const report = reports.get(member);

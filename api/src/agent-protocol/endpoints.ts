@@ -1,0 +1,128 @@
+/**
+ * The agent's HTTPS API. This table drives the agent's server, the client that agents use for
+ * each other, and the controller's client. See docs/development/extending-the-agent.md.
+ */
+import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
+import { parseConfigureRequest } from './configure.ts';
+import { parseMemberHealth, parsePromiseAnswer, parsePromiseRequest } from './election.ts';
+import type { Endpoint } from './endpoint.ts';
+import { parseFenceRequest } from './fence.ts';
+import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
+import { parseMemberReport } from './member-report.ts';
+import { parseMembersRequest, parseSilenceRequest } from './members.ts';
+import { parseRebuildRequest } from './rebuild.ts';
+import {
+  type AppliedRequest,
+  parseAppliedRequest,
+  parseSwitchoverAnswer,
+  parseSwitchoverRequest,
+  type SwitchoverRequest,
+} from './switchover.ts';
+
+const MEMBERS = ['member'] as const;
+const OPERATORS = ['operator'] as const;
+const ANYONE = ['member', 'operator'] as const;
+
+export const AGENT_ENDPOINTS = {
+  /** Keeps a connection between two members open. */
+  ping: { method: 'GET', path: '/v1/ping', callers: ANYONE, idempotent: true },
+  status: {
+    method: 'GET',
+    path: '/v1/status',
+    callers: ANYONE,
+    answer: parseMemberReport,
+    idempotent: true,
+  },
+  /** One `Route` per line: the current one, then every change. */
+  route: { method: 'GET', path: '/v1/route', callers: ANYONE, streams: true },
+  /** The raft leader asks for the promise of an epoch (I3). */
+  promise: {
+    method: 'POST',
+    path: '/v1/promise',
+    callers: MEMBERS,
+    request: parsePromiseRequest,
+    answer: parsePromiseAnswer,
+    idempotent: true,
+    timeoutMs: 5_000,
+  },
+  /** A member reports its own health. */
+  health: {
+    method: 'POST',
+    path: '/v1/health',
+    callers: MEMBERS,
+    request: parseMemberHealth,
+    idempotent: true,
+    timeoutMs: 1_000,
+  },
+  switchover: {
+    method: 'POST',
+    path: '/v1/switchover',
+    callers: ANYONE,
+    request: parseSwitchoverRequest,
+    answer: parseSwitchoverAnswer,
+    // The member's own deadline expires first, so that the caller gets its reason.
+    timeoutMs: ({ timeoutMs }: SwitchoverRequest) => timeoutMs + 2_000,
+  },
+  /** Answers when the member has applied a GTID set. */
+  applied: {
+    method: 'POST',
+    path: '/v1/applied',
+    callers: MEMBERS,
+    request: parseAppliedRequest,
+    idempotent: true,
+    // Writes may be blocked meanwhile, so only a round trip is added to the request's deadline.
+    timeoutMs: ({ timeoutMs }: AppliedRequest) => timeoutMs + 500,
+  },
+  /** The primary writes a marker transaction and returns its GTID (I8). */
+  mark: {
+    method: 'POST',
+    path: '/v1/mark',
+    callers: MEMBERS,
+    request: parseMarkRequest,
+    answer: parseMarkAnswer,
+    idempotent: true,
+    timeoutMs: 5_000,
+  },
+  /** A voter that is about to be removed stops acknowledging. */
+  silence: {
+    method: 'POST',
+    path: '/v1/silence',
+    callers: MEMBERS,
+    request: parseSilenceRequest,
+    idempotent: true,
+    timeoutMs: 5_000,
+  },
+  /** Only on the open primary. Other members answer NOT_PRIMARY, with its name in `details`. */
+  accounts: {
+    method: 'POST',
+    path: '/v1/accounts',
+    callers: OPERATORS,
+    request: parseAccountsRequest,
+    answer: parseAccountsAnswer,
+  },
+  /** Records the wanted voters and readers in the cluster log. */
+  setMembers: {
+    method: 'POST',
+    path: '/v1/members',
+    callers: OPERATORS,
+    request: parseMembersRequest,
+  },
+  /** Starts to replace a replica's data with a clone. The member's report shows the progress. */
+  rebuild: {
+    method: 'POST',
+    path: '/v1/rebuild',
+    callers: OPERATORS,
+    request: parseRebuildRequest,
+  },
+  /** Applies the settings that need no restart. */
+  configure: {
+    method: 'POST',
+    path: '/v1/configure',
+    callers: OPERATORS,
+    request: parseConfigureRequest,
+  },
+  /** Blocks or allows client connections to a replica. */
+  fence: { method: 'POST', path: '/v1/fence', callers: OPERATORS, request: parseFenceRequest },
+  /** Reserved: no agent has a handler for it, so it answers 404. */
+  restart: { method: 'POST', path: '/v1/restart', callers: ANYONE, timeoutMs: 60_000 },
+} as const satisfies Record<string, Endpoint>;
