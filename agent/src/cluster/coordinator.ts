@@ -2,7 +2,11 @@
 import { containsGtids, formatGtidSet, type PromiseAnswer, parseGtidSet } from '@radondb/api';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { choosePrimary, type Promised } from '../core/choose.ts';
-import type { ClusterEntry, RecoveredHistory } from '../core/cluster-log.ts';
+import {
+  type ClusterEntry,
+  currentPrimaryship,
+  type RecoveredHistory,
+} from '../core/cluster-log.ts';
 import {
   coordinate,
   type LeaderDecision,
@@ -10,6 +14,7 @@ import {
   type MemberSight,
 } from '../core/coordinate.ts';
 import { Lateness, ProcessorTime } from '../core/lateness.ts';
+import { isDraining } from '../core/time-to-open.ts';
 import type { Clock, Logger, Peers, RaftNode } from '../ports.ts';
 import { aborted } from '../runtime/aborted.ts';
 import type { Cluster } from './cluster.ts';
@@ -50,6 +55,7 @@ export class Coordinator {
   #collection: Collection | null = null;
   #acting = false;
   #clonedAtMs = Number.NEGATIVE_INFINITY;
+  #drainedAtMs = Number.NEGATIVE_INFINITY;
   #transferredAtMs = Number.NEGATIVE_INFINITY;
   #tickedAtMs = Number.POSITIVE_INFINITY;
   readonly #lateness = new Lateness();
@@ -164,6 +170,8 @@ export class Coordinator {
       // When it was said: one that has died since takes no clone.
       if (told?.health.clones) this.#clonedAtMs = Math.max(this.#clonedAtMs, told.heardAtMs);
     }
+    const elected = health.of(currentPrimaryship(cluster.state)?.primary ?? '');
+    if (elected !== null && isDraining(elected.health)) this.#drainedAtMs = elected.heardAtMs;
     const promises = this.#collection?.fresh(now) ?? [];
     const choosable =
       promises.length > 0 && choosePrimary(cluster.state, promises).kind === 'elect';
@@ -174,6 +182,7 @@ export class Coordinator {
       leaderForMs: now - (this.#leaderSinceMs ?? now),
       phaseForMs: cluster.phaseForMs,
       noCloneForMs: now - this.#clonedAtMs,
+      noDrainForMs: now - this.#drainedAtMs,
       choosableForMs: this.#choosableSinceMs === null ? null : now - this.#choosableSinceMs,
       members: this.#sights(now),
       promises,

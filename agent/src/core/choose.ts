@@ -15,6 +15,7 @@ import {
 } from '@radondb/api';
 import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './cluster-log.ts';
 import { skippedIn } from './content.ts';
+import { slownessAmong, timeToOpenMs } from './time-to-open.ts';
 
 /** A promise with its sets parsed: what one member holds, read after it was fenced. */
 export interface Promised {
@@ -32,6 +33,8 @@ export interface Promised {
   /** Its mysqld is up: promoting it takes no start. */
   readonly live: boolean;
   readonly priority: number;
+  /** The estimated time to apply `content` − `executed`. Absent: unknown. */
+  readonly catchUpMs?: number;
 }
 
 export type Choice =
@@ -92,6 +95,7 @@ export function voidContent(content: GtidSet, history: Primaryship | null): Gtid
 /**
  * A former primary that answers with a tail which nobody else has is the only one that holds everything, and is down. Where those whose mysqld is
  * up are enough without it, it is as if its answer had come too late: any Q promises meet every acknowledged write (I2, I3), and no start is waited for.
+ * The exception is a running member whose backlog takes longer to apply than that start.
  */
 export function choosePrimary(
   state: ClusterState,
@@ -100,7 +104,8 @@ export function choosePrimary(
 ): Choice {
   const choice = chooseAmong(state, promises, preferences);
   if (choice.kind !== 'elect') return choice;
-  if (promises.find((p) => p.member === choice.member)?.live !== false) return choice;
+  const down = promises.find((p) => p.member === choice.member);
+  if (down?.live !== false) return choice;
   const live = chooseAmong(
     state,
     promises.filter((p) => p.live),
@@ -109,7 +114,12 @@ export function choosePrimary(
   const last = live.kind === 'elect' && promises.find((p) => p.member === live.member);
   // One that cannot open would be elected for ever: its applier has stopped at an error, and it alone of the live ones has everything.
   const isTried = last && electedInVain(state, last.member) > electedInVain(state, choice.member);
-  return last && last.priority >= 0 && !isTried ? live : choice;
+  const isSlower =
+    last &&
+    down.priority >= 0 &&
+    electedInVain(state, last.member) === electedInVain(state, choice.member) &&
+    (timeToOpenMs(last) ?? 0) > (timeToOpenMs(down) ?? Number.POSITIVE_INFINITY);
+  return last && last.priority >= 0 && !isTried && !isSlower ? live : choice;
 }
 
 function chooseAmong(
@@ -174,7 +184,7 @@ function hasDataQuorum(state: ClusterState, voters: readonly Promised[], quorum:
   );
 }
 
-/** Among the equally safe: preferred, least often elected in vain, no last resort, binlogs that the others can still be served from, live, priority, least to apply, name. */
+/** Among the equally safe: preferred, least often elected in vain, no last resort, binlogs that the others can still be served from, expected time to open, live, priority, least to apply, name. */
 function order(
   eligible: readonly Promised[],
   voters: readonly Promised[],
@@ -184,12 +194,14 @@ function order(
   const servable = (p: Promised): boolean =>
     voters.filter((o) => o.member !== p.member && containsGtids(o.content, p.purged)).length >=
     state.config.w;
+  const slowness = slownessAmong(eligible);
   const score = (p: Promised): readonly number[] => [
     p.member === preferences.prefer ? 0 : 1,
     electedInVain(state, p.member),
     // Without room, or with rows missing: one that must be started is better.
     p.priority < 0 ? 1 : 0,
     servable(p) ? 0 : 1,
+    slowness(p),
     p.live ? 0 : 1,
     -p.priority,
     countGtids(subtractGtids(p.content, p.executed)),

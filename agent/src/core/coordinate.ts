@@ -4,8 +4,15 @@
  */
 import type { MemberHealth } from '@radondb/api';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
-import { type ClusterState, currentPrimaryship, lastOpened, quorumOf } from './cluster-log.ts';
+import {
+  type ClusterState,
+  currentPrimaryship,
+  lastOpened,
+  type Primaryship,
+  quorumOf,
+} from './cluster-log.ts';
 import { patienceWith } from './lateness.ts';
+import { SIGNIFICANT_MS, soonerThan, timeToOpenMs, withCatchUp } from './time-to-open.ts';
 
 /** What the leader knows about one member now; ages in milliseconds. */
 export interface MemberSight {
@@ -32,6 +39,8 @@ export interface LeaderView {
   readonly phaseForMs: number;
   /** Since a voter last said that it takes a clone: the elected may need its acknowledgement, however long that is. */
   readonly noCloneForMs: number;
+  /** Since the elected last reported progress on its backlog. Absent: it has reported none. */
+  readonly noDrainForMs?: number;
   /** Since the answers first sufficed for a choice; null when they do not. */
   readonly choosableForMs: number | null;
   readonly members: ReadonlyMap<string, MemberSight>;
@@ -119,7 +128,10 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const planned = state.revoke?.planned ?? null;
   const sticky =
     view.failover.enabled || planned !== null ? null : (lastOpened(state)?.primary ?? null);
-  const choice = choosePrimary(state, view.promises, {
+  const promises = view.promises.map((p) =>
+    withCatchUp(p, view.members.get(p.member)?.health ?? null),
+  );
+  const choice = choosePrimary(state, promises, {
     prefer: planned?.to ?? sticky,
     only: sticky,
   });
@@ -128,9 +140,14 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   // What a switchover prepared is ready; whoever has not promised yet follows it all the same.
   if (choice.member === planned?.to) return { do: 'elect', choice };
   const waited = view.choosableForMs ?? 0;
-  const awaited = expectedSoon(view, planned !== null);
+  const chosen = promises.find((p) => p.member === choice.member);
+  const drainMs = (chosen?.live === true ? timeToOpenMs(chosen) : null) ?? 0;
+  // Its applier keeps running meanwhile, so waiting for a faster candidate costs nothing.
+  const isSlow = drainMs > SIGNIFICANT_MS;
+  const awaited = expectedSoon(view, planned !== null || isSlow);
   const isTargetComing = planned !== null && awaited.includes(planned.to);
-  const patience = isTargetComing ? times.targetPatienceMs : times.patienceMs;
+  const usualMs = isSlow ? Math.min(SIGNIFICANT_MS, Math.round(drainMs / 4)) : times.patienceMs;
+  const patience = isTargetComing ? times.targetPatienceMs : usualMs;
   if (awaited.length > 0 && waited < patience) {
     return {
       do: 'wait',
@@ -141,14 +158,14 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   return { do: 'elect', choice };
 }
 
-/** Voters that are alive and have not answered. The old primary is never waited for, unless it hands over by plan. */
-function expectedSoon(view: LeaderView, planned: boolean): readonly string[] {
+/** Voters that are alive and have not answered. The old primary counts only with `withOld`. */
+function expectedSoon(view: LeaderView, withOld: boolean): readonly string[] {
   const answered = new Set(view.promises.map((p) => p.member));
   const old = lastOpened(view.state)?.primary;
   return view.state.config.voters.filter((v) => {
     const sight = view.members.get(v);
     const alive = sight !== undefined && sight.disconnectedMs === null && sight.silentMs < 300;
-    return !answered.has(v) && alive && (planned || v !== old);
+    return !answered.has(v) && alive && (withOld || v !== old);
   });
 }
 
@@ -170,10 +187,12 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
     isNews && sight?.health?.epoch === view.state.epoch && !sight.health.candidate
       ? sight.health.why
       : null;
+  const idleMs = Math.min(view.phaseForMs, view.noCloneForMs, view.noDrainForMs ?? view.phaseForMs);
   const cause =
     lost?.cause ??
     (refusal !== null ? `${name} cannot open epoch ${view.state.epoch}: ${refusal}` : null) ??
-    (sinceLed(view, Math.min(view.phaseForMs, view.noCloneForMs)) > limitMs
+    overtaken(view, current, times) ??
+    (sinceLed(view, idleMs) > limitMs
       ? `${name} did not open epoch ${view.state.epoch} within ${limitMs} ms`
       : null);
   if (cause === null)
@@ -185,6 +204,27 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
   const backOffMs = view.unopenedEpochs <= 2 ? 0 : Math.min(100 * 2 ** view.unopenedEpochs, 5_000);
   if (view.phaseForMs < backOffMs) return { do: 'wait', reason: 'BackOff', message: cause };
   return { do: 'revoke', cause, noticedAgoMs: lost?.agoMs ?? 0 };
+}
+
+/**
+ * Why the elected is given up while it applies its backlog: another member would open much sooner.
+ * A member is given up for this at most once in an outage, so that wrong estimates cannot keep the
+ * cluster closed.
+ */
+function overtaken(
+  view: LeaderView,
+  { primary, base }: Primaryship,
+  times: CoordinationTimes,
+): string | null {
+  const tries = view.state.lineage.filter((p) => p.barrier === null && p.primary === primary);
+  if (!view.failover.enabled || tries.length > 1 || view.phaseForMs < SIGNIFICANT_MS) return null;
+  const current = heard(view, times).filter(({ epoch }) => epoch === view.state.epoch);
+  const elected = current.find(({ member }) => member === primary);
+  if (elected?.backlog === undefined) return null;
+  const sooner = soonerThan(elected, current, base);
+  if (sooner === undefined) return null;
+  const seconds = Math.round(elected.backlog.catchUpMs / 1_000);
+  return `${primary} needs about ${seconds} s to apply its relay log, and ${sooner.member} can take over sooner`;
 }
 
 function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {

@@ -1,6 +1,7 @@
 /** The elected prepares its epoch: drain, verify, I1's variables, writable behind offline_mode, barrier (I4, I5, I6). */
 import {
   containsGtids,
+  countGtids,
   formatGtidSet,
   type GtidSet,
   isEmptyGtids,
@@ -37,13 +38,7 @@ export async function prepareEpoch(
   await everyOne([first, server.sql.shut(1_000)]);
   let held = await first;
   if (!containsGtids(held.executed, base)) {
-    await server.sql.startApplier();
-    const drained = await server.sql.waitExecuted(base, {
-      deadlineMs: grown(config.times.drainDeadlineMs, context),
-      signal,
-    });
-    signal.throwIfAborted();
-    if (!drained) throw new EpochRefusedError(await undrained(context));
+    await drain(context, { base, executed: held.executed }, signal);
     held = await server.sql.content();
   }
   if (held.serverUuid !== primaryship.uuid) {
@@ -116,6 +111,35 @@ export async function prepareEpoch(
   };
 }
 
+/**
+ * Waits until `base` is applied, for as long as the applier makes progress. The leader ends the
+ * epoch if another member would open sooner.
+ * @throws EpochRefusedError
+ */
+async function drain(
+  context: MemberContext,
+  { base, executed }: { readonly base: GtidSet; readonly executed: GtidSet },
+  signal: AbortSignal,
+): Promise<void> {
+  const { server, config, log } = context;
+  const deadlineMs = grown(config.times.drainDeadlineMs, context);
+  await server.sql.startApplier();
+  let remaining = countGtids(subtractGtids(base, executed));
+  for (;;) {
+    const drained = await server.sql.waitExecuted(base, { deadlineMs, signal });
+    signal.throwIfAborted();
+    if (drained) return;
+    const seen = await server.sql.observe();
+    if (seen.applierError !== null)
+      throw new EpochRefusedError(`its applier stopped: ${seen.applierError}`);
+    const before = remaining;
+    remaining = countGtids(subtractGtids(base, seen.executed));
+    if (remaining >= before)
+      throw new EpochRefusedError(`applied nothing from its relay log for ${deadlineMs} ms`);
+    log.info({ remaining }, 'still applying the relay log before promotion');
+  }
+}
+
 /** So young is the file that a switchover had its target begin while clients still wrote. */
 const BEGUN_MS = 3_000;
 
@@ -170,13 +194,6 @@ function mustStillBe(context: MemberContext, epoch: number, signal: AbortSignal)
   if (context.file.record.promise !== epoch || state.epoch !== epoch || state.phase !== 'elected') {
     throw new EpochRefusedError(`epoch ${epoch} has passed`);
   }
-}
-
-async function undrained(context: MemberContext): Promise<string> {
-  const seen = await context.server.sql.observe();
-  return seen.applierError !== null
-    ? `its applier stopped: ${seen.applierError}`
-    : `did not apply its relay log within ${grown(context.config.times.drainDeadlineMs, context)} ms`;
 }
 
 /** Proposes `open`; repeated until the log has it or another epoch. */

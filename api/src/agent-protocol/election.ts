@@ -1,5 +1,6 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
+import { type Backlog, backlogSchema } from './backlog.ts';
 import { count, countOrNull, flag, text, textOrNull } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
@@ -30,6 +31,8 @@ export interface MemberHealth {
   readonly clones?: boolean;
   /** No commit of this primary has been acknowledged for 10 s, and some wait. Left out: they go through. */
   readonly hangs?: boolean;
+  /** Absent on the primary, while mysqld does not answer, and from agents that do not measure it. */
+  readonly backlog?: Backlog;
 }
 
 /** The raft leader asks every member to promise an epoch (I3). */
@@ -88,6 +91,7 @@ const memberHealthSchema = Type.Object({
   lateMs: Type.Optional(Type.Number({ minimum: 0 })),
   clones: Type.Optional(flag),
   hangs: Type.Optional(flag),
+  backlog: Type.Optional(backlogSchema),
 });
 
 const promiseRequestSchema = Type.Object({ epoch: count, clusterId: text, leaderTerm: count });

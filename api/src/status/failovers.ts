@@ -1,6 +1,7 @@
 import type { FailoverRecord } from '../agent-protocol.ts';
 import type { FailoverStatus } from '../v1/mysql-cluster.ts';
 import { rfc3339 } from './last-failover.ts';
+import { withWholeOutages } from './outages.ts';
 import { reachedIn } from './reached.ts';
 import type { ClusterView } from './view.ts';
 
@@ -18,7 +19,7 @@ export function recentFailovers(
   const best = reports.toSorted((a, b) => b.raft.appliedIndex - a.raft.appliedIndex)[0];
   if (best === undefined || best.failovers.length === 0)
     return previous === undefined ? undefined : [...previous];
-  return best.failovers.slice(-MOST).toReversed().map(failoverStatus);
+  return withWholeOutages(best.failovers).slice(-MOST).toReversed().map(failoverStatus);
 }
 
 /** A record of the cluster log as a person reads it: what was reached, and how long after it was noticed. */

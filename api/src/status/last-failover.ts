@@ -1,5 +1,6 @@
 import type { FailoverRecord } from '../agent-protocol.ts';
 import type { LastFailover } from '../v1/mysql-cluster.ts';
+import { withWholeOutages } from './outages.ts';
 import type { ClusterView } from './view.ts';
 
 /** The latest finished change of primary that any member tells of; the first one is not a change. */
@@ -9,7 +10,7 @@ export function lastFailover(
 ): LastFailover | undefined {
   let best: (FailoverRecord & { to: string; openedAtMs: number }) | undefined;
   for (const report of view.members.values()) {
-    for (const record of report?.failovers ?? []) {
+    for (const record of withWholeOutages(report?.failovers ?? [])) {
       const { to, openedAtMs } = record;
       if (record.kind === 'bootstrap' || to === null || openedAtMs === null) continue;
       if (best === undefined || record.epoch > best.epoch) best = { ...record, to, openedAtMs };

@@ -1,4 +1,5 @@
 import type { FailoverRecord, MemberReport, MysqlCluster } from '@radondb/api';
+import { withWholeOutages } from '@radondb/api/status/outages';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
 
@@ -13,7 +14,7 @@ export function viewOf(options: {
   const members = options.members.map((name) =>
     memberView(name, options.report(name), options.agent(name)),
   );
-  return { cluster: options.cluster, members, failovers: options.failovers };
+  return { cluster: options.cluster, members, failovers: withWholeOutages(options.failovers) };
 }
 
 function memberView(name: string, report: MemberReport | null, agent: AgentState): MemberView {

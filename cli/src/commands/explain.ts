@@ -49,7 +49,7 @@ function render(
     case 'table':
       if (failovers.length === 0)
         return `${name}: the members have told of no change of primary yet\n`;
-      return `${failovers.map((it) => timelineLines(it, terminal).join('\n')).join('\n\n')}\n`;
+      return `${failovers.map((it, index) => timelineLines(it, terminal, index === 0).join('\n')).join('\n\n')}\n`;
   }
 }
 

@@ -11,6 +11,7 @@ const MEANING: Readonly<Record<string, string>> = Object.freeze({
   quiet: 'none of its commits waits for an acknowledgement',
   readOnly: 'it takes no writes from anybody',
   targetHasAll: 'the next primary has applied all that it wrote',
+  earlierEpochs: 'earlier epochs of this outage ended before their primary accepted writes',
   revoked: 'the old primaryship is over in the log: every member promises not to write for it',
   elected: 'a quorum has promised; a member that holds every acknowledged write is elected',
   drained: 'it has applied everything that it had received',
@@ -24,14 +25,20 @@ const MEANING: Readonly<Record<string, string>> = Object.freeze({
 });
 const BAR_WIDTH = 24;
 
-export function timelineLines(failover: FailoverStatus, terminal: Terminal): readonly string[] {
+/** @param isLatest false: a later epoch exists, so this one was given up unless it opened */
+export function timelineLines(
+  failover: FailoverStatus,
+  terminal: Terminal,
+  isLatest = true,
+): readonly string[] {
   const { epoch, kind, cause, from, to, noticedAt, unavailableMs, steps } = failover;
   const who = from === undefined ? `${to ?? 'nobody yet'}` : `${from} → ${to ?? 'nobody yet'}`;
+  const unfinished = isLatest ? 'still without writes' : 'given up; counted in the next epoch';
   const away =
     kind === 'bootstrap'
       ? 'the first primary'
       : unavailableMs === undefined
-        ? 'still without writes'
+        ? unfinished
         : `${unavailableMs} ms without writes`;
   const total = Math.max(unavailableMs ?? 0, ...steps.map(({ afterMs }) => afterMs), 1);
   let last = 0;

@@ -68,6 +68,8 @@ function answer(world: World, member: Node): Promised {
     candidate: mysql.hasData && memory.reseed === null && memory.refused !== member.state.epoch,
     live: mysql.up,
     priority: 0,
+    // Arbitrary, and often longer than a restart: safety must not depend on the estimate.
+    catchUpMs: ((world.now + member.name.charCodeAt(0)) % 3) * 12_000,
   };
 }
 

@@ -1,0 +1,82 @@
+/** Estimates how long a replica needs to apply its relay log, from samples of two counters. Pure. */
+import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+
+export interface BacklogSample {
+  /** Monotonic milliseconds. */
+  readonly atMs: number;
+  /** The number of transactions in `gtid_executed`. */
+  readonly applied: number;
+  /** The number of transactions that were received and are not in `gtid_executed`. */
+  readonly waiting: number;
+}
+
+export interface BacklogHistory {
+  /** Oldest first, never empty. */
+  readonly samples: readonly BacklogSample[];
+  /** When the replica was last seen to be less than one sample behind. */
+  readonly keptUpAtMs: number;
+  /** When it was last seen to commit a transaction, or to have none waiting. */
+  readonly progressedAtMs: number;
+  /** Transactions per second at that time. */
+  readonly sustainedRate: number;
+}
+
+/** Flow control needs recent rates, and the estimate needs a steady one. */
+const RECENT_MS = 900;
+const SUSTAINED_MS = 3_000;
+/**
+ * The apply rate of a replica that keeps up is only the rate of the writes, far below its capacity.
+ * The estimate is therefore limited to a multiple of the time for which it has been behind.
+ */
+const MAX_GROWTH = 3;
+
+/** Adds a sample. Pass null as the history after a restart of mysqld. */
+export function withSample(history: BacklogHistory | null, sample: BacklogSample): BacklogHistory {
+  const { atMs, applied, waiting } = sample;
+  const last = history?.samples.at(-1);
+  if (history === null || last === undefined || applied < last.applied)
+    return { samples: [sample], keptUpAtMs: atMs, progressedAtMs: atMs, sustainedRate: 0 };
+  const samples = windowOf([...history.samples, sample], SUSTAINED_MS);
+  const keptUp = waiting === 0 || applied >= last.applied + last.waiting;
+  const progressed = keptUp || applied > last.applied;
+  return {
+    samples,
+    keptUpAtMs: keptUp ? last.atMs : history.keptUpAtMs,
+    progressedAtMs: progressed ? atMs : history.progressedAtMs,
+    sustainedRate: progressed ? rateOf(samples, appliedIn) : history.sustainedRate,
+  };
+}
+
+/** The backlog at the latest sample. */
+export function backlogOf(history: BacklogHistory): Backlog {
+  const { samples, keptUpAtMs, progressedAtMs, sustainedRate } = history;
+  const { atMs, waiting } = samples.at(-1) ?? { atMs: 0, waiting: 0 };
+  const recent = windowOf(samples, RECENT_MS);
+  const stalledMs = atMs - progressedAtMs;
+  const applyMs = sustainedRate > 0 ? (1_000 * waiting) / sustainedRate : 0;
+  return {
+    transactions: waiting,
+    // A transaction of unknown size is expected to take as long again as it has taken so far.
+    catchUpMs: Math.round(Math.min(stalledMs + applyMs, MAX_GROWTH * (atMs - keptUpAtMs))),
+    stalledMs: Math.round(stalledMs),
+    applyRate: tenths(rateOf(recent, appliedIn)),
+    receiveRate: tenths(rateOf(recent, (it) => it.applied + it.waiting)),
+  };
+}
+
+const appliedIn = (sample: BacklogSample): number => sample.applied;
+const tenths = (value: number): number => Math.round(value * 10) / 10;
+
+/** The fewest recent samples that span `spanMs`, or all of them. */
+function windowOf(samples: readonly BacklogSample[], spanMs: number): readonly BacklogSample[] {
+  const endMs = samples.at(-1)?.atMs ?? 0;
+  const first = samples.findLastIndex(({ atMs }) => endMs - atMs >= spanMs);
+  return samples.slice(Math.max(0, first));
+}
+
+function rateOf(samples: readonly BacklogSample[], count: (of: BacklogSample) => number): number {
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (first === undefined || last === undefined || last.atMs <= first.atMs) return 0;
+  // The received count falls when a relay log is discarded.
+  return Math.max(0, (1_000 * (count(last) - count(first))) / (last.atMs - first.atMs));
+}

@@ -1,0 +1,65 @@
+/**
+ * How soon a member could accept writes. These estimates only rank members that are equally safe
+ * (I4), so a wrong one costs time and never a write. Pure.
+ */
+import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
+import type { Promised } from './choose.ts';
+
+/**
+ * The time assumed for starting mysqld, including crash recovery. It is deliberately high: a former
+ * primary also starts while a replica applies its backlog, and takes over if it is ready first.
+ */
+export const RESTART_MS = 10_000;
+/** A smaller difference between two estimates is noise, and less than another election takes. */
+export const SIGNIFICANT_MS = 1_000;
+
+/** Adds the estimate from the member's health report to a promise that has a backlog. */
+export function withCatchUp(promise: Promised, health: MemberHealth | null): Promised {
+  if (containsGtids(promise.executed, promise.content)) return promise;
+  const catchUpMs = health?.backlog?.catchUpMs;
+  return catchUpMs === undefined ? promise : { ...promise, catchUpMs };
+}
+
+/** Null: it has a backlog, and no estimate for it. */
+export function timeToOpenMs(promise: Promised): number | null {
+  const isDrained = containsGtids(promise.executed, promise.content);
+  if (!promise.live) return isDrained ? RESTART_MS : null;
+  return isDrained ? 0 : (promise.catchUpMs ?? null);
+}
+
+/**
+ * Returns a sort key: zero for the members that would open about as soon as the fastest one. It is
+ * zero for all if a running member has no estimate, because that one cannot be compared.
+ */
+export function slownessAmong(promises: readonly Promised[]): (promise: Promised) => number {
+  if (promises.some((it) => it.live && timeToOpenMs(it) === null)) return () => 0;
+  const timeMs = (promise: Promised): number => timeToOpenMs(promise) ?? Number.MAX_SAFE_INTEGER;
+  const fastestMs = Math.min(...promises.map(timeMs));
+  return (promise) => (timeMs(promise) - fastestMs < SIGNIFICANT_MS / 4 ? 0 : timeMs(promise));
+}
+
+/** A running member that holds all of `base` and would open much sooner than the elected one. */
+export function soonerThan(
+  elected: MemberHealth,
+  others: readonly MemberHealth[],
+  base: string,
+): MemberHealth | undefined {
+  const remainingMs = elected.backlog?.catchUpMs ?? 0;
+  return others.find(
+    ({ backlog, candidate, mysqld, executed, retrieved }) =>
+      backlog !== undefined &&
+      candidate &&
+      mysqld === 'up' &&
+      2 * (backlog.catchUpMs + SIGNIFICANT_MS) < remainingMs &&
+      containsGtids(
+        unionGtids(parseGtidSet(executed), parseGtidSet(retrieved)),
+        parseGtidSet(base),
+      ),
+  );
+}
+
+/** Whether the member was committing transactions of its backlog when it sent this report. */
+export function isDraining(health: MemberHealth): boolean {
+  const { backlog } = health;
+  return backlog !== undefined && backlog.transactions > 0 && backlog.stalledMs < SIGNIFICANT_MS;
+}
