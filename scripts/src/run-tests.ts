@@ -4,6 +4,7 @@ import { findMysqld } from './mysqld/find.ts';
 import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 import { createProgressPrinter } from './progress-printer.ts';
 import { applyFilters, parseArguments, type RunTestsArguments } from './testing/arguments.ts';
+import { formatSlowest, readTimes, saveTimes, slowestFirst } from './testing/file-times.ts';
 import { runTier, type TierResult } from './testing/run-tier.ts';
 import { formatSummary, totalsOf } from './testing/summary.ts';
 import {
@@ -17,14 +18,16 @@ import {
 
 // Another root is for the tests of this runner.
 const ROOT = process.env['RADONDB_TEST_ROOT'] ?? fileURLToPath(new URL('../../', import.meta.url));
+const IS_CI = process.env['CI'] === 'true';
 const print = (text: string): void => void process.stdout.write(text);
 
 async function main(args: RunTestsArguments, signal: AbortSignal): Promise<number> {
   const results: TierResult[] = [];
+  const times = await readTimes(ROOT);
   let matching = 0;
   for (const tier of args.tiers) {
     const all = await listTestFiles(ROOT, tier);
-    const files = applyFilters(all, args.filters);
+    const files = slowestFirst(applyFilters(all, args.filters), times);
     matching += files.length;
     if (files.length === 0 && args.filters.length > 0) continue;
     print(`== ${tier}: ${files.length} files\n`);
@@ -34,6 +37,9 @@ async function main(args: RunTestsArguments, signal: AbortSignal): Promise<numbe
     print(`no test file matches ${args.filters.join(', ')}\n`);
     return 1;
   }
+  const fileResults = results.flatMap((result) => (result.ran ? result.files : []));
+  await saveTimes(ROOT, fileResults);
+  print(formatSlowest(fileResults));
   const left = TIER_NAMES.filter((tier) => !args.tiers.includes(tier));
   if (args.filters.length === 0 && left.length > 0)
     print(`\nnot run: ${left.map((tier) => `${tier} (npm run test:${tier})`).join(', ')}\n`);
@@ -55,13 +61,14 @@ async function runOrExplain(
   if (TIER_SETTINGS[tier].needsMysqld) {
     const reason = await whyNoMysqld(signal);
     // Where nobody reads the output, a tier that was not run must not look like one that passed.
-    const outcome = process.env['CI'] === 'true' ? 'failed' : 'skipped';
+    const outcome = IS_CI ? 'failed' : 'skipped';
     if (reason !== null) {
       print(`\n*** SKIP ${tier}: ${reason}\n\n`);
       return { tier, ran: false, outcome, reason, fileCount: files.length };
     }
   }
-  return await runTier({ root: ROOT, tier, files, isVerbose: args.isVerbose, print, signal });
+  const { isVerbose } = args;
+  return await runTier({ root: ROOT, tier, files, isVerbose, failsOnSkip: IS_CI, print, signal });
 }
 
 /** A tier without files would be green for ever: it fails, but for chaos, which is one program. */

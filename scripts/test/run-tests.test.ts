@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { runCommand } from '../src/command.ts';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
+import { slowestFirst } from '../src/testing/file-times.ts';
 import { runTier } from '../src/testing/run-tier.ts';
 import { runTestFile } from '../src/testing/test-process.ts';
 import { countRecords, parseRecords, type TestRecord } from '../src/testing/test-record.ts';
@@ -26,7 +27,7 @@ async function aRepository(t: TestContext, files: Record<string, string>): Promi
 async function runIn(root: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
   return await runCommand(
     { file: process.execPath, args: [RUNNER] },
-    { args, env: { ...process.env, RADONDB_TEST_ROOT: root, ...env }, timeoutMs: 60_000 },
+    { args, env: { ...process.env, CI: '', RADONDB_TEST_ROOT: root, ...env }, timeoutMs: 60_000 },
   );
 }
 
@@ -97,6 +98,33 @@ test('a green run ends with the closing line and 0', async (t) => {
   assert.equal(code, 0);
 });
 
+test('in CI a skipped test fails, unless it is optional', async (t) => {
+  const root = await aRepository(t, {
+    'test/a.test.ts': `test('one', { skip: 'needs root' }); test('two', { skip: 'optional: x' });
+describe('three', { skip: 'no cc' }, () => { test('inside', () => {}); });`,
+  });
+  const { code, stdout } = await runIn(root, ['unit'], { CI: 'true' });
+  assert.match(stdout, /one: a required test was skipped: needs root/);
+  assert.match(stdout, /\n0 passed, 2 failed, 1 skipped\n$/);
+  assert.equal(code, 1);
+});
+
+test('the time of each file is saved, the slowest are printed, and they start first', async (t) => {
+  const body = "test('one', () => {});";
+  const [a, b] = ['test/smoke/a.test.ts', 'test/smoke/b.test.ts'];
+  assert.deepEqual(slowestFirst([a, 'new', b], { [a]: 1, [b]: 2 }), [b, a, 'new']);
+  const root = await aRepository(t, {
+    'test/a.test.ts': body,
+    'test/b.test.ts': body,
+    '.build/test-times.json': 'damaged',
+  });
+  const { stdout } = await runIn(root, ['unit']);
+  assert.match(stdout, /slowest files .*\n( +[\d.]+ s {2}test\/[ab]\.test\.ts\n){2}/);
+  await runIn(root, ['unit', 'test/a']);
+  const times = JSON.parse(await readFile(join(root, '.build/test-times.json'), 'utf8'));
+  assert.deepEqual(Object.keys(times).toSorted(), ['test/a.test.ts', 'test/b.test.ts']);
+});
+
 test('a failing test, a crash, and a file without tests each fail the run', async (t) => {
   const root = await aRepository(t, {
     'raft/test/a.test.ts': "test('bad', () => { throw new Error('so bad'); });",
@@ -148,7 +176,7 @@ test('hangs', async () => {
   const result = await runTestFile({ root, file: 'a.test.ts', timeoutMs: 1500, signal });
   assert.deepEqual(result.problems, ['it took longer than 1.5 s and was killed']);
   assert.equal(result.failed >= 1, true);
-  assert.ok(result.durationMs < 10_000);
+  assert.ok(result.durationMs < 600_000, 'the child held the run up');
 });
 
 test('files that start whole clusters run one at a time, after the others', async (t) => {

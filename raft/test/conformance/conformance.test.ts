@@ -12,5 +12,5 @@ if (suitesPresent()) {
     }
   });
 } else {
-  it('conformance suites', { skip: ABSENT }, () => undefined);
+  it('conformance suites', { skip: `optional: ${ABSENT}` }, () => undefined);
 }

@@ -23,6 +23,8 @@ export type RunTierOptions = {
   readonly tier: TierName;
   readonly files: readonly string[];
   readonly isVerbose: boolean;
+  /** A skipped test fails, unless its reason starts with `optional:`. */
+  readonly failsOnSkip: boolean;
   readonly print: (text: string) => void;
   readonly signal: AbortSignal;
 };
@@ -60,7 +62,22 @@ async function runOne(
     // Minutes long, and its own lines are what a person watches.
     return await runProgram({ ...process, args: ['--short'], onOutput: print });
   }
-  return await runTestFile(process);
+  const result = await runTestFile(process);
+  return options.failsOnSkip ? failRequiredSkips(result) : result;
+}
+
+function failRequiredSkips(result: FileResult): FileResult {
+  const required = result.skipped.filter(({ reason }) => !reason.startsWith('optional:'));
+  const failures = required.map(({ name, reason }) => ({
+    name,
+    error: `a required test was skipped: ${reason}`,
+  }));
+  return {
+    ...result,
+    failed: result.failed + failures.length,
+    failures: [...result.failures, ...failures],
+    skipped: result.skipped.filter((test) => !required.includes(test)),
+  };
 }
 
 /** One line for a file that passed; everything it printed when it did not. */

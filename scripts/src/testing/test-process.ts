@@ -107,6 +107,8 @@ async function runGroup(options: TestProcessOptions, args: readonly string[]): P
   const env = { ...process.env };
   // Set when this runner itself runs in a test: the child would then speak node's own protocol.
   delete env['NODE_TEST_CONTEXT'];
+  // Most of a short test's time is stripping types and compiling. Its children inherit the cache.
+  env['NODE_COMPILE_CACHE'] ??= join(options.root, '.build/compile-cache');
   const child = spawn(process.execPath, ['--conditions=@radondb/source', ...args], {
     cwd: options.root,
     detached: true,
