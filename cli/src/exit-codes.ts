@@ -26,18 +26,18 @@ export const EXIT = Object.freeze({
 /** Shown below every command's help. */
 export const EXIT_CODES_HELP = `
 Exit codes:
-  0    done
-  1    failed or refused, not done in time, or doctor has found something
-  2    wrong usage, or a bad cluster file
+  0    success
+  1    failed or refused, timed out, or doctor found a problem
+  2    invalid usage or cluster file
   3    another process holds the data folder
   4    no such cluster, or nothing is running
-  5    a port of the cluster is in use by something else
-  6    this machine cannot run it: no MySQL, no space, folder not writable
-  7    the data folder is damaged, of a newer version, or not ours
-  8    the API server does not allow it: a right is missing
-  9    the API server cannot be reached, or the kubeconfig is not good
+  5    a port of the cluster is already in use
+  6    unmet requirement: no MySQL, no free space, or folder not writable
+  7    the data folder is damaged, from a newer version, or not a radondb folder
+  8    permission denied by the API server
+  9    the API server cannot be reached, or the kubeconfig is invalid
   130  interrupted (Ctrl-C)
-  "radondb mysql" ends with the exit code of the mysql client.
+  "radondb mysql" exits with the exit code of the mysql client.
 `;
 
 /** The command line or the file that it names is not right. */

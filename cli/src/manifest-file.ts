@@ -27,7 +27,7 @@ export function parseClusterFile(path: string, text: string): ClusterFile {
   const manifest = parseManifest(documents.map((document) => toValue(path, document)));
   if (manifest.problems.length > 0) throw new UsageError(describeProblems(path, manifest));
   if (manifest.clusters.length === 0) {
-    throw new UsageError(`${path} names no cluster: see manifests/samples/cluster.yaml`);
+    throw new UsageError(`${path} defines no cluster: see manifests/samples/cluster.yaml`);
   }
   const warnings = manifest.warnings.map((it) => `${it.object}: ${it.field} ${it.message}`);
   return { clusters: manifest.clusters, warnings };

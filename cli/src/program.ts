@@ -52,7 +52,7 @@ export function createProgram(context: Context): Command {
   const program = new Command(name)
     .description(`Highly available MySQL on ${isPlugin ? 'Kubernetes' : 'this machine'}`)
     .version(manifest.version, '-V, --version', 'print the version')
-    .showHelpAfterError(`(${name} --help shows what there is)`)
+    .showHelpAfterError(`(run ${name} --help for usage)`)
     .addHelpText('after', EXIT_CODES_HELP);
   const own = isPlugin ? COMMANDS : [upCommand, ...COMMANDS, downCommand];
   for (const create of own) {
@@ -60,7 +60,7 @@ export function createProgram(context: Context): Command {
     if (!isPlugin && command.name() !== 'convert' && command.name() !== 'completion')
       command.option(
         '--data <folder>',
-        'where everything is kept (default: RADONDB_DATA, or ~/.local/share/radondb-mysql)',
+        'data folder (default: RADONDB_DATA, or ~/.local/share/radondb-mysql)',
       );
     program.addCommand(command.addHelpText('after', EXIT_CODES_HELP));
   }

@@ -14,7 +14,7 @@ test('what is not YAML is named with file, line and column', () => {
 
 test('an empty file, and one without a cluster, say what to write', () => {
   for (const text of ['', '---\n', '# nothing\n']) {
-    assert.throws(() => parseClusterFile('x.yaml', text), /names no cluster.*cluster\.yaml/);
+    assert.throws(() => parseClusterFile('x.yaml', text), /defines no cluster.*cluster\.yaml/);
   }
 });
 

@@ -27,7 +27,7 @@ test('as a plugin of kubectl it is about Kubernetes, and has nothing of this mac
   ])
     assert.match(out, new RegExp(`^  ${name} `, 'm'));
   assert.ok(!/^ {2}(up|down) /m.test(out));
-  assert.match(out, /8 +the API server does not allow it/);
+  assert.match(out, /8 +permission denied/);
   const { out: help } = await runCli(['status', '--help'], {}, plugin);
   assert.ok(help.includes('-n, --namespace') && !help.includes('--data'));
 });
@@ -124,7 +124,7 @@ test('usage that makes no sense ends with 2 before anything is asked', async () 
   const wrong: [string[], RegExp][] = [
     [['scale', 'demo', '8'], /1 to 7 members, or 0/],
     [['scale', 'demo', '-1'], /unknown option|1 to 7/],
-    [['status', 'demo', '-A'], /do not go together/],
+    [['status', 'demo', '-A'], /cannot be combined/],
     [['explain', 'demo', '--last', '0'], /whole number from 1/],
     [['doctor', '-o', 'xml'], /must be table or json/],
     [['restart'], /missing required argument 'name'/],

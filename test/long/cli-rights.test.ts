@@ -126,7 +126,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
   it('moves the primary once, waits for it and says how long writes were shut', async () => {
     const before = (await cluster()).status.epoch;
     const { stdout } = await ok(['switchover', 'demo', '--to', 'demo-2']);
-    assert.match(stdout, /^demo: demo-0 → demo-2, epoch \d+, writes were shut for 12 ms\n$/);
+    assert.match(stdout, /^demo: demo-0 → demo-2, epoch \d+, writes were paused for 12 ms\n$/);
     assert.deepEqual(
       nodes.happened.filter((it) => it.includes('handed over')),
       ['demo-0 handed over'],
@@ -228,7 +228,10 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     await ok(['unfence', 'demo', replica]);
     const { primary } = (await cluster()).status;
     const both = await ok(['fence', 'demo', primary]);
-    assert.match(both.stderr, new RegExp(`${primary} is the primary, and hands over first`));
+    assert.match(
+      both.stderr,
+      new RegExp(`${primary} is the primary, so it is switched over first`),
+    );
     assert.deepEqual(nodes.happened.slice(-2), [`${primary} handed over`, `${primary} fenced`]);
     await ok(['unfence', 'demo', primary]);
     assert.equal((await cluster()).metadata.annotations['radondb.com/fenced-members'], undefined);
@@ -333,7 +336,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(stderr, '');
     assert.match(
       stdout,
-      /^ok crds: MysqlCluster, MysqlUser, MysqlDatabase: installed, of this version\.$/m,
+      /^ok crds: MysqlCluster, MysqlUser, MysqlDatabase: installed and up to date\.$/m,
     );
     assert.match(stdout, /^ok controller: test_\w+ leads/m);
     assert.match(stdout, /^ok rbac: /m);
@@ -343,7 +346,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     );
     assert.match(
       stdout,
-      /^! {2}your rights: You may not patch mysqlclusters\.radondb\.com, which is needed for switchover, restart/m,
+      /^! {2}your rights: You do not have permission to patch mysqlclusters\.radondb\.com, which is needed for switchover, restart/m,
     );
     assert.match(stdout, /^! {2}storage: There is no default StorageClass/m);
     assert.match(stdout, /^ok cluster shop\/demo: Ready/m);
@@ -375,7 +378,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(code, 1);
     assert.match(
       stderr,
-      /has not taken it up yet\. Is it running\? kubectl radondb doctor -n shop/,
+      /has not started the operation yet\. Is it running\? kubectl radondb doctor -n shop/,
     );
     assert.match(stderr, /to withdraw it: kubectl annotate myc demo radondb\.com\/restart-member-/);
     await admin(['annotate', '-n', NAMESPACE, 'myc/demo', 'radondb.com/restart-member-']);
@@ -454,7 +457,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       ...{ env: { PATH: path }, kubeconfig: await plane.kubeconfigFor({ token: 'wrong' }) },
     });
     assert.equal(nobody.code, 9);
-    assert.match(nobody.stderr, /does not know who you are/);
+    assert.match(nobody.stderr, /Authentication failed/);
   });
 
   it('kubectl completes commands, clusters and members', async () => {

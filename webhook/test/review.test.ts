@@ -199,7 +199,7 @@ describe('/validate', () => {
     const config = Object.fromEntries(Array.from({ length: 290 }, (_, i) => [`nonsense_${i}`, 1]));
     const { status } = validate({ object: { ...aCluster(), spec: { mysql: { config } } } });
     assert.equal(status?.details?.causes.length, 101);
-    assert.match(String(status?.message), /object: and 190 more: mend these first\]$/);
+    assert.match(String(status?.message), /object: and 190 more: fix these first\]$/);
   });
 });
 

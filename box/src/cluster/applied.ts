@@ -26,7 +26,7 @@ export async function readAppliedSpec(
   if (text === null) return null;
   const value: unknown = parse(text);
   if (!isRecord(value) || !isRecord(value['spec'])) {
-    throw new DataRefusedError(`${specFile} is damaged: apply the cluster's file again`);
+    throw new DataRefusedError(`${specFile} is damaged: apply the manifest of the cluster again`);
   }
   // We wrote it, after it had been validated.
   return value as MysqlCluster;

@@ -30,7 +30,7 @@ export async function checkApplied(
   if (others.length > 0) {
     throw new SpecRefusedError(
       `${layout.root} holds the cluster ${others.join(', ')}, which the file does not name (it names ${[...names].join(', ')}). ` +
-        'Give another folder with --data, or put all of them into one file. Nothing was changed.',
+        'Use another folder with --data, or put all clusters in one file. Nothing was changed.',
     );
   }
   let newMembers = 0;

@@ -20,5 +20,7 @@ export async function readCredentials(path: string): Promise<ApplicationCredenti
     const { user, password, database } = value;
     return { user, password, database: typeof database === 'string' ? database : null };
   }
-  throw new DataRefusedError(`${path} is damaged: remove it, it is made anew at the next start`);
+  throw new DataRefusedError(
+    `${path} is damaged: remove it, and it is recreated at the next start`,
+  );
 }

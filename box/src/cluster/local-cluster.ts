@@ -249,7 +249,7 @@ function directPorts(members: readonly LocalMember[], { ports }: LocalState): Se
 const PENDING = {
   status: 'False' as const,
   reason: 'ConfigPending',
-  message: 'The members are up; what the spec says now is not applied to all of them yet.',
+  message: 'The members are up, but the current spec is not applied to all of them yet.',
 };
 
 type Status = NonNullable<MysqlCluster['status']>;

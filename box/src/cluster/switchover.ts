@@ -23,7 +23,7 @@ export async function orderSwitchover(
     throw new NotFoundError(`There is no member ${order.to}: it must be one of ${names}`);
   }
   const queue = [...peers].sort((a, b) => rank(a, preferred) - rank(b, preferred));
-  let last: Error = new BoxFailedError('No member can be asked');
+  let last: Error = new BoxFailedError('No member is reachable');
   for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
     const peer = queue.shift();
     if (peer === undefined) break;

@@ -100,7 +100,7 @@ async function send(
       outgoing.once('error', (error) =>
         reject(
           signal.aborted
-            ? new BoxFailedError(`The box did not answer within ${withinMs / 1_000} s`, {
+            ? new BoxFailedError(`The local runtime did not answer within ${withinMs / 1_000} s`, {
                 cause: error,
               })
             : error,

@@ -17,7 +17,7 @@ export async function takeApiKind(layout: BoxLayout, wanted: ApiKind): Promise<v
   if (kept !== wanted) {
     const how = kept === 'kube' ? 'with --kube' : 'without --kube';
     throw new DataRefusedError(
-      `${layout.root} was begun ${how}, and its clusters are known to that Kubernetes API only: start it ${how}, ` +
+      `${layout.root} was created ${how}, and its clusters exist only in that Kubernetes API: start it ${how}, ` +
         'or choose another folder with --data. Nothing was changed.',
     );
   }

@@ -85,7 +85,7 @@ async function takeGuard(layout: BoxLayout): Promise<Server> {
     } catch (error) {
       if (systemCode(error) !== 'EADDRINUSE') throw error;
       if (performance.now() > deadline) {
-        throw new HeldError(`${layout.root} is being taken by another process: try again`);
+        throw new HeldError(`${layout.root} is being locked by another process: try again`);
       }
       await sleep(20);
     }

@@ -60,7 +60,7 @@ async function isOurs(layout: BoxLayout): Promise<boolean> {
   const others = (await readdir(layout.root)).filter((name) => !name.endsWith('.tmp'));
   if (others.length === 0) return false;
   throw new DataRefusedError(
-    `${layout.root} holds files of something else (${others.slice(0, 3).join(', ')}${others.length > 3 ? ', …' : ''}): ` +
+    `${layout.root} contains unrelated files (${others.slice(0, 3).join(', ')}${others.length > 3 ? ', …' : ''}): ` +
       'choose another folder with --data or RADONDB_DATA. Nothing was changed.',
   );
 }
@@ -69,7 +69,7 @@ function checkFormat(layout: BoxLayout, content: unknown): void {
   const format = isRecord(content) ? content['format'] : undefined;
   if (!isRecord(content) || content['product'] !== 'radondb-box' || typeof format !== 'number') {
     throw new DataRefusedError(
-      `${layout.boxFile} is not one of ours: choose another --data folder`,
+      `${layout.boxFile} was not written by radondb: choose another --data folder`,
     );
   }
   if (format > DATA_FORMAT) {
@@ -81,7 +81,7 @@ function checkFormat(layout: BoxLayout, content: unknown): void {
   if (format < DATA_FORMAT) {
     throw new DataRefusedError(
       `${layout.root} was written by an early version (format ${format}, this one reads ${DATA_FORMAT}): ` +
-        'go on with that version, or choose another folder with --data. Nothing was changed.',
+        'keep using that version, or choose another folder with --data. Nothing was changed.',
     );
   }
 }

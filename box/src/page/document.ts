@@ -11,7 +11,7 @@ events.addEventListener('update', (event) => {
   if (main.dataset.last !== html) { main.innerHTML = html; main.dataset.last = html; }
   show('live', 'good');
 });
-events.addEventListener('error', () => show('the box does not answer', 'bad'));
+events.addEventListener('error', () => show('disconnected', 'bad'));
 `;
 
 /** The whole page as it is first sent; `nonce` lets its own style and script run and nothing else. */

@@ -33,8 +33,8 @@ function badges(view: ClusterView): Html {
       ? html`<span class="badge good">${words[0]}</span>`
       : html`<span class="badge bad">${words[1]}</span>`;
   return html`${badge('Ready', ['Ready', 'Not ready'])}
-    ${badge('Available', ['Takes writes', 'No writes'])}
-    ${badge('Redundant', ['Can lose a member', 'No member to spare'])}`;
+    ${badge('Available', ['Accepting writes', 'No writes'])}
+    ${badge('Redundant', ['Redundant', 'Not redundant'])}`;
 }
 
 function problems(view: ClusterView): Html {
@@ -78,7 +78,7 @@ function endpoints(view: ClusterView): Html {
   const { name } = view.cluster.metadata;
   return html`<div class="endpoints">
     <div><h4>Writes</h4><code>${found.primary}</code><small>follows the primary</small></div>
-    <div><h4>Reads</h4><code>${found.replicas}</code><small>spreads over replicas</small></div>
+    <div><h4>Reads</h4><code>${found.replicas}</code><small>balanced across replicas</small></div>
     <div><h4>Connect</h4><code>npm exec radondb -- mysql ${name}</code><small>in the repository's folder</small></div>
   </div>`;
 }
@@ -105,7 +105,7 @@ function failoverRow(
 ): Html {
   const total = unavailableMs(record);
   // An epoch that never opened was given up for the next one.
-  const unfinished = options.isLatest ? 'going on' : 'given up';
+  const unfinished = options.isLatest ? 'in progress' : 'superseded';
   const at = new Date(record.noticedAtMs).toISOString();
   const who = record.from === null ? `${record.to ?? '…'}` : `${record.from} → ${record.to ?? '…'}`;
   return html`<li><div class="what"><span class="kind ${record.kind}">${record.kind}</span>

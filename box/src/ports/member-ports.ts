@@ -17,7 +17,7 @@ export async function requireMemberPorts(
   const complaints = await portsInUse(address, named);
   if (complaints.length === 0) return;
   throw new PortInUseError(
-    `${complaints.join('\n')}\nMembers need these ports at addresses of their own, and somebody listens at all addresses of this machine. ` +
-      'End it, or let it listen at one address (docker run -p 127.0.0.1:3306:3306), then start again.',
+    `${complaints.join('\n')}\nMembers need these ports on their own loopback addresses, but another process listens on all addresses of this machine. ` +
+      'Stop it, or bind it to one address (docker run -p 127.0.0.1:3306:3306), then start again.',
   );
 }

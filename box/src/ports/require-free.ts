@@ -14,7 +14,7 @@ export async function requireFreePorts(ports: readonly NamedPort[]): Promise<voi
   const complaints = await portsInUse(LOOPBACK, ports);
   if (complaints.length === 0) return;
   throw new PortInUseError(
-    `${complaints.join('\n')}\nA cluster keeps its ports. End what uses them, then start again.`,
+    `${complaints.join('\n')}\nA cluster keeps its ports. Stop the process that uses them, then start again.`,
   );
 }
 

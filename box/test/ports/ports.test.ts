@@ -60,7 +60,7 @@ test('members say so at once when somebody listens at all addresses, at a port o
       error.message,
       new RegExp(`:${port} \\(mysql\\) is in use by process ${process.pid}`),
     );
-    assert.match(error.message, /at all addresses of this machine/);
+    assert.match(error.message, /on all addresses of this machine/);
     return true;
   });
   await requireMemberPorts('127.71.9.1', { raft: 0 });

@@ -4,7 +4,7 @@ import type { Context } from '../context.ts';
 
 export function completionCommand(context: Context): Command {
   return new Command('completion')
-    .description('print a script that lets a shell complete commands, names and options')
+    .description('Print a shell completion script')
     .argument('<shell>', SHELLS.join(', '), parseShell)
     .addHelpText(
       'after',

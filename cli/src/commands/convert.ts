@@ -13,17 +13,17 @@ interface Options {
 
 export function convertCommand(context: Context): Command {
   return new Command('convert')
-    .description('manifests of RadonDB MySQL (mysql.radondb.com) as those of radondb.com/v1')
+    .description('Convert RadonDB MySQL manifests (mysql.radondb.com) to radondb.com/v1')
     .requiredOption(
       '-f, --file <file>',
-      'what to convert; "-" for standard input; may be given again',
+      'file to convert, or "-" for standard input; can be repeated',
       (file: string, before: readonly string[] | undefined) => [...(before ?? []), file],
     )
     .addHelpText(
       'after',
       `
-The new manifests go to standard output; what could not be carried over stands in them as comments, and on standard error.
-Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, read it, kubectl apply -f new.yaml
+The new manifests go to standard output; fields that could not be converted are listed as comments and on standard error.
+Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, then kubectl apply -f new.yaml
 `,
     )
     .action(async ({ file: files }: Options) => {
@@ -35,11 +35,11 @@ Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, read it, ku
       const objects = converted.flatMap((it) => it.objects);
       if (objects.length === 0)
         throw new UsageError(
-          `${files.join(', ')}: nothing in it becomes a MysqlCluster or MysqlUser of radondb.com/v1`,
+          `${files.join(', ')}: found nothing that converts to a MysqlCluster or MysqlUser of radondb.com/v1`,
         );
       terminal.out(converted.map(render).join(''));
       terminal.err(
-        `${objects.length} ${objects.length === 1 ? 'object' : 'objects'} written. Read them before you apply them.\n`,
+        `${objects.length} ${objects.length === 1 ? 'object' : 'objects'} written. Review them before you apply them.\n`,
       );
     });
 }

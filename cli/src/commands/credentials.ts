@@ -17,8 +17,8 @@ interface Options extends KubeOptions {
 export function credentialsCommand(context: Context): Command {
   return withKubeOptions(
     new Command('credentials')
-      .description('print how an application logs in: an account that may create schemas')
-      .argument('<name>', 'the cluster')
+      .description('Print the credentials of the application account')
+      .argument('<name>', 'name of the cluster')
       .option('--format <format>', 'dsn, env, mycnf or json', parseCredentialFormat, 'dsn'),
   ).action(async (name: string, options: Options) => {
     const login = isKube(context, options)

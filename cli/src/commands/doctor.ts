@@ -25,9 +25,9 @@ interface Options extends KubeOptions {
 export function doctorCommand(context: Context): Command {
   return withKubeOptions(
     new Command('doctor')
-      .description('check CRDs, webhook, controller, rights, storage and every cluster')
-      .option('-A, --all-namespaces', 'the clusters of all namespaces')
-      .option('--operator-namespace <name>', 'where the controller runs', 'radondb-system')
+      .description('Check the CRDs, webhook, controller, permissions, storage and clusters')
+      .option('-A, --all-namespaces', 'check clusters in all namespaces')
+      .option('--operator-namespace <name>', 'namespace of the operator', 'radondb-system')
       .option('-o, --output <format>', 'table or json', parseFormat, 'table'),
   ).action(async (options: Options) => {
     const findings = await withAccess(context, options, (access) => examine(access, options));
@@ -45,7 +45,7 @@ async function examine(access: KubeAccess, options: Options): Promise<readonly F
   // With npm start the controller and the volumes are parts of the same program.
   const isBox = access.isBox || version.includes('radondb-box') || isOfThisMachine(access);
   const base = [
-    ok('api server', `It answers: ${version}.`),
+    ok('api server', `Reachable: ${version}.`),
     ...crds,
     ...(isBox ? [] : await checkController(access, options.operatorNamespace)),
     ...(isBox ? [] : await checkRoles(access)),
@@ -73,7 +73,7 @@ async function serverVersion({ transport, call }: KubeAccess): Promise<string> {
   const { signal, timeoutMs } = call;
   const request = { method: 'GET', path: '/version', signals: [signal], timeoutMs } as const;
   const { text } = await transport.send({ ...request, idempotent: true });
-  return /"gitVersion":\s*"([^"]+)"/.exec(text)?.[1] ?? 'a version that it does not tell';
+  return /"gitVersion":\s*"([^"]+)"/.exec(text)?.[1] ?? 'unknown version';
 }
 
 const SIGNS = { ok: 'ok', warning: '!', problem: 'X' } as const;

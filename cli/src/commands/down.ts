@@ -25,9 +25,9 @@ interface Options extends DataOption {
 
 export function downCommand(context: Context): Command {
   return new Command('down')
-    .description('stop everything; the data stays')
-    .option('--delete', 'delete the data folder too, with all clusters in it')
-    .option('--yes', 'do not ask before deleting')
+    .description('Stop all local clusters and keep their data')
+    .option('--delete', 'also delete the data folder and all clusters in it')
+    .option('--yes', 'do not ask for confirmation')
     .action(async (options: Options) => {
       const layout = layoutOf(context, options);
       await down(context, layout, options);
@@ -37,17 +37,17 @@ export function downCommand(context: Context): Command {
 async function down(context: Context, layout: BoxLayout, options: Options): Promise<void> {
   const { terminal } = context;
   if (!(await isDataFolder(layout.root))) {
-    terminal.out(`There is nothing of ours in ${layout.root}\n`);
+    terminal.out(`There is no radondb data in ${layout.root}\n`);
     return;
   }
   if (options.delete === true && options.yes !== true) await confirm(context, layout);
   const stopped = await stopBox(layout);
   const orphans = await endOrphans(layout.root);
   if (stopped) terminal.out('Stopped.\n');
-  else if (orphans.length > 0) terminal.out(`Ended ${orphans.length} processes left behind.\n`);
+  else if (orphans.length > 0) terminal.out(`Stopped ${orphans.length} leftover processes.\n`);
   else terminal.out('Nothing was running.\n');
   if (options.delete !== true) {
-    terminal.out(`The data stays in ${layout.root}: "radondb up" goes on with it.\n`);
+    terminal.out(`The data is kept in ${layout.root}: "radondb up" starts it again.\n`);
     return;
   }
   await deleteFolder(layout.root);
@@ -76,7 +76,7 @@ async function stopBox(layout: BoxLayout): Promise<boolean> {
       : await endAll([holder], STOPS_WITHIN_MS);
   const survivors = left.length > 0 ? await endAll(left, 0) : [];
   if (survivors.length > 0) {
-    throw new BoxFailedError(`Process ${holder.pid} does not end: kill -9 ${holder.pid}`);
+    throw new BoxFailedError(`Process ${holder.pid} did not exit: kill -9 ${holder.pid}`);
   }
   return true;
 }

@@ -40,24 +40,25 @@ const LOOK_EVERY_MS = 250;
 const SWITCHOVER_MS = 10_000;
 
 export function fenceCommand(context: Context): Command {
-  const text = 'keep clients out of a member, and elect it never; a primary hands over first';
+  const text =
+    'Block client connections to a member and prevent its promotion; a primary is switched over first';
   return command(context, 'fence', text, true).option(
     '--force',
-    'even the last replica that could take over from the primary',
+    'fence the member even if it is the last failover candidate',
   );
 }
 
 export function unfenceCommand(context: Context): Command {
-  return command(context, 'unfence', 'let clients in to a member again', false);
+  return command(context, 'unfence', 'Allow client connections to a fenced member again', false);
 }
 
 function command(context: Context, word: string, text: string, fenced: boolean): Command {
   return withKubeOptions(
     new Command(word)
       .description(text)
-      .argument('<name>', 'the cluster')
-      .argument('<member>', 'the member')
-      .addOption(durationOption('--timeout <duration>', 'wait for it so long', 60_000)),
+      .argument('<name>', 'name of the cluster')
+      .argument('<member>', 'name of the member')
+      .addOption(durationOption('--timeout <duration>', 'how long to wait', 60_000)),
   ).action(async (name: string, member: string, options: Options) => {
     await withAccess(context, options, async (access) => {
       const { terminal } = context;
@@ -66,8 +67,8 @@ function command(context: Context, word: string, text: string, fenced: boolean):
       await declare(access, wanted);
       await untilSo(access, terminal, { ...wanted, waitMs: options.timeout });
       const done = fenced
-        ? `${member} is fenced: clients are kept out, and it is not elected. It goes on replicating. ${access.command} unfence ${name} ${member}${access.place} lets it go`
-        : `${member} is let go: clients come in again as soon as it has caught up`;
+        ? `${member} is fenced: client connections are blocked and it cannot be promoted. It continues to replicate. To undo: ${access.command} unfence ${name} ${member}${access.place}`
+        : `${member} is unfenced: it accepts clients again once it has caught up`;
       terminal.out(`${name}: ${done}\n`);
     });
   });
@@ -79,11 +80,11 @@ async function prepare(access: KubeAccess, terminal: Terminal, wanted: Wanted): 
   memberOf(cluster, member);
   if (cluster.spec.paused === true)
     throw new NotDoneError(
-      `${name} is paused, so nothing would be done: ${access.command} resume ${name}${access.place}`,
+      `${name} is paused, so the request would have no effect: ${access.command} resume ${name}${access.place}`,
     );
   if (fenced && !force) requireSuccessor(cluster, member, access);
   if (!fenced || cluster.status?.primary !== member) return;
-  terminal.err(`${name}: ${member} is the primary, and hands over first\n`);
+  terminal.err(`${name}: ${member} is the primary, so it is switched over first\n`);
   const request = {
     operation: 'switchover',
     id: newRequestId(),
@@ -134,7 +135,7 @@ async function untilSo(
     if (memberOf(cluster, member).fenced === fenced) return;
     if (performance.now() > end)
       throw new NotDoneError(
-        `${name}: ${member} is ${fenced ? 'not fenced yet' : 'fenced still'} after ${waitMs / 1_000} s; it stands in the annotation ${OPERATION_ANNOTATIONS.fencedMembers}, and is done when it can be. See ${access.command} status ${name}${access.place} and kubectl events --for myc/${name}${access.kubectlPlace}`,
+        `${name}: ${member} is ${fenced ? 'not fenced yet' : 'still fenced'} after ${waitMs / 1_000} s; the request remains in the annotation ${OPERATION_ANNOTATIONS.fencedMembers} and takes effect when possible. See ${access.command} status ${name}${access.place} and kubectl events --for myc/${name}${access.kubectlPlace}`,
       );
     await sleep(LOOK_EVERY_MS);
   }
@@ -145,5 +146,5 @@ function memberOf({ metadata, status }: MysqlCluster, member: string): MemberSta
   const found = members.find(({ name }) => name === member);
   if (found !== undefined) return found;
   const names = members.map(({ name }) => name).join(', ') || 'none yet';
-  throw new NotFoundError(`${metadata.name} has no member ${member}: there are ${names}`);
+  throw new NotFoundError(`${metadata.name} has no member ${member}: its members are ${names}`);
 }

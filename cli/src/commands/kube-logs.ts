@@ -74,7 +74,7 @@ async function tail(
 
 function whyNoLog(error: unknown): string {
   if (error instanceof ApiError && error.code === 404 && error.details.name === undefined)
-    return 'this API server has no logs of pods (that of npm start has none: "radondb logs" without --kubeconfig reads the files)';
+    return 'this API server does not serve pod logs (for a local cluster, run "radondb logs" without --kubeconfig)';
   return messageOf(explainKubeError(error));
 }
 

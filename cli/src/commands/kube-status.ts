@@ -63,7 +63,7 @@ async function render(
       return stringify(objectOf(clusters));
     case 'table': {
       if (clusters.length === 0)
-        return `No MysqlCluster in namespace ${access.namespace}: status -A shows those of all namespaces; kubectl apply -f makes one (manifests/samples)\n`;
+        return `No MysqlCluster in namespace ${access.namespace}: use status -A to list all namespaces, or create one with kubectl apply -f (see manifests/samples)\n`;
       const blocks = await Promise.all(clusters.map((it) => blockOf(access, it, terminal)));
       return `${blocks.join('\n\n')}\n`;
     }
@@ -84,7 +84,7 @@ async function blockOf(
   const complaints = [
     ...whyNotReady(cluster, around, words, Date.now()),
     ...around.unseen.map((what) => ({
-      what: `You may not list ${what} in this namespace: what they tell is not shown.`,
+      what: `You do not have permission to list ${what} in this namespace, so some details are not shown.`,
       todo: null,
     })),
   ];

@@ -18,11 +18,11 @@ export function logsCommand(context: Context): Command {
       : ['-n, --lines <count>', '--namespace <name>'];
   return withKubeOptions(
     new Command('logs')
-      .description("show the agents' logs, merged by time")
-      .argument('<name>', 'the cluster')
-      .option('-f, --follow', 'go on showing what is new')
-      .option('--member <member>', 'of one member only')
-      .option(linesFlag, 'begin with this many lines', parseCount, 200),
+      .description('Show the logs of all agents, merged by time')
+      .argument('<name>', 'name of the cluster')
+      .option('-f, --follow', 'stream new log lines')
+      .option('--member <member>', 'show only this member')
+      .option(linesFlag, 'number of recent lines to show', parseCount, 200),
     namespaceFlag,
   ).action(async (name: string, options: KubeLogsOptions) => {
     if (isKube(context, options)) return await kubeLogs(context, name, options);

@@ -23,10 +23,10 @@ interface Options extends KubeOptions {
 export function mysqlCommand(context: Context): Command {
   return withKubeOptions(
     new Command('mysql')
-      .description('open the mysql client on the primary, or run it with arguments of your own')
-      .argument('<name>', 'the cluster')
+      .description('Run the mysql client against the primary or a replica')
+      .argument('<name>', 'name of the cluster')
       .argument('[args...]', 'after "--": arguments of the mysql client, such as -e "SELECT 1"')
-      .option('--replica', 'read from a replica'),
+      .option('--replica', 'connect to a replica'),
   ).action(async (name: string, args: readonly string[], options: Options) => {
     const endpoint = options.replica === true ? 'replicas' : 'primary';
     if (isKube(context, options))
@@ -76,7 +76,7 @@ async function proxyOf(
     endpoint === 'primary' ? status?.primary : able.find(({ role }) => role === 'replica')?.name;
   if (pod === undefined)
     throw new NotDoneError(
-      `${name} has no ${endpoint === 'primary' ? 'primary that takes writes' : 'replica that can be read from'} now: ${access.command} status ${name}${access.place} says why`,
+      `${name} has no ${endpoint === 'primary' ? 'primary that accepts writes' : 'readable replica'}: see ${access.command} status ${name}${access.place}`,
     );
   return {
     pod,

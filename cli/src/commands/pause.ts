@@ -7,18 +7,18 @@ import { withAccess } from '../kube/with-access.ts';
 const WAIT_MS = 30_000;
 
 export function pauseCommand(context: Context): Command {
-  const text = 'hands off: the operator changes nothing; members fail over all the same';
+  const text = 'Pause reconciliation (automatic failover stays active)';
   return command(context, 'pause', text, true);
 }
 
 export function resumeCommand(context: Context): Command {
-  return command(context, 'resume', 'the operator works on the cluster again', false);
+  return command(context, 'resume', 'Resume reconciliation', false);
 }
 
 /** `spec.paused`. Where the spec comes from Git, it is put back from there: change it there. */
 function command(context: Context, word: string, text: string, paused: boolean): Command {
   return withKubeOptions(
-    new Command(word).description(text).argument('<name>', 'the cluster'),
+    new Command(word).description(text).argument('<name>', 'name of the cluster'),
   ).action(async (name: string, options: KubeOptions) => {
     await withAccess(context, options, async (access) => {
       const message = await changeSpec(access, context.terminal, {

@@ -12,13 +12,13 @@ interface Options extends KubeOptions {
 export function rebuildCommand(context: Context): Command {
   return withKubeOptions(
     new Command('rebuild')
-      .description("replace a replica's data by a clone of the primary's; nothing is lost by it")
-      .argument('<name>', 'the cluster')
-      .argument('<member>', 'the replica')
+      .description('Replace the data of a replica with a clone of the primary')
+      .argument('<name>', 'name of the cluster')
+      .argument('<member>', 'name of the replica')
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'wait for its end so long; it goes on all the same',
+          'how long to wait; the operation continues after the timeout',
           3_600_000,
         ),
       ),

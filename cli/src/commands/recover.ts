@@ -14,21 +14,24 @@ interface Options extends KubeOptions {
 export function recoverCommand(context: Context): Command {
   return withKubeOptions(
     new Command('recover')
-      .description('after the majority was lost for good: begin anew with the data of one member')
-      .argument('<name>', 'the cluster')
-      .argument('<member>', 'whose data it goes on with')
-      .option('--accept-data-loss', 'what only the lost members had is gone, acknowledged or not')
+      .description('Recover from the permanent loss of a majority, using the data of one member')
+      .argument('<name>', 'name of the cluster')
+      .argument('<member>', 'member whose data is kept')
+      .option(
+        '--accept-data-loss',
+        'confirm that writes held only by the other members are lost, even acknowledged ones',
+      )
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'wait for its end so long; it goes on all the same',
+          'how long to wait; the operation continues after the timeout',
           600_000,
         ),
       ),
   ).action(async (name: string, member: string, options: Options) => {
     if (options.acceptDataLoss !== true)
       throw new UsageError(
-        `${name} would go on with the data of ${member} alone, and lose what only others have: bring one of them back with its volume, and nothing is lost. If that cannot be, give --accept-data-loss`,
+        `Recovering ${name} from ${member} discards all writes that only other members have. To lose nothing, bring back one of them with its volume. If that is impossible, pass --accept-data-loss`,
       );
     await withAccess(context, options, async (access) => {
       const request = { operation: 'recover', id: newRequestId(), member } as const;

@@ -17,12 +17,12 @@ export function reportCommand(context: Context): Command {
   return withKubeOptions(
     new Command('report')
       .description(
-        'pack objects, events, statuses and logs for somebody else to look at, without secrets',
+        'Collect objects, events, status and logs into a support archive, without secrets',
       )
-      .argument('[name]', 'one cluster only')
-      .option('-f, --file <file>', 'where to (default: radondb-report-NAMESPACE-TIME.tar.gz here)')
-      .option('--lines <count>', 'so many of each log, its latest', parseCount, 5_000)
-      .option('--operator-namespace <name>', 'where the controller runs', 'radondb-system'),
+      .argument('[name]', 'limit to one cluster')
+      .option('-f, --file <file>', 'output file (default: ./radondb-report-NAMESPACE-TIME.tar.gz)')
+      .option('--lines <count>', 'number of recent lines from each log', parseCount, 5_000)
+      .option('--operator-namespace <name>', 'namespace of the operator', 'radondb-system'),
   ).action(async (name: string | undefined, options: Options) => {
     await withAccess(context, options, async (access) => {
       const clusters =
@@ -40,7 +40,7 @@ export function reportCommand(context: Context): Command {
       await writeArchive(file, folder, files);
       context.terminal.out(`${file}\n`);
       context.terminal.err(
-        `${files.length} files; README.txt in it says what was left out. Passwords, keys and tokens were taken out; look into it before you send it.\n`,
+        `${files.length} files; README.txt in the archive lists what was omitted. Passwords, keys and tokens were redacted; review the archive before you share it.\n`,
       );
     });
   });

@@ -12,13 +12,15 @@ interface Options extends KubeOptions {
 export function restartCommand(context: Context): Command {
   return withKubeOptions(
     new Command('restart')
-      .description('restart one member, or all in turn; a primary hands over first')
-      .argument('<name>', 'the cluster')
-      .argument('[member]', 'one member only')
+      .description(
+        'Restart one member, or all members one at a time; a primary is switched over first',
+      )
+      .argument('<name>', 'name of the cluster')
+      .argument('[member]', 'restart only this member')
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'wait for its end so long; it goes on all the same',
+          'how long to wait; the operation continues after the timeout',
           900_000,
         ),
       ),

@@ -18,13 +18,13 @@ const MOST = 7;
 export function scaleCommand(context: Context): Command {
   return withKubeOptions(
     new Command('scale')
-      .description('change the number of members; 0 stops all of them and keeps their volumes')
-      .argument('<name>', 'the cluster')
+      .description('Change the number of members; 0 stops all of them and keeps their volumes')
+      .argument('<name>', 'name of the cluster')
       .argument('<members>', '1 to 7, an odd number; or 0', parseMembers)
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'wait for it so long; it goes on all the same',
+          'how long to wait; the operation continues after the timeout',
           900_000,
         ),
       ),
@@ -47,7 +47,7 @@ function outcomeOf(cluster: MysqlCluster, replicas: number): string | null {
   const stalled = conditionOf(cluster, 'Stalled');
   if (stalled?.status === 'True')
     throw new NotDoneError(
-      `spec.replicas is ${replicas} now, and it does not get further: ${stalled.message}`,
+      `spec.replicas is now ${replicas}, but the cluster is stalled: ${stalled.message}`,
     );
   const ready = conditionOf(cluster, 'Ready');
   if (ready === null) return null;

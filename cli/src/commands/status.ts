@@ -28,14 +28,14 @@ const WATCH_EVERY_MS = 1_000;
 export function statusCommand(context: Context): Command {
   return withKubeOptions(
     new Command('status')
-      .description('show clusters, their members, what is not well and what to do about it')
-      .argument('[name]', 'one cluster only')
+      .description('Show clusters, their members, and any problems with suggested actions')
+      .argument('[name]', 'limit to one cluster')
       .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
-      .option('-w, --watch', 'go on showing it')
-      .option('-A, --all-namespaces', 'of a Kubernetes cluster: all that there are'),
+      .option('-w, --watch', 'keep the display updated')
+      .option('-A, --all-namespaces', 'list clusters in all namespaces (Kubernetes only)'),
   ).action(async (name: string | undefined, options: KubeStatusOptions) => {
     if (name !== undefined && options.allNamespaces === true)
-      throw new UsageError('A name and -A do not go together: name its namespace with -n');
+      throw new UsageError('A name cannot be combined with -A: select its namespace with -n');
     if (isKube(context, options)) return await kubeStatus(context, name, options);
     const layout = layoutOf(context, options);
     if (name !== undefined) await requireCluster(layout, name);
@@ -61,7 +61,7 @@ async function showOnce(
     throw new NotFoundError(`Nothing is running on ${layout.root}: start it with "radondb up"`);
   }
   terminal.err(
-    `Nothing is running on ${layout.root}: start it with "radondb up". This is how it was last seen:\n`,
+    `Nothing is running on ${layout.root}: start it with "radondb up". Last known status:\n`,
   );
   terminal.out(render(last, format, terminal, false));
   throw new ExitError(EXIT.notFound);

@@ -18,13 +18,15 @@ const GRACE_MS = 50_000;
 export function switchoverCommand(context: Context): Command {
   return withKubeOptions(
     new Command('switchover')
-      .description('move the primary, planned: writes pause for a moment and none is lost')
-      .argument('<name>', 'the cluster')
-      .option('--to <member>', 'the member to become primary (default: the best one)')
+      .description(
+        'Move the primary role to another member; writes pause briefly and none are lost',
+      )
+      .argument('<name>', 'name of the cluster')
+      .option('--to <member>', 'member to promote (default: the best candidate)')
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'give it up and take it back after this long',
+          'cancel the switchover if it takes longer than this',
           10_000,
         ),
       ),
@@ -52,5 +54,5 @@ async function byAgent(context: Context, name: string, options: Options): Promis
   const client = await requireBox(layout);
   const order = { to: options.to ?? null, timeoutMs: options.timeout };
   const { from, to, epoch, writesShutMs } = await client.switchover(name, order);
-  return `${from} → ${to}, epoch ${epoch}, writes were shut for ${Math.round(writesShutMs)} ms`;
+  return `${from} → ${to}, epoch ${epoch}, writes were paused for ${Math.round(writesShutMs)} ms`;
 }

@@ -24,20 +24,17 @@ interface Options extends DataOption {
 
 export function upCommand(context: Context): Command {
   return new Command('up')
-    .description('start the clusters of a file on this machine, or go on with them')
-    .option('-f, --file <file>', 'clusters in YAML', SAMPLE)
-    .option('-d, --detach', 'go on in the background; return when everything is Ready')
+    .description('Start or resume clusters on this machine')
+    .option('-f, --file <file>', 'YAML file with the clusters', SAMPLE)
+    .option('-d, --detach', 'run in the background and return when every cluster is Ready')
     .addOption(
       durationOption(
         '--timeout <duration>',
-        'say why when it is not Ready after this long (with --detach: exit 1)',
+        'report the cause if a cluster is not Ready by then (with --detach: exit 1)',
         300_000,
       ),
     )
-    .option(
-      '--kube',
-      'use a real etcd and kube-apiserver of this machine in place of the small Kubernetes API',
-    )
+    .option('--kube', 'use a real etcd and kube-apiserver instead of the built-in API server')
     .addOption(new Option('--daemon').hideHelp())
     .action(async (options: Options) => {
       const code =
@@ -54,7 +51,7 @@ async function up(context: Context, options: Options): Promise<number> {
   const footer =
     options.detach === true
       ? 'Starting… Ctrl-C stops it'
-      : 'Ctrl-C stops everything; the data stays';
+      : 'Ctrl-C stops everything and keeps the data';
   const reporter = context.terminal.isTty
     ? liveReporter(context, layout, footer)
     : plainReporter(context, layout);

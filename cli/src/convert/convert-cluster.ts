@@ -99,7 +99,7 @@ function resourcesOf(old: OldObject, path: string): Plain {
     if (isLow)
       old.note(
         `${path}.${part}.memory`,
-        `was ${String(asked)}; became ${LEAST_MEMORY}: MySQL ${SERIES} and its agent do not start with less`,
+        `was ${String(asked)}; became ${LEAST_MEMORY}, the minimum for MySQL ${SERIES} and its agent`,
       );
     kept[part] = without({ cpu, memory });
     for (const key of Object.keys(others))
@@ -147,7 +147,7 @@ function noteVersion(old: OldObject): void {
   const version = old.text('mysqlVersion') ?? '5.7';
   old.note(
     'mysqlVersion',
-    `was ${version}; a new cluster runs ${SERIES}, and spec.mysql.version: "8.4" chooses the series that is nearer. Its data comes by a dump: volumes of RadonDB are not taken over, so give it another name, or another namespace, while both run`,
+    `was ${version}; a new cluster runs ${SERIES}, or set spec.mysql.version: "8.4" for the closer series. Move the data with a dump, because RadonDB volumes are not reused. While both clusters run, use another name or namespace`,
   );
 }
 
@@ -157,7 +157,7 @@ function noteService(old: OldObject): void {
   if (type === undefined && port === undefined) return;
   old.note(
     'service',
-    `was never read by RadonDB; spec.routing.service.type: ${type ?? 'NodePort'} does it here, for the ports that Kubernetes chooses`,
+    `was ignored by RadonDB; use spec.routing.service.type: ${type ?? 'NodePort'}, with ports chosen by Kubernetes`,
   );
 }
 
@@ -168,7 +168,7 @@ function databaseOf(old: OldObject, cluster: string, where: Plain): readonly Pla
   if (RESERVED_SCHEMAS.some((it) => it === schema.toLowerCase())) {
     old.note(
       field,
-      `${schema} is a name of the operator's own: choose another one, and declare it as a MysqlDatabase`,
+      `${schema} is reserved by the operator: choose another name, and declare it as a MysqlDatabase`,
     );
     return [];
   }
@@ -192,12 +192,12 @@ function userOf(old: OldObject, path: string, cluster: string, where: Plain): re
   ) {
     old.note(
       path,
-      `${user} is a name of the operator's own. Applications log in as "app" (kubectl radondb credentials ${cluster}), or with accounts that are declared as MysqlUser`,
+      `${user} is reserved by the operator. Applications log in as "app" (kubectl radondb credentials ${cluster}), or with accounts that are declared as MysqlUser`,
     );
     if (hadPassword)
       old.note(
         'mysqlOpts.password',
-        'passwords do not belong into manifests: it was left out, and "app" has a generated one',
+        'passwords do not belong in manifests: it was left out, and "app" has a generated one',
       );
     return [];
   }
@@ -210,7 +210,7 @@ function userOf(old: OldObject, path: string, cluster: string, where: Plain): re
   if (hadPassword)
     old.note(
       'mysqlOpts.password',
-      'passwords do not belong into manifests: it was left out; put it into that Secret',
+      'passwords do not belong in manifests: it was left out; put it in that Secret',
     );
   return [
     {

@@ -15,7 +15,7 @@ export function convertUser(old: OldObject): readonly Plain[] {
   if (isElsewhere)
     old.note(
       'userOwner.nameSpace',
-      `the cluster has to let accounts of other namespaces in: spec.accounts of the MysqlCluster ${cluster} in ${clusterNamespace}`,
+      `the cluster must allow accounts from other namespaces: set spec.accounts of the MysqlCluster ${cluster} in ${clusterNamespace}`,
     );
   const key = old.text('secretSelector.secretKey');
   const hosts = hostsOf(old);
@@ -49,13 +49,13 @@ function hostsOf(old: OldObject): readonly string[] {
   for (const host of hosts.filter((it) => !good.includes(it)))
     old.note(
       'hosts',
-      `${JSON.stringify(host)} was left out: hosts are addresses, patterns of addresses or networks; names are not looked up, and "localhost" is no place that clients come from`,
+      `${JSON.stringify(host)} was left out: hosts must be addresses, address patterns or networks; host names are not resolved, and clients never connect from "localhost"`,
     );
   if (given === undefined || good.length > 0) return [...new Set(good)];
   // Left out, hosts would be everybody's.
   old.note(
     'hosts',
-    'none is left: the account has 127.0.0.1, so that nobody can log in from elsewhere; write the addresses that its clients come from',
+    'no valid host remains, so the account is limited to 127.0.0.1; add the addresses of its clients',
   );
   return ['127.0.0.1'];
 }
@@ -78,7 +78,7 @@ function grantsOf(old: OldObject): readonly Plain[] {
     if (schema === '*' && allowed.includes('ALL'))
       old.note(
         `permissions[${index}]`,
-        'ALL on * is everything that schemas can have, in all of them but the server’s own; it is no administrator',
+        'ALL on * grants all schema-level privileges except on system schemas; it grants no administrative privileges',
       );
     const option = withGrantOption ? { withGrantOption } : {};
     const list = Array.isArray(tables) ? tables.map(String) : ['*'];

@@ -44,17 +44,17 @@ function convertOne(value: unknown): Converted {
   const from = old.label;
   const converter = CONVERTERS[old.kind];
   if (!old.apiVersion.startsWith(`${OLD_GROUP}/`) || converter === undefined) {
-    const message = `${old.apiVersion || 'no apiVersion'} is not of ${OLD_GROUP}: it was left out; apply it as it is if it is still wanted`;
+    const message = `${old.apiVersion || 'no apiVersion'} does not belong to ${OLD_GROUP}: it was left out; apply it unchanged if you still need it`;
     return { from, objects: [], notes: [{ field: '', message }] };
   }
   if (old.version !== 'v1alpha1' && old.version !== 'v1beta1') {
-    const message = `${old.apiVersion} is no version that is known: v1alpha1 and v1beta1 are`;
+    const message = `${old.apiVersion} is not a known version: only v1alpha1 and v1beta1 are supported`;
     return { from, objects: [], notes: [{ field: '', message }] };
   }
   const objects = converter(old);
   for (const { path, value: given } of old.left()) {
     const why = whyLeftBehind(path);
-    const unknown = `is no field of RadonDB's ${old.kind} ${old.version} that is known: is it misspelt?`;
+    const unknown = `is not a known field of RadonDB's ${old.kind} ${old.version}: check the spelling`;
     old.note(path, why === null ? unknown : `${show(path, given)}${why}`);
   }
   for (const object of objects)

@@ -1,12 +1,11 @@
 /** What RadonDB's clusters have and ours have not (yet): why, and what to do instead. Keys are the first words of a field's path, the longest one counts. */
 const BACKUPS =
-  'this version makes no backups and restores none: keep backing up by your own means until it does (docs/roadmap.md)';
+  'this version has no built-in backup or restore: keep your own backups (docs/limitations.md)';
 const MOVE =
   'data is not taken over from another server by this version: make the new cluster, and load a dump into it';
 const IMAGES =
   'this operator brings its own agent in place of sidecars; spec.mysql.image names the image of MySQL';
-const ELECTION =
-  'Xenon is gone: members elect among themselves within about a second, and there is nothing to set';
+const ELECTION = 'Xenon is not used: the agents elect the primary and need no configuration';
 const LOGS =
   'logs go to standard output, as kubectl logs and "kubectl radondb logs" show them; there are no sidecars that tail files';
 const ROOT =
@@ -16,8 +15,9 @@ const METRICS = 'every member serves metrics on port 9104 (/metrics) without an 
 const LEFT_BEHIND: Readonly<Record<string, string>> = Object.freeze({
   readonlys:
     'readers follow the primary, are placed as the other members are, and are read from through the Service NAME-replicas',
-  lag: 'spec.ha.maxLag says from when on a replica is not read from',
-  minAvailable: 'the operator sees to it that at most one member is away at a time',
+  lag: 'spec.ha.maxLag sets the lag at which a replica stops serving reads',
+  minAvailable:
+    'the operator manages the PodDisruptionBudget and allows at most one unavailable member',
   'mysqlOpts.image': IMAGES,
   'mysqlOpts.rootPassword': ROOT,
   'mysqlOpts.rootHost': ROOT,
@@ -31,16 +31,15 @@ const LEFT_BEHIND: Readonly<Record<string, string>> = Object.freeze({
   'xenonOpts.resources':
     'the agent runs in the container of MySQL and needs about 128Mi of its memory',
   'xenonOpts.enableAutoRebuild':
-    'a member that cannot go on with its data is rebuilt by itself; what it had alone is saved first',
+    'a member with unusable data is rebuilt automatically; transactions that only it had are saved first',
   enableAutoRebuild:
-    'a member that cannot go on with its data is rebuilt by itself; what it had alone is saved first',
+    'a member with unusable data is rebuilt automatically; transactions that only it had are saved first',
   metricsOpts: METRICS,
   monitoringSpec: METRICS,
   'podPolicy.imagePullPolicy':
-    'the default of Kubernetes holds: Always for :latest, else IfNotPresent',
-  imagePullPolicy: 'the default of Kubernetes holds: Always for :latest, else IfNotPresent',
-  'podPolicy.schedulerName':
-    'it cannot be set: say with affinity and topologySpreadConstraints what is wanted',
+    'the Kubernetes default applies: Always for :latest, otherwise IfNotPresent',
+  imagePullPolicy: 'the Kubernetes default applies: Always for :latest, otherwise IfNotPresent',
+  'podPolicy.schedulerName': 'it cannot be set: use affinity and topologySpreadConstraints instead',
   'podPolicy.extraResources': IMAGES,
   'podPolicy.sidecarImage': IMAGES,
   'podPolicy.busyboxImage': IMAGES,
@@ -65,10 +64,10 @@ const LEFT_BEHIND: Readonly<Record<string, string>> = Object.freeze({
   standby:
     'a cluster cannot follow another one in this version (RadonDB itself never used this field)',
   tlsSecretName:
-    'every connection can use TLS already: certificates are made and renewed by the operator, their authority is ca.crt in the Secret NAME-tls',
+    'TLS is always available: the operator issues and renews certificates, and the CA is ca.crt in the Secret NAME-tls',
   customTLSSecret:
-    'every connection can use TLS already: certificates are made and renewed by the operator, their authority is ca.crt in the Secret NAME-tls',
-  leaderAsfollower: 'NAME-replicas leads to replicas only; NAME-any leads to all members',
+    'TLS is always available: the operator issues and renews certificates, and the CA is ca.crt in the Secret NAME-tls',
+  leaderAsfollower: 'NAME-replicas selects only replicas; NAME-any selects all members',
   serverIDOffset:
     'server ids are derived from the identity of the cluster: no two clusters share one',
   'mysqlConfig.configMapName':

@@ -43,8 +43,8 @@ export function judgeAgents(
     const [there = '', name = ''] = it.split('/');
     return warning(
       CHECK,
-      `Members of ${it} run an agent of another version: an upgrade of the operator restarts no database.`,
-      `when it suits you: ${command} restart ${name} -n ${there}`,
+      `Members of ${it} run an agent of another version, because upgrading the operator does not restart databases.`,
+      `at a convenient time: ${command} restart ${name} -n ${there}`,
     );
   });
 }

@@ -11,7 +11,7 @@ export async function checkClusters(
   clusters: readonly MysqlCluster[],
 ): Promise<readonly Finding[]> {
   if (clusters.length === 0)
-    return [ok('clusters', 'There is no MysqlCluster here: manifests/samples has some.')];
+    return [ok('clusters', 'There is no MysqlCluster here: see manifests/samples for examples.')];
   return (await Promise.all(clusters.map((cluster) => checkCluster(access, cluster)))).flat();
 }
 
@@ -33,8 +33,8 @@ async function checkCluster(
     return [
       isReady
         ? ok(check, `Ready, ${cluster.status?.readyMembers} members.`)
-        : warning(check, 'Not Ready, and it does not say why.', show),
+        : warning(check, 'Not Ready, and no reason is reported.', show),
     ];
   const make = isReady ? warning : problem;
-  return complaints.map(({ what, todo }) => make(check, what, todo ?? `wait, or look: ${show}`));
+  return complaints.map(({ what, todo }) => make(check, what, todo ?? `wait, or run: ${show}`));
 }

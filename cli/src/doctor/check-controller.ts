@@ -24,7 +24,7 @@ export async function checkController(
   return [
     problem(
       CHECK,
-      `No controller has ever led in namespace ${namespace}: there is no Lease ${LEASE}.`,
+      `No controller has run in namespace ${namespace}: there is no Lease ${LEASE}.`,
       `kubectl apply -k manifests installs it; --operator-namespace names another namespace; ${look}`,
     ),
     ...pods,
@@ -37,9 +37,11 @@ export function judgeLease(lease: KubeObject, nowMs: number, look: string): Find
   const agoMs = nowMs - Date.parse(textOf(spec['renewTime']));
   const seconds = Number(spec['leaseDurationSeconds'] ?? 15);
   const ago = `${Math.max(0, Math.round(agoMs / 1_000))} s`;
-  if (holder === '') return problem(CHECK, `Nobody leads: the Lease ${LEASE} has no holder.`, look);
-  if (agoMs <= seconds * 1_000 + SKEW_MS) return ok(CHECK, `${holder} leads, renewed ${ago} ago.`);
-  const message = `${holder} has not renewed its Lease for ${ago}: no controller works. Databases go on and fail over all the same.`;
+  if (holder === '')
+    return problem(CHECK, `No controller is the leader: the Lease ${LEASE} has no holder.`, look);
+  if (agoMs <= seconds * 1_000 + SKEW_MS)
+    return ok(CHECK, `${holder} is the leader, renewed ${ago} ago.`);
+  const message = `${holder} has not renewed its Lease for ${ago}: no controller is active. Databases keep running and can still fail over.`;
   return problem(CHECK, message, look);
 }
 
@@ -51,7 +53,7 @@ async function troubles(access: KubeAccess, namespace: string): Promise<readonly
     .map((pod) => troubleOf(pod))
     .filter((it) => it !== null)
     .map(({ pod, reason, message }) => {
-      const text = `${pod} does not run: ${reason} ${message}`.trim();
+      const text = `${pod} is not running: ${reason} ${message}`.trim();
       return problem(CHECK, text, `kubectl describe pod -n ${namespace} ${pod}`);
     });
 }

@@ -10,7 +10,7 @@ import { clusterScoped, readObject } from './reading.ts';
 const CHECK = 'crds';
 const GROUP = 'apiextensions.k8s.io';
 const CRDS = clusterScoped(GROUP, 'customresourcedefinitions', 'CustomResourceDefinition');
-const APPLY = 'kubectl apply -k manifests/crds, of the release that the operator is of';
+const APPLY = 'kubectl apply -k manifests/crds, from the same release as the operator';
 
 export async function checkCrds(access: KubeAccess): Promise<readonly Finding[]> {
   const findings: Finding[] = [];
@@ -25,7 +25,7 @@ export async function checkCrds(access: KubeAccess): Promise<readonly Finding[]>
     if (finding !== null) findings.push(finding);
   }
   if (findings.length > 0) return findings;
-  return [ok(CHECK, `${KINDS.map(({ kind }) => kind).join(', ')}: installed, of this version.`)];
+  return [ok(CHECK, `${KINDS.map(({ kind }) => kind).join(', ')}: installed and up to date.`)];
 }
 
 /** @param wanted the CRD as this version has it */
@@ -49,7 +49,7 @@ export function judgeCrd(name: string, found: KubeObject, wanted: unknown): Find
   if (difference === null) return null;
   return warning(
     CHECK,
-    `The CRD ${name} is of another version than this command: they differ at ${difference}.`,
+    `The CRD ${name} does not match the version of this command: they differ at ${difference}.`,
     `${APPLY}; or use the command of the installed release`,
   );
 }

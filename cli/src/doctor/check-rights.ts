@@ -25,12 +25,12 @@ export async function checkRights(access: KubeAccess): Promise<readonly Finding[
     asked.set(what, answer);
     if (!(await answer)) lacking.set(what, (lacking.get(what) ?? new Set()).add(command));
   }
-  if (lacking.size === 0) return [ok(CHECK, 'You may use every command here.')];
+  if (lacking.size === 0) return [ok(CHECK, 'You have permission to use every command here.')];
   return [...lacking].map(([what, commands]) =>
     warning(
       CHECK,
-      `You may not ${what}, which is needed for ${[...commands].join(', ')}.`,
-      'ask whoever runs this Kubernetes cluster for it, if you want those (docs/reference/cli.md)',
+      `You do not have permission to ${what}, which is needed for ${[...commands].join(', ')}.`,
+      'ask your Kubernetes administrator for it if you need those commands (docs/reference/cli.md)',
     ),
   );
 }

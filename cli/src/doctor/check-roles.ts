@@ -10,7 +10,7 @@ const NAME = 'radondb-controller';
 const GROUP = 'rbac.authorization.k8s.io';
 const ROLES = clusterScoped(GROUP, 'clusterroles', 'ClusterRole');
 const BINDINGS = clusterScoped(GROUP, 'clusterrolebindings', 'ClusterRoleBinding');
-const APPLY = 'kubectl apply -k manifests: its roles and bindings are part of it';
+const APPLY = 'kubectl apply -k manifests, which includes the roles and bindings';
 
 /** What nothing goes without. */
 const NEEDED: readonly (readonly [group: string, resource: string, verb: string])[] = [
@@ -28,7 +28,7 @@ export async function checkRoles(access: KubeAccess): Promise<readonly Finding[]
   const binding = await readObject(access, CHECK, BINDINGS, { name: NAME });
   if (role.is === 'there' && binding.is !== 'missing') return [judgeRole(role.value)];
   const kind = role.is === 'missing' ? 'ClusterRole' : 'ClusterRoleBinding';
-  const todo = `${APPLY}. With the overlay "namespaced" there is a Role in each namespace instead, and all is well`;
+  const todo = `${APPLY}. With the overlay "namespaced" this is expected: each namespace has a Role instead`;
   return [warning(CHECK, `There is no ${kind} ${NAME}.`, todo)];
 }
 
@@ -36,8 +36,8 @@ export function judgeRole(role: KubeObject): Finding {
   const lacking = NEEDED.filter((right) => !grants(role, right)).map(
     ([group, resource, verb]) => `${verb} ${resource}${group === '' ? '' : `.${group}`}`,
   );
-  if (lacking.length === 0) return ok(CHECK, 'The controller has the rights that it needs.');
-  return problem(CHECK, `The controller may not ${lacking.join('; ')}.`, APPLY);
+  if (lacking.length === 0) return ok(CHECK, 'The controller has the permissions that it needs.');
+  return problem(CHECK, `The controller lacks permission to ${lacking.join('; ')}.`, APPLY);
 }
 
 function grants(

@@ -30,7 +30,7 @@ export async function checkStorage(
     ...(classes.is === 'there' ? judgeClasses(classes.value, clusters) : []),
   ];
   if (findings.length > 0) return findings;
-  return [ok(CHECK, 'Volumes can be made, and none is in trouble.')];
+  return [ok(CHECK, 'Volumes can be provisioned, and no claim has a problem.')];
 }
 
 function judgeClaim({ metadata, ...claim }: KubeObject): readonly Finding[] {
@@ -57,16 +57,16 @@ export function judgeClasses(
       continue;
     }
     const message = `${metadata.namespace}/${metadata.name}: its StorageClass ${wanted} does not exist.`;
-    const todo = `create it, or make the cluster anew with one that exists (there are: ${names})`;
+    const todo = `create it, or recreate the cluster with an existing class (available: ${names})`;
     findings.push(problem(CHECK, message, todo));
   }
   for (const name of used) {
     if (known.get(name)?.['allowVolumeExpansion'] === true || !known.has(name)) continue;
-    const todo = 'set allowVolumeExpansion: true on it, if its driver can do that';
+    const todo = 'set allowVolumeExpansion: true on it, if its driver supports expansion';
     findings.push(warning(CHECK, `Volumes of the StorageClass ${name} cannot grow.`, todo));
   }
   if (standard !== undefined) return findings;
   const message = 'There is no default StorageClass: a cluster that names none gets no volumes.';
-  const todo = `name one in spec.storage.storageClassName (there are: ${names}), or mark one as default`;
+  const todo = `set spec.storage.storageClassName (available: ${names}), or mark a class as default`;
   return [...findings, warning(CHECK, message, todo)];
 }

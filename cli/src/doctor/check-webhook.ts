@@ -30,12 +30,12 @@ export async function checkWebhook(access: KubeAccess): Promise<readonly Finding
     if (found.is === 'hidden') findings.push(found.finding);
     if (found.is === 'there') findings.push(...judgeBundle(found.value, Date.now()));
     if (found.is !== 'missing') continue;
-    const message = `There is no ${resource.kind} ${NAME}: the CRDs alone check specs.`;
+    const message = `There is no ${resource.kind} ${NAME}: specs are validated only by the CRDs.`;
     findings.push(warning(CHECK, message, APPLY));
   }
   const binding = await readObject(access, CHECK, BINDINGS, { name: POLICY });
   if (binding.is === 'missing') {
-    const message = `The policy ${POLICY} is not installed: only the webhook holds spec.deletionProtection.`;
+    const message = `The policy ${POLICY} is not installed: only the webhook enforces spec.deletionProtection.`;
     findings.push(warning(CHECK, message, APPLY));
   }
   return [...findings, await askIt(access)];
@@ -51,7 +51,7 @@ export function judgeBundle(configuration: KubeObject, nowMs: number): readonly 
       return [
         problem(
           CHECK,
-          `${of} has no caBundle: every write of our kinds is refused.`,
+          `${of} has no caBundle: all writes to radondb.com resources are rejected.`,
           `${IS_CONTROLLER_THERE}; with cert-manager look for the annotation cert-manager.io/inject-ca-from`,
         ),
       ];
@@ -60,14 +60,15 @@ export function judgeBundle(configuration: KubeObject, nowMs: number): readonly 
       return [
         problem(
           CHECK,
-          `${of}: its caBundle is no certificate.`,
-          `remove the field (kubectl edit ${kind.toLowerCase()} ${metadata.name}): the controller writes it anew`,
+          `${of}: its caBundle is not a valid certificate.`,
+          `remove the field (kubectl edit ${kind.toLowerCase()} ${metadata.name}): the controller writes it again`,
         ),
       ];
     const end = new Date(endMs).toISOString();
-    if (endMs < nowMs) return [problem(CHECK, `${of}: its CA ended ${end}.`, IS_CONTROLLER_THERE)];
+    if (endMs < nowMs)
+      return [problem(CHECK, `${of}: its CA expired ${end}.`, IS_CONTROLLER_THERE)];
     if (endMs - nowMs > SOON_MS) return [];
-    const message = `${of}: its CA ends ${end}, and should have been renewed by now.`;
+    const message = `${of}: its CA expires ${end}, and should have been renewed by now.`;
     return [warning(CHECK, message, IS_CONTROLLER_THERE)];
   });
 }
@@ -99,25 +100,25 @@ async function askIt(access: KubeAccess): Promise<Finding> {
   }
   return warning(
     CHECK,
-    'The webhook is not asked: a spec that it refuses was let in (as a dry run).',
+    'The webhook is not called: an invalid spec was accepted in a dry run.',
     `kubectl get validatingwebhookconfiguration ${NAME}; without a webhook a bad spec shows as the condition Stalled`,
   );
 }
 
 export function judgeRefusal(error: ApiError): Finding {
   if (error.message.includes('sync_binlog'))
-    return ok(CHECK, 'It is asked and answers (dry run of a bad spec); its CA is valid.');
+    return ok(CHECK, 'The webhook rejected an invalid spec in a dry run, and its CA is valid.');
   if (error.code === 403)
     return warning(
       CHECK,
-      'You may not create MysqlClusters here, not even as a dry run: whether the webhook answers was not checked.',
-      'ask for the rights of "doctor" (docs/reference/cli.md), or name another namespace with -n',
+      'You do not have permission to create MysqlClusters here, even as a dry run, so the webhook was not checked.',
+      'request the permissions for "doctor" (docs/reference/cli.md), or select another namespace with -n',
     );
   if (error.code >= 500)
     return problem(
       CHECK,
-      `The API server does not reach the webhook, so every write of our kinds is refused: ${error.message}`,
+      `The API server cannot reach the webhook, so all writes to radondb.com resources are rejected: ${error.message}`,
       'kubectl get pods,endpointslices -A -l app.kubernetes.io/name=radondb-webhook; then the logs of those pods',
     );
-  return warning(CHECK, `It could not be asked: ${error.message}`, 'see the check crds');
+  return warning(CHECK, `The webhook could not be checked: ${error.message}`, 'see the check crds');
 }

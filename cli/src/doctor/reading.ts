@@ -38,9 +38,9 @@ async function reading<T>(
   } catch (error) {
     if (isNotFound(error)) return { is: 'missing' };
     if (!(error instanceof ApiError) || error.code !== 403) throw error;
-    const message = `You may not read ${what}: this was not checked.`;
+    const message = `You do not have permission to read ${what}, so this was not checked.`;
     const todo =
-      'ask for the rights of "doctor" (docs/reference/cli.md), or let somebody run it who has them';
+      'request the permissions for "doctor" (docs/reference/cli.md), or ask an administrator to run it';
     return { is: 'hidden', finding: warning(check, message, todo) };
   }
 }

@@ -55,8 +55,8 @@ export async function changeSpec(
     }
     if (performance.now() - begin > waitMs) {
       const why = isSeen
-        ? `It goes on: follow it with ${access.command} status ${name}${access.place}`
-        : `The controller has not looked at the new spec: ${access.command} doctor${access.place}`;
+        ? `The change continues: follow it with ${access.command} status ${name}${access.place}`
+        : `The controller has not reconciled the new spec: ${access.command} doctor${access.place}`;
       throw new NotDoneError(`${name}: not done after ${waitMs / 1_000} s. ${why}`);
     }
     await sleep(LOOK_EVERY_MS);

@@ -47,7 +47,7 @@ async function notFound(access: KubeAccess, name: string, error: unknown): Promi
     all === null
       ? ''
       : all.length === 0
-        ? ': there is none in that namespace (-n names another, status -A shows all)'
-        : `: there are ${all.map((it) => it.metadata.name).join(', ')}`;
+        ? ': the namespace has no clusters (use -n for another namespace, or status -A)'
+        : `: found ${all.map((it) => it.metadata.name).join(', ')}`;
   return new NotFoundError(`There is no MysqlCluster ${name} in namespace ${namespace}${there}`);
 }

@@ -55,7 +55,7 @@ export async function connectKube(
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
     throw new ConnectionError(
-      `${why}. Name another one with --kubeconfig and --context (kubectl config get-contexts lists them)`,
+      `${why}. Select another one with --kubeconfig and --context (see kubectl config get-contexts)`,
       { cause: error },
     );
   }
@@ -119,6 +119,6 @@ function sourceOf({ env }: Context, options: KubeOptions): KubeconfigSource {
   if (files.length > 1) return { kind: 'files', paths: files, ...more };
   if (env['KUBERNETES_SERVICE_HOST'] !== undefined) return { kind: 'in-cluster' };
   throw new ConnectionError(
-    `There is no kubeconfig: neither --kubeconfig nor KUBECONFIG names one, and ${home} does not exist. Without "kubectl", radondb works with the clusters of this machine`,
+    `There is no kubeconfig: neither --kubeconfig nor KUBECONFIG is set, and ${home} does not exist. For local clusters, run radondb without kubectl`,
   );
 }

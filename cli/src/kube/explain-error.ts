@@ -20,16 +20,18 @@ export function explainKubeError(error: unknown): unknown {
   if (!(error instanceof ApiError)) return error;
   if (error.code === 401) {
     return new ConnectionError(
-      'The API server does not know who you are: the credentials of this kubeconfig are not (or no longer) valid. Log in again, or choose another --context',
+      'Authentication failed: the API server rejected the credentials of this kubeconfig. Log in again, or choose another --context',
       { cause: error },
     );
   }
   if (error.code === 403) {
-    return new ForbiddenError(`${error.message}. Ask for that right: ${RIGHTS}`, { cause: error });
+    return new ForbiddenError(`${error.message}. Request that permission: ${RIGHTS}`, {
+      cause: error,
+    });
   }
   if (isNotFound(error) && error.details.name === undefined) {
     return new NotFoundError(
-      'This Kubernetes cluster does not know MysqlClusters of radondb.com/v1: its CRDs are not installed (kubectl apply -k manifests), or it is the wrong cluster (kubectl config current-context)',
+      'This Kubernetes cluster has no MysqlCluster resource of radondb.com/v1: the CRDs are not installed (kubectl apply -k manifests), or it is the wrong cluster (kubectl config current-context)',
     );
   }
   return error;

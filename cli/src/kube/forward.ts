@@ -75,9 +75,9 @@ function explain(error: unknown, { pod, port }: ForwardTarget): string {
   const event = error as { readonly message?: unknown };
   const why = typeof event?.message === 'string' ? event.message : messageOf(error);
   const right = why.includes('403')
-    ? '. It needs the rights get and create of pods/portforward (docs/reference/cli.md)'
+    ? '. It requires get and create permissions on pods/portforward (docs/reference/cli.md)'
     : why.includes('404')
-      ? '. This API server or pod has no port-forward (that of npm start has none: use "radondb mysql" without --kubeconfig)'
+      ? '. This API server or pod does not support port-forward (for a local cluster, run "radondb mysql" without --kubeconfig)'
       : '';
   return `Port ${port} of pod ${pod} cannot be reached through the API server: ${why}${right}`;
 }

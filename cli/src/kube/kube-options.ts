@@ -16,15 +16,11 @@ export function withKubeOptions(
   namespaceFlag = '-n, --namespace <name>',
 ): Command {
   return command
-    .option('--kubeconfig <file>', 'a Kubernetes cluster instead of this machine')
-    .option('--context <name>', 'of that kubeconfig, or of KUBECONFIG and ~/.kube/config')
-    .option(namespaceFlag, 'of the MysqlCluster (default: the one of the context)')
+    .option('--kubeconfig <file>', 'use a Kubernetes cluster instead of this machine')
+    .option('--context <name>', 'kubeconfig context to use')
+    .option(namespaceFlag, 'namespace of the MysqlCluster (default: from the context)')
     .addOption(
-      durationOption(
-        '--request-timeout <duration>',
-        'give up a single request after this long',
-        10_000,
-      ),
+      durationOption('--request-timeout <duration>', 'timeout for a single API request', 10_000),
     );
 }
 

@@ -20,7 +20,7 @@ export async function kubeLogin(
       if (!isNotFound(error)) throw error;
       await getCluster(access, name);
       throw new NotFoundError(
-        `The Secret ${secretName} does not exist yet: the controller makes it with the cluster. See ${command} status ${name}${place}`,
+        `The Secret ${secretName} does not exist yet: the controller creates it with the cluster. See ${command} status ${name}${place}`,
       );
     });
   const data = (secret['data'] ?? {}) as Readonly<Record<string, string>>;
@@ -28,7 +28,7 @@ export async function kubeLogin(
   const [user, password] = [text('username'), text('password')];
   if (user === '' || password === '')
     throw new NotFoundError(
-      `The Secret ${secretName} has no username or no password: somebody has changed it. The annotation radondb.com/rotate-credentials of the MysqlCluster makes a new password`,
+      `The Secret ${secretName} has no username or no password, so it was modified. Set the annotation radondb.com/rotate-credentials on the MysqlCluster to generate a new password`,
     );
   return {
     ...{ user, password, caFile: null },

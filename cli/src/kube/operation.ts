@@ -83,8 +83,8 @@ export async function annotate(
 function whyNotTakenUp({ command, place }: KubeAccess, { status }: MysqlCluster): string {
   const running = status?.operations?.find(({ state }) => state === 'Running');
   return running === undefined
-    ? `the controller has not taken it up yet. Is it running? ${command} doctor${place}`
-    : `it waits for another operation: ${running.operation} ${running.id}: ${running.message}`;
+    ? `the controller has not started the operation yet. Is it running? ${command} doctor${place}`
+    : `waiting for another operation: ${running.operation} ${running.id}: ${running.message}`;
 }
 
 function recordOf(
@@ -126,9 +126,9 @@ function tooLate(
   const seconds = waitMs / 1_000;
   return record === null
     ? new NotDoneError(
-        `${name}: nobody has taken it up within ${seconds} s, and it is carried out as soon as the controller works again. See ${command} doctor${place}; to withdraw it: kubectl annotate myc ${name} ${annotation}-${kubectlPlace}`,
+        `${name}: the operation was not started within ${seconds} s, and will run as soon as the controller is active again. See ${command} doctor${place}; to withdraw it: kubectl annotate myc ${name} ${annotation}-${kubectlPlace}`,
       )
     : new NotDoneError(
-        `${name}: not done after ${seconds} s, and it goes on: ${record.message} Follow it with ${command} status ${name}${place}`,
+        `${name}: still running after ${seconds} s: ${record.message} Follow it with ${command} status ${name}${place}`,
       );
 }

@@ -24,7 +24,7 @@ export function patientLook(
         return cluster;
       } catch (error) {
         if (!isPassing(error) || performance.now() > end) throw error;
-        if (!isAway) terminal.err(`${name}: the API server is away, and the wait goes on\n`);
+        if (!isAway) terminal.err(`${name}: the API server is unreachable; still waiting\n`);
         isAway = true;
         await sleep(AGAIN_AFTER_MS);
       }

@@ -20,9 +20,9 @@ export function requireSuccessor(
   const fenced = voters.find((it) => declared.includes(it));
   const todo =
     fenced === undefined
-      ? 'To do it all the same, give --force'
-      : `Let ${fenced} go first (${command} unfence ${name} ${fenced}${place}), or give --force`;
+      ? 'To fence it anyway, pass --force'
+      : `Unfence ${fenced} first (${command} unfence ${name} ${fenced}${place}), or pass --force`;
   throw new NotDoneError(
-    `${name}: ${member} was not fenced: nobody could take over from ${left}, and when that fails nothing is written until it is back. ${todo}`,
+    `${name}: ${member} was not fenced: no member could replace ${left}, so its failure would stop writes until it returns. ${todo}`,
   );
 }

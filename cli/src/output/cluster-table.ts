@@ -37,13 +37,13 @@ function summary(view: ClusterView, terminal: Terminal, isRunning: boolean): str
 
 export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
   if (!isTrue(cluster, 'Available') && !isTrue(cluster, 'Ready'))
-    return terminal.paint('red', 'does not take writes');
+    return terminal.paint('red', 'does not accept writes');
   const has = (reason: string): boolean =>
     cluster.status?.conditions?.some((it) => it.reason === reason) === true;
   if (has(CONDITION_REASONS.applierStopped))
     return terminal.paint('red', 'takes writes, replication has stopped');
   if (!isTrue(cluster, 'Ready'))
-    return terminal.paint('yellow', 'takes writes, not all members are ready');
+    return terminal.paint('yellow', 'accepts writes, not all members are ready');
   return has(CONDITION_REASONS.replicaLagging)
     ? terminal.paint('yellow', 'Ready, replication lag exceeds maxLag')
     : terminal.paint('green', 'Ready');
@@ -99,7 +99,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
 
 function countdownOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
   if (status?.quorumLoss === undefined) return [];
-  const text = `no majority since ${status.quorumLoss.since}: it is given up after spec.ha.quorumLossTimeout, and acknowledged writes may be lost`;
+  const text = `no majority since ${status.quorumLoss.since}: a recovery starts after spec.ha.quorumLossTimeout, and acknowledged writes may be lost`;
   return [`  ${terminal.paint('red', text)}`];
 }
 

@@ -54,7 +54,7 @@ function whyLines(
   terminal: Terminal,
 ): readonly string[] {
   if (complaints.length === 0) return [];
-  const head = isTrue(cluster, 'Ready') ? 'To know:' : 'Why it is not ready:';
+  const head = isTrue(cluster, 'Ready') ? 'Warnings:' : 'Why it is not ready:';
   return [
     terminal.paint('yellow', head),
     ...complaints.flatMap(({ what, todo }) => [

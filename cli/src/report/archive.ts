@@ -19,9 +19,9 @@ export async function writeArchive(
   const out = await open(path, 'wx', 0o600).catch((error: unknown) => {
     const code = systemCode(error);
     if (code === 'EEXIST')
-      throw new UsageError(`${path} exists: name another file with --file`, { cause: error });
+      throw new UsageError(`${path} exists: choose another file with --file`, { cause: error });
     if (code === null) throw error;
-    throw new UsageError(`${path} cannot be written (${code}): name another file with --file`, {
+    throw new UsageError(`${path} cannot be written (${code}): choose another file with --file`, {
       cause: error,
     });
   });

@@ -27,7 +27,7 @@ export function whyNotReady(
   return [
     ...notSeen(cluster, words, nowMs),
     ...around.pods.map(({ pod, reason, message }) => ({
-      what: `${pod} does not run: ${reason}${message === '' ? '' : `: ${message}`}`,
+      what: `${pod} is not running: ${reason}${message === '' ? '' : `: ${message}`}`,
       todo: TODO_OF_POD[reason] ?? `kubectl describe pod ${pod}${words.place}`,
     })),
     ...fromConditions(cluster, words),
@@ -44,7 +44,7 @@ const TODO_OF_POD: Readonly<Record<string, string>> = Object.freeze({
   ImagePullBackOff: 'check spec.mysql.image, and whether the nodes may pull it',
   InvalidImageName: 'correct spec.mysql.image',
   Unschedulable:
-    'no node fits: look at spec.mysql.resources, spec.pod and the storage class, or add nodes',
+    'the pod cannot be scheduled: check spec.mysql.resources, spec.pod and the storage class, or add nodes',
 });
 
 function notSeen(
@@ -55,7 +55,7 @@ function notSeen(
   const todo = `is the controller running? ${command} doctor${place}`;
   const ageMs = nowMs - Date.parse(metadata.creationTimestamp ?? '');
   if (status?.conditions === undefined || status.conditions.length === 0) {
-    const what = 'The controller has not looked at it yet.';
+    const what = 'The controller has not reconciled it yet.';
     return [{ what, todo: ageMs > SEEN_WITHIN_MS ? todo : null }];
   }
   const { generation = 0 } = metadata;
@@ -63,7 +63,7 @@ function notSeen(
   if (observedGeneration >= generation) return [];
   return [
     {
-      what: `The spec has changed since the controller looked at it (generation ${generation}, seen ${observedGeneration}).`,
+      what: `The spec has changed since the controller last reconciled it (generation ${generation}, observed ${observedGeneration}).`,
       todo,
     },
   ];
@@ -114,7 +114,7 @@ function todoOf(reason: string, name: string, { command, place }: Words): string
     case 'ErrantTransactions':
       return logs;
     case 'ReplicationError':
-      return `${logs}; if it lasts: ${command} rebuild ${name} MEMBER${place}`;
+      return `${logs}; if this persists: ${command} rebuild ${name} MEMBER${place}`;
     case 'TooFewMembers':
       return `${command} scale ${name} 3${place}`;
     default:

@@ -52,14 +52,14 @@ export async function startDetached(context: Context, options: DetachOptions): P
       context.terminal.err(`${outcome.message}\n`);
       throw new ExitError(outcome.exitCode);
     case 'ended':
-      context.terminal.err(`The box ended (${outcome.how}). ${log}\n`);
+      context.terminal.err(`The local runtime exited (${outcome.how}). ${log}\n`);
       return EXIT.failed;
     case 'late':
       for (const line of await mysqldErrors(layout, outcome.views)) {
         context.terminal.err(`${line}\n`);
       }
       context.terminal.err(
-        `Not Ready after ${options.timeoutMs / 1_000} s; it goes on trying in the background:\n` +
+        `Not Ready after ${options.timeoutMs / 1_000} s; startup continues in the background:\n` +
           `${outcome.reasons.map((it) => `  ${it}\n`).join('')}${log}\n`,
       );
       return EXIT.failed;

@@ -57,7 +57,9 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     if (isReady || abort.signal.aborted) return;
     const reasons = [...failures.told(), ...views.flatMap(reasonsNotReady), ...errors];
     if (views.length < clusters.length)
-      reasons.push(`the controller has not made everything yet: see ${layout.controlPlaneLog}`);
+      reasons.push(
+        `the controller has not created all resources yet: see ${layout.controlPlaneLog}`,
+      );
     reporter.note(`Not Ready after ${options.timeoutMs / 1_000} s:\n  ${reasons.join('\n  ')}`);
   };
   const late = setTimeout(() => void sayLate(), options.timeoutMs);
@@ -79,7 +81,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     show.call();
     await stopped;
     await box.stop();
-    reporter.note('Stopped. The data stays: "radondb up" goes on with it.');
+    reporter.note('Stopped. The data is kept: "radondb up" starts it again.');
     return isReady ? EXIT.ok : EXIT.interrupted;
   } catch (error) {
     if (abort.signal.aborted) return EXIT.interrupted;

@@ -81,7 +81,7 @@ describe('convert of RadonDB manifests', () => {
     const { out, err } = await runCli(['convert', '-f', file]);
     for (const secret of ['Sup3rSecret!', 'topsecret'])
       assert.ok(!out.includes(secret) && !err.includes(secret), secret);
-    assert.match(err, /spec\.mysqlOpts\.password: passwords do not belong into manifests/);
+    assert.match(err, /spec\.mysqlOpts\.password: passwords do not belong in manifests/);
   });
 
   it('tells of every single field that it leaves behind', () => {
@@ -109,7 +109,10 @@ describe('convert of RadonDB manifests', () => {
       ...['mysqlOpts.mysqlConf.sync_binlog', 'colours.of.the'],
     ])
       assert.ok(notes.includes(`spec.${field}: `), `nothing about ${field} in\n${notes}`);
-    assert.match(notes, /colours\.of\.the: is no field of RadonDB's MysqlCluster v1alpha1/);
+    assert.match(
+      notes,
+      /colours\.of\.the: is not a known field of RadonDB's MysqlCluster v1alpha1/,
+    );
   });
 
   it('makes read-only members readers, and keeps the lag that is allowed', () => {
@@ -150,7 +153,7 @@ describe('convert of RadonDB manifests', () => {
     assert.deepEqual(hostsOf('billing.corp.example', '10.0.%'), ['10.0.%']);
     assert.deepEqual(hostsOf(), ['127.0.0.1']);
     const user = old('MysqlUser', { user: 'a', hosts: ['billing.corp.example'] });
-    assert.match(notesOf(user), /nobody can log in .*write the addresses/);
+    assert.match(notesOf(user), /limited to 127\.0\.0\.1; add the addresses/);
     const [anywhere] = objectsOf(old('MysqlUser', { user: 'a' }));
     assert.ok(!('hosts' in (anywhere as { spec: object }).spec));
   });
@@ -206,6 +209,6 @@ describe('convert of RadonDB manifests', () => {
     writeFileSync(file, 'kind: Pod');
     const { code, err } = await runCli(['convert', '-f', file]);
     assert.equal(code, 2);
-    assert.match(err, /nothing in it becomes a MysqlCluster/);
+    assert.match(err, /found nothing that converts to a MysqlCluster/);
   });
 });

@@ -30,7 +30,7 @@ describe('doctor', () => {
       judgeAgents(operator, members, 'kubectl radondb').map(words);
     const old = [member('b', 'agent:1'), member('b', 'agent:1'), member('a', 'agent:2')];
     assert.deepEqual(judge(...old), [
-      'warning: Members of shop/b run an agent of another version: an upgrade of the operator restarts no database. → when it suits you: kubectl radondb restart b -n shop',
+      'warning: Members of shop/b run an agent of another version, because upgrading the operator does not restart databases. → at a convenient time: kubectl radondb restart b -n shop',
     ]);
     assert.deepEqual(judge(member('a', 'agent:2')), [
       'ok: All members run the agent of this operator. → null',
@@ -58,7 +58,7 @@ describe('doctor', () => {
     ];
     assert.match(
       words(judgeCrd('x', older, wanted)),
-      /^warning: .*another version.*status\.operations.*→ kubectl apply/,
+      /^warning: .*does not match the version.*status\.operations.*→ kubectl apply/,
     );
     const gone = structuredClone(found);
     gone.spec.versions[0]!.served = false;
@@ -78,10 +78,13 @@ describe('doctor', () => {
       words(judgeBundle(configuration(), now)[0]),
       /^problem: .*no caBundle.*→ the controller/,
     );
-    assert.match(words(judgeBundle(configuration('bm8='), now)[0]), /^problem: .*no certificate/);
+    assert.match(
+      words(judgeBundle(configuration('bm8='), now)[0]),
+      /^problem: .*not a valid certificate/,
+    );
     assert.match(
       words(judgeBundle(configuration(bundle), now + 50 * 365 * 86_400_000)[0]),
-      /^problem: .*CA ended/,
+      /^problem: .*CA expired/,
     );
   });
 
@@ -96,7 +99,10 @@ describe('doctor', () => {
       words(refusal(500, 'failed calling webhook: connection refused')),
       /^problem: .*connection refused/,
     );
-    assert.match(words(refusal(403, 'forbidden')), /^warning: You may not create/);
+    assert.match(
+      words(refusal(403, 'forbidden')),
+      /^warning: You do not have permission to create/,
+    );
   });
 
   it('finds a controller that has stopped', () => {
@@ -106,15 +112,15 @@ describe('doctor', () => {
     });
     assert.match(
       words(judgeLease(lease('a', '2026-11-27T11:59:55Z'), NOW, 'look')),
-      /^ok: a leads/,
+      /^ok: a is the leader/,
     );
     assert.match(
       words(judgeLease(lease('a', '2026-11-27T11:50:00Z'), NOW, 'look')),
-      /^problem: .*600 s.*Databases go on.*→ look/,
+      /^problem: .*600 s.*Databases keep running.*→ look/,
     );
     assert.match(
       words(judgeLease(lease('', '2026-11-27T11:59:59Z'), NOW, 'look')),
-      /^problem: Nobody leads/,
+      /^problem: No controller is the leader/,
     );
   });
 

@@ -34,12 +34,12 @@ test('the last replica that could take over is fenced only by force', async (t) 
   const last = { voters: 3, fenced: 'demo-2', args: ['demo-1'] };
   const refused = await fence(t, last);
   assert.equal(refused.code, 1);
-  assert.match(refused.err, /nobody could take over from demo-0.*unfence demo demo-2.*--force/);
+  assert.match(refused.err, /no member could replace demo-0.*unfence demo demo-2.*--force/);
   const forced = await fence(t, { ...last, args: ['demo-1', '--force'] });
   assert.equal(forced.code, 0, forced.err);
   assert.equal((await fence(t, { voters: 2, args: ['demo-1'] })).code, 1);
   const primary = await fence(t, { voters: 2, args: ['demo-0'] });
-  assert.match(primary.err, /nobody could take over from demo-1/);
+  assert.match(primary.err, /no member could replace demo-1/);
 });
 
 test('what makes no difference to an election is fenced at once', async (t) => {

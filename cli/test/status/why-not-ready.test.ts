@@ -83,7 +83,7 @@ describe('why a cluster is not ready', () => {
     const creationTimestamp = '2026-11-27T11:59:50Z';
     assert.equal(
       say(aCluster(undefined, { creationTimestamp })),
-      'The controller has not looked at it yet.',
+      'The controller has not reconciled it yet.',
     );
     const older = { creationTimestamp: '2026-11-27T11:00:00Z' };
     assert.match(
@@ -93,7 +93,7 @@ describe('why a cluster is not ready', () => {
     const conditions = [condition('Ready', 'True', 'AllMembersReady', 'Fine.')];
     assert.match(
       say(aCluster({ conditions, observedGeneration: 1 })),
-      /generation 2, seen 1.*doctor/,
+      /generation 2, observed 1.*doctor/,
     );
   });
 
@@ -140,7 +140,7 @@ describe('why a cluster is not ready', () => {
     );
     assert.match(
       text,
-      /^demo-0 does not run: ImagePullBackOff: no such image → check spec\.mysql\.image/,
+      /^demo-0 is not running: ImagePullBackOff: no such image → check spec\.mysql\.image/,
     );
     assert.match(text, /11:00:00Z Pod demo-0: R: new\n.*10:00:00Z Pod demo-0: R: old$/);
   });

@@ -20,7 +20,7 @@ suite('a switchover that is asked for by annotation', () => {
       {
         ...{ operation: 'switchover', id: '2026-11-27T16:00:00Z', state: 'Done' },
         ...{ member: 'demo-2', from: 'demo-0', to: 'demo-2', epoch: 2, writesShutMs: 20 },
-        message: 'demo-0 → demo-2, epoch 2, writes were shut for 20 ms',
+        message: 'demo-0 → demo-2, epoch 2, writes were paused for 20 ms',
         ...{ startedAt: '', finishedAt: '' },
       },
     );

@@ -69,7 +69,7 @@ test('in the foreground it says what happens, how to connect, and ends on SIGINT
   // npm passes Ctrl-C on a second time.
   up.child.kill('SIGINT');
   assert.equal(await up.ended, 0);
-  assert.match(up.text(), /Stopped\. The data stays/);
+  assert.match(up.text(), /Stopped\. The data is kept/);
 });
 
 test('a port that somebody else has is named, with its member, and ends with 5', async (t) => {

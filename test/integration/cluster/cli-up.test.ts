@@ -145,7 +145,7 @@ test('switchover goes where it is told and says how long writes were shut', asyn
   }
   assert.match(
     out,
-    new RegExp(`demo: ${primary} → ${other}, epoch \\d+, writes were shut for \\d+ ms`),
+    new RegExp(`demo: ${primary} → ${other}, epoch \\d+, writes were paused for \\d+ ms`),
   );
   const unknown = await radondb('switchover', 'demo', '--to', 'nobody');
   assert.equal(unknown.code, 4);

@@ -24,7 +24,7 @@ describe('radondb recover', { skip }, () => {
     const { primary = '' } = await demo.status();
     const plain = await demo.run('recover', 'demo', primary);
     assert.equal(plain.code, 2);
-    assert.match(plain.err, /bring one of them back with its volume.*--accept-data-loss/);
+    assert.match(plain.err, /bring back one of them with its volume.*--accept-data-loss/);
     const early = await demo.run('recover', 'demo', primary, '--accept-data-loss');
     assert.equal(early.code, 1);
     assert.match(early.err, /is the primary and takes writes: there is nothing to recover/);

@@ -48,7 +48,7 @@ describe('operations on a cluster of npm start', { skip }, () => {
     const out = await ok('switchover', 'demo', '--to', to);
     assert.match(
       out,
-      new RegExp(`^demo: ${primary} → ${to}, epoch \\d+, writes were shut for \\d+ ms`),
+      new RegExp(`^demo: ${primary} → ${to}, epoch \\d+, writes were paused for \\d+ ms`),
     );
     assert.equal((await demo.status()).primary, to);
     await demo.sql('insert into app.t values (2)');
@@ -86,7 +86,7 @@ describe('operations on a cluster of npm start', { skip }, () => {
     await demo.whole();
     const [fenced = '', other = ''] = await demo.replicas();
     const { primary = '' } = await demo.status();
-    assert.match(await ok('fence', 'demo', fenced), /is fenced: clients are kept out/);
+    assert.match(await ok('fence', 'demo', fenced), /is fenced: client connections are blocked/);
     assert.match(
       await ok('status', 'demo'),
       new RegExp(`→ kubectl radondb unfence demo ${fenced}`),
@@ -105,18 +105,18 @@ describe('operations on a cluster of npm start', { skip }, () => {
   it('what this cluster has not is said with what to do instead', async () => {
     const logs = await plugin('logs', 'demo');
     assert.equal(logs.code, 1);
-    assert.match(
-      logs.stderr,
-      /no logs of pods .*"radondb logs" without --kubeconfig reads the files/,
-    );
+    assert.match(logs.stderr, /does not serve pod logs .*"radondb logs" without --kubeconfig/);
     const mysql = await plugin('mysql', 'demo', '--', '-e', 'select 1');
     assert.equal(mysql.code, 1);
-    assert.match(mysql.stderr, /no port-forward.*use "radondb mysql" without --kubeconfig/);
+    assert.match(
+      mysql.stderr,
+      /does not support port-forward.*run "radondb mysql" without --kubeconfig/,
+    );
   });
 
   it('doctor finds nothing wrong', async () => {
     for (const out of [await ok('doctor'), await demo.ok('doctor')]) {
-      assert.match(out, /^ok webhook: It is asked and answers/m);
+      assert.match(out, /^ok webhook: The webhook rejected an invalid spec/m);
       assert.match(out, /^ok cluster default\/demo: Ready, 3\/3 members\.\nNothing is wrong\.\n$/m);
     }
   });

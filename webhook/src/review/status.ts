@@ -59,7 +59,7 @@ export function badRequestStatus(message: string): Status {
 /** 500: a defect of ours. Refused, because what was not checked may not pass. */
 export function internalErrorStatus(): Status {
   const message =
-    'the webhook failed while it checked this object, so it is refused; the log of the webhook says why';
+    'the object was rejected because of an internal error in the webhook; see the webhook log';
   return { status: 'Failure', message, reason: 'InternalError', code: 500 };
 }
 
@@ -74,7 +74,7 @@ function causeOf({ field, reason, message }: FieldProblem): StatusCause {
 }
 
 function restOf(count: number): StatusCause {
-  const message = `and ${count} more: mend these first`;
+  const message = `and ${count} more: fix these first`;
   return { field: 'object', reason: 'FieldValueInvalid', message };
 }
 
