@@ -8,4 +8,3 @@ export {
 } from './crd/custom-resource.ts';
 export { KINDS, MYSQL_CLUSTER, MYSQL_DATABASE, MYSQL_USER } from './crd/kinds.ts';
 export type { JsonSchema } from './crd/structural-schema.ts';
-export { renderYaml } from './crd/yaml.ts';

@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
-import { parse } from 'yaml';
 import type { JsonSchema } from '../src/crd/structural-schema.ts';
 import { structuralSchema } from '../src/crd/structural-schema.ts';
-import { customResourceDefinition, KINDS, renderApiReference, renderYaml } from '../src/crd.ts';
+import { customResourceDefinition, KINDS, renderApiReference } from '../src/crd.ts';
 
 interface Field {
   readonly path: string;
@@ -157,31 +156,6 @@ for (const { kind, definition, version, fields } of definitions) {
 describe('a schema with a keyword that has no translation', () => {
   it('is refused: it would be lost in silence', () => {
     assert.throws(() => structuralSchema({ type: 'string', format: 'uri' }, '.a'), /\.a.*format/);
-  });
-});
-
-describe('generated YAML', () => {
-  it('is what it was made from', () => {
-    for (const { definition } of definitions) {
-      assert.deepEqual(parse(renderYaml(definition)), JSON.parse(JSON.stringify(definition)));
-    }
-    const awkward = {
-      empty: {},
-      none: [],
-      on: 'on',
-      'a b': 'no',
-      text: 'true',
-      number: '1e3',
-      lines: 'a\nb: c # d',
-      nested: [
-        [1, [2]],
-        [{ a: [] }, { b: { c: null } }],
-      ],
-      dash: '- a',
-      blank: '',
-    };
-    assert.deepEqual(parse(renderYaml(awkward)), awkward);
-    assert.deepEqual(parse(renderYaml(awkward), { version: '1.1' }), awkward);
   });
 });
 

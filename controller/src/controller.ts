@@ -1,18 +1,8 @@
 /** The controller's work while it leads: reconcilers over shared caches. */
 import type { Logger } from 'pino';
 import { createMemberClient } from './agent-client/member-client.ts';
-import { createMysqlDatabaseReconcile } from './kinds/accounts/database/reconcile.ts';
-import { ACCOUNT_EVENT_REASONS } from './kinds/accounts/reasons.ts';
-import {
-  databasesOf,
-  mysqlDatabaseSources,
-  mysqlUserSources,
-  usersOf,
-} from './kinds/accounts/sources.ts';
-import { createMysqlUserReconcile } from './kinds/accounts/user/reconcile.ts';
-import { EVENT_REASONS } from './kinds/cluster/actions.ts';
-import { createMysqlClusterReconcile } from './kinds/cluster/reconcile.ts';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
+import { KINDS } from './kinds/table.ts';
 import { createEventRecorder } from './runtime/events/event-recorder.ts';
 import type { RuntimeMetrics } from './runtime/metrics.ts';
 import type { KubeClient } from './runtime/ports.ts';
@@ -45,44 +35,30 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   const { client, sources, operator, logger, metrics, stop, fence } = options;
   const members = createMemberClient();
   const events = createEventRecorder({
-    ...{
-      client,
-      logger,
-      reasons: [...Object.values(EVENT_REASONS), ...Object.values(ACCOUNT_EVENT_REASONS)],
-    },
+    client,
+    logger,
+    reasons: [...new Set(KINDS.flatMap(({ eventReasons }) => eventReasons))],
     reportingController: 'radondb.com/controller',
     reportingInstance: options.instance,
     onDropped: (why) => metrics.onEventDropped(why),
   });
   const over = new AbortController();
   const telling = events.run(AbortSignal.any([over.signal, fence]));
-  const shared = { client, members, events, read: sources.read, now: () => Date.now() };
-  const { clusters, users, databases, namespaces, secrets } = sources.declared;
+  const context = { client, members, events, operator, read: sources.read, now: () => Date.now() };
   const common = { workers: WORKERS, stop, fence, logger, observer: metrics.controllers };
-  const controllers = {
-    mysqlcluster: runController({
-      ...{ ...common, name: 'mysqlcluster', sources: sources.keys },
-      reconcile: createMysqlClusterReconcile({
-        ...{ ...shared, operator },
-        clusters: () => clusters.store.size,
-      }),
-    }),
-    mysqluser: runController({
-      ...{ ...common, name: 'mysqluser' },
-      sources: mysqlUserSources({ objects: users, clusters, namespaces, secrets }),
-      reconcile: createMysqlUserReconcile({ ...shared, usersOf: usersOf(users.store) }),
-    }),
-    mysqldatabase: runController({
-      ...{ ...common, name: 'mysqldatabase' },
-      sources: mysqlDatabaseSources({ objects: databases, clusters, namespaces }),
-      reconcile: createMysqlDatabaseReconcile({
-        ...{ ...shared, databasesOf: databasesOf(databases.store) },
-      }),
-    }),
-  };
-  for (const [name, controller] of Object.entries(controllers))
+  const running = KINDS.map(async (kind) => {
+    const name = kind.resource.kind.toLowerCase();
+    const reconcile = kind.reconciler(context, sources);
+    const controller = runController({
+      ...common,
+      name,
+      sources: kind.triggers(sources),
+      reconcile,
+    });
     metrics.watchController(name, controller);
-  await Promise.all(Object.values(controllers).map(({ done }) => done));
+    await controller.done;
+  });
+  await Promise.all(running);
   over.abort(new Error('the controller has stopped'));
   await telling;
   members.close();

@@ -1,11 +1,10 @@
 /** The caches that reconcilers read from: one reflector a kind, children by their label. */
-import { CLUSTER_LABEL } from '@radondb/api';
 import type { Logger } from 'pino';
 import { cachedPart, onlyVersion } from './cached-objects.ts';
-import { DATABASE_INDICES, USER_INDICES } from './kinds/accounts/sources.ts';
 import type { ReadObject } from './kinds/cluster/observe.ts';
+import type { Caches } from './kinds/kind.ts';
+import { KINDS } from './kinds/table.ts';
 import { Gate } from './runtime/gate.ts';
-import { changedBeyondStatus, type KeySource, keysFrom } from './runtime/keys-from.ts';
 import { type KubeObject, keyOf, type Resource } from './runtime/kube-object.ts';
 import type { KubeReader } from './runtime/ports.ts';
 import {
@@ -21,35 +20,8 @@ const OTHERS = 'app.kubernetes.io/managed-by!=radondb-mysql';
 /** Lists at once: each is some MB of text and several times that while it is read. */
 const LISTS_AT_ONCE = 2;
 
-const CHILDREN: readonly Resource[] = [
-  resources.STATEFUL_SETS,
-  resources.PODS,
-  resources.CONFIG_MAPS,
-  resources.SECRETS,
-  resources.SERVICES,
-  resources.PERSISTENT_VOLUME_CLAIMS,
-  resources.POD_DISRUPTION_BUDGETS,
-  resources.NETWORK_POLICIES,
-  resources.SERVICE_ACCOUNTS,
-  resources.ROLES,
-  resources.ROLE_BINDINGS,
-];
-
-export interface Sources {
+export interface Sources extends Caches {
   readonly reflectors: readonly Reflector<KubeObject>[];
-  /** What concerns a MysqlCluster: itself and its children. */
-  readonly keys: readonly KeySource[];
-  /** What concerns MysqlUsers and MysqlDatabases. */
-  readonly declared: {
-    readonly clusters: Reflector<KubeObject>;
-    /** With USER_INDICES. */
-    readonly users: Reflector<KubeObject>;
-    /** With DATABASE_INDICES. */
-    readonly databases: Reflector<KubeObject>;
-    readonly namespaces: Reflector<KubeObject>;
-    /** Every Secret: our own, and the others' metadata alone: passwords are where people put them, and none is even sent. */
-    readonly secrets: readonly Reflector<KubeObject>[];
-  };
   /** From the caches; Secrets only the controller's own. */
   readonly read: ReadObject;
   readonly hasSynced: boolean;
@@ -77,43 +49,31 @@ export function createSources(options: {
       ...more,
       selection: { ...(resource.namespaced ? within : {}), ...more.selection },
     });
-  const clusters = follow(resources.MYSQL_CLUSTERS, { keeping: 'as-text' });
-  const children = CHILDREN.map((resource) => ({
-    resource,
-    reflector: follow(resource, { keeping: 'as-text', selection: { labelSelector: OURS } }),
-  }));
-  const users = follow(resources.MYSQL_USERS, { indexes: USER_INDICES });
-  const databases = follow(resources.MYSQL_DATABASES, { indexes: DATABASE_INDICES });
-  const namespaces = follow(resources.NAMESPACES);
+  const byKind = new Map<string, Reflector<KubeObject>>();
+  for (const { resource, cache } of KINDS) byKind.set(resource.kind, follow(resource, cache));
+  for (const child of KINDS.flatMap(({ children }) => children)) {
+    if (byKind.has(child.kind)) continue;
+    byKind.set(
+      child.kind,
+      follow(child, { keeping: 'as-text', selection: { labelSelector: OURS } }),
+    );
+  }
+  byKind.set(resources.NAMESPACES.kind, follow(resources.NAMESPACES));
   const othersSecrets = follow(resources.SECRETS, {
-    ...{ project: onlyVersion, selection: { labelSelector: OTHERS, metadataOnly: true } },
+    project: onlyVersion,
+    selection: { labelSelector: OTHERS, metadataOnly: true },
   });
-  const made = [
-    { resource: resources.MYSQL_CLUSTERS, reflector: clusters },
-    ...children,
-    { resource: resources.MYSQL_USERS, reflector: users },
-    { resource: resources.MYSQL_DATABASES, reflector: databases },
-    { resource: resources.NAMESPACES, reflector: namespaces },
-  ];
-  const ownSecrets = children
-    .filter(({ resource }) => resource === resources.SECRETS)
-    .map(({ reflector }) => reflector);
-  const byKind = new Map(made.map(({ resource, reflector }) => [resource.kind, reflector]));
-  const all = [...made.map(({ reflector }) => reflector), othersSecrets];
+  const of = ({ kind }: Resource): Reflector<KubeObject> => {
+    const reflector = byKind.get(kind);
+    if (reflector === undefined) throw new Error(`${kind} is not cached: no kind declares it`);
+    return reflector;
+  };
+  const all = [...byKind.values(), othersSecrets];
   return {
     // Secrets are there already: a metric has one series a resource.
-    reflectors: made.map(({ reflector }) => reflector),
-    keys: [
-      keysFrom({
-        source: clusters,
-        keysOf: (object) => [keyOf(object.metadata)],
-        isRelevant: changedBeyondStatus,
-      }),
-      ...children.map(({ reflector }) =>
-        keysFrom({ source: reflector, keysOf: clusterKeys, isDependent: true }),
-      ),
-    ],
-    declared: { clusters, users, databases, namespaces, secrets: [...ownSecrets, othersSecrets] },
+    reflectors: [...byKind.values()],
+    of,
+    secrets: [of(resources.SECRETS), othersSecrets],
     read: (resource, name) => byKind.get(resource.kind)?.store.get(keyOf(name)),
     get hasSynced() {
       return all.every((reflector) => reflector.hasSynced);
@@ -122,10 +82,4 @@ export function createSources(options: {
       await Promise.all(all.map((reflector) => reflector.run(signal)));
     },
   };
-}
-
-function clusterKeys({ metadata }: KubeObject): readonly string[] {
-  const name = metadata.labels?.[CLUSTER_LABEL];
-  if (name === undefined) return [];
-  return [keyOf({ name, ...(metadata.namespace && { namespace: metadata.namespace }) })];
 }

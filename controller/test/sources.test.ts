@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { mysqlClusterKind } from '../src/kinds/cluster/kind.ts';
 import type { ObjectToWrite } from '../src/runtime/kube-object.ts';
 import { MYSQL_CLUSTERS, PODS, SECRETS } from '../src/runtime/resources.ts';
 import { createSources } from '../src/sources.ts';
@@ -55,11 +56,11 @@ describe('the caches', () => {
     await using api = await aFakeApi();
     create(api.server, aSecret('demo-internal', 'ours', OURS));
     create(api.server, aSecret('orders', 'a word of somebody'));
-    const { read, declared } = await synced(api);
+    const { read, secrets } = await synced(api);
     const named = (name: string) => read(SECRETS, { namespace: 'shop', name });
     assert.deepEqual(named('demo-internal')?.['data'], { password: 'b3Vycw==' });
     assert.equal(named('orders'), undefined);
-    const [own, others] = declared.secrets.map(({ store }) => [...store.values()]);
+    const [own, others] = secrets.map(({ store }) => [...store.values()]);
     assert.deepEqual(
       [own, others].map((secrets) => secrets?.map(({ metadata }) => metadata.name)),
       [['demo-internal'], ['orders']],
@@ -71,9 +72,9 @@ describe('the caches', () => {
     await using api = await aFakeApi();
     create(api.server, aSecret('demo-credentials', 'ours', OURS));
     create(api.server, aSecret('orders', 'first'));
-    const { declared } = await synced(api);
+    const { secrets } = await synced(api);
     const told: string[] = [];
-    for (const source of declared.secrets)
+    for (const source of secrets)
       source.onEvent(({ type, key }) => void told.push(`${type} ${key}`));
     put(api.server, aSecret('orders', 'second'));
     put(api.server, aSecret('demo-credentials', 'second', OURS));
@@ -85,7 +86,9 @@ describe('the caches', () => {
     await using api = await aFakeApi();
     create(api.server, cluster);
     for (const name of ['demo-0', 'demo-1', 'demo-2']) create(api.server, aPod(name));
-    const { keys, read } = await synced(api);
+    const sources = await synced(api);
+    const { read } = sources;
+    const keys = mysqlClusterKind.triggers(sources);
     assert.deepEqual(
       keys.flatMap((source) => [...source.allKeys()]),
       ['shop/demo'],

@@ -25,43 +25,43 @@ spec:
       subresources:
         status: {}
         scale:
-          specReplicasPath: ".spec.replicas"
-          statusReplicasPath: ".status.replicas"
-          labelSelectorPath: ".status.selector"
+          specReplicasPath: .spec.replicas
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: ".status.readyMembers"
+          jsonPath: .status.readyMembers
           description: Healthy members out of the desired members.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Primary
           type: string
-          jsonPath: ".status.primary"
+          jsonPath: .status.primary
           description: The member that accepts writes.
         - name: Redundant
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Redundant")].status'
+          jsonPath: .status.conditions[?(@.type=="Redundant")].status
           description: Whether the cluster can tolerate the loss of another member.
         - name: Version
           type: string
-          jsonPath: ".spec.mysql.version"
+          jsonPath: .spec.mysql.version
           description: MySQL release series.
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.mysql.version"
-        - jsonPath: ".spec.paused"
-        - jsonPath: ".status.primary"
+        - jsonPath: .spec.mysql.version
+        - jsonPath: .spec.paused
+        - jsonPath: .status.primary
       schema:
         openAPIV3Schema:
           type: object
@@ -72,7 +72,7 @@ spec:
             - rule: "!self.metadata.name.endsWith('-reader')"
               message: "must not end with -reader: that suffix is reserved for the readers of a cluster"
               reason: FieldValueForbidden
-              fieldPath: ".metadata.name"
+              fieldPath: .metadata.name
           properties:
             apiVersion:
               type: string
@@ -85,7 +85,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z]([-a-z0-9]*[a-z0-9])?$"
+                  pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 40
                   description: "DNS label of at most 40 characters: the names of members and services start with it."
             spec:
@@ -95,15 +95,15 @@ spec:
                 - rule: "!isQuantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')) || quantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')).compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
                   message: "cannot shrink: restore the previous size, or load a dump into a new cluster"
                   reason: FieldValueForbidden
-                  fieldPath: ".storage.size"
+                  fieldPath: .storage.size
                 - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') == (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '')"
                   message: "cannot be changed: restore the previous class, or load a dump into a new cluster"
                   reason: FieldValueForbidden
-                  fieldPath: ".storage.storageClassName"
+                  fieldPath: .storage.storageClassName
                 - rule: "!has(oldSelf.mysql) || !has(oldSelf.mysql.version) || has(self.mysql) && has(self.mysql.version)"
                   message: "cannot be removed, because the newest series would be used: restore the previous version"
                   reason: FieldValueRequired
-                  fieldPath: ".mysql.version"
+                  fieldPath: .mysql.version
               properties:
                 replicas:
                   type: integer
@@ -113,7 +113,7 @@ spec:
                   description: "Number of voting members, preferably odd. 0 hibernates the cluster: all members, including readers, stop and their volumes are kept."
                 readers:
                   type: object
-                  description: "Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting or delayed replication."
+                  description: Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting or delayed replication.
                   properties:
                     replicas:
                       type: integer
@@ -124,11 +124,11 @@ spec:
                     delay:
                       type: string
                       maxLength: 32
-                      default: "0s"
+                      default: 0s
                       description: "Replication delay, such as 30m or 6h, for recovering accidentally deleted data. At most 720h. Delayed readers are not behind any Service: connect to one by its pod name. Changing the delay needs no restart."
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")'
-                          message: "must be a duration of whole seconds like 30s, 10m or 6h"
+                        - rule: self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")
+                          message: must be a duration of whole seconds like 30s, 10m or 6h
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
                           message: "must be at most 720h: unapplied relay logs are kept on the volume"
@@ -140,29 +140,29 @@ spec:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.cpu"
+                          fieldPath: .requests.cpu
                         - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
                           message: must be at most limits.memory
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.memory"
+                          fieldPath: .requests.memory
                       properties:
                         requests:
                           type: object
-                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
+                          description: Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -172,10 +172,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -188,16 +188,16 @@ spec:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -207,10 +207,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -223,7 +223,7 @@ spec:
                     - rule: "!has(self.image) || !has(oldSelf.image) || self.image != oldSelf.image || (has(self.version) ? self.version : '9.7') == (has(oldSelf.version) ? oldSelf.version : '9.7')"
                       message: "is the image of the previous version: set an image of the new version, or remove the field (null) to use the default image"
                       reason: FieldValueInvalid
-                      fieldPath: ".image"
+                      fieldPath: .image
                   properties:
                     version:
                       enum:
@@ -232,17 +232,17 @@ spec:
                       type: string
                       description: MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.
                       x-kubernetes-validations:
-                        - rule: "double(self) >= double(oldSelf)"
+                        - rule: double(self) >= double(oldSelf)
                           message: "cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster"
                           reason: FieldValueForbidden
                     image:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too."
+                      description: Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")'
-                          message: "must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…"
+                        - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
+                          message: must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…
                           reason: FieldValueInvalid
                     config:
                       type: object
@@ -252,34 +252,34 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                     resources:
                       type: object
-                      description: "CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), or 128 MiB when there is no limit."
+                      description: CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), or 128 MiB when there is no limit.
                       x-kubernetes-validations:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.cpu"
+                          fieldPath: .requests.cpu
                         - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
                           message: must be at most limits.memory
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.memory"
+                          fieldPath: .requests.memory
                       properties:
                         requests:
                           type: object
-                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
+                          description: Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -289,10 +289,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -305,16 +305,16 @@ spec:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -324,10 +324,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -340,10 +340,10 @@ spec:
                     size:
                       type: string
                       maxLength: 32
-                      default: "10Gi"
-                      description: "Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased."
+                      default: 10Gi
+                      description: Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$\")"
+                        - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
                           reason: FieldValueInvalid
                         - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0"
@@ -355,7 +355,7 @@ spec:
                       maxLength: 253
                       description: StorageClass of the volumes. Immutable. Defaults to the default StorageClass.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                     reclaimPolicy:
@@ -380,11 +380,11 @@ spec:
                         delay:
                           type: string
                           maxLength: 32
-                          default: "0s"
-                          description: "How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h."
+                          default: 0s
+                          description: How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h.
                           x-kubernetes-validations:
-                            - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                              message: "must be a duration like 30s, 1m30s or 500ms"
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 1m30s or 500ms
                               reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
@@ -392,11 +392,11 @@ spec:
                     maxLag:
                       type: string
                       maxLength: 32
-                      default: "30s"
-                      description: "Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up."
+                      default: 30s
+                      description: Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                          message: "must be a duration like 30s, 1m30s or 500ms"
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 30s, 1m30s or 500ms
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
@@ -411,14 +411,14 @@ spec:
                     quorumLossTimeout:
                       type: string
                       maxLength: 32
-                      default: "10m"
+                      default: 10m
                       description: "How long quorumLossPolicy: degrade waits for the majority. Set it higher than the time a pod needs to start on another node."
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                          message: "must be a duration like 30s, 1m30s or 10m"
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 30s, 1m30s or 10m
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
-                          message: "must be at least 30s, so that a restart is not mistaken for a lost member"
+                          message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
                     durability:
                       enum:
@@ -435,10 +435,10 @@ spec:
                       type: object
                       description: Namespaces whose MysqlUser and MysqlDatabase objects can refer to this cluster.
                       x-kubernetes-validations:
-                        - rule: "has(self.selector) == (has(self.from) && self.from == 'Selector')"
+                        - rule: has(self.selector) == (has(self.from) && self.from == 'Selector')
                           message: "is required with from: Selector and not allowed otherwise"
                           reason: FieldValueInvalid
-                          fieldPath: ".selector"
+                          fieldPath: .selector
                       properties:
                         from:
                           enum:
@@ -457,14 +457,14 @@ spec:
                               maxProperties: 64
                               description: Labels that must have these values.
                               x-kubernetes-validations:
-                                - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                  message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                  message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                   reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
-                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                     reason: FieldValueInvalid
                             matchExpressions:
@@ -479,10 +479,10 @@ spec:
                                   - operator
                                 description: A label selector requirement.
                                 x-kubernetes-validations:
-                                  - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                    message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                  - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                    message: In and NotIn need values, Exists and DoesNotExist take none
                                     reason: FieldValueInvalid
-                                    fieldPath: ".values"
+                                    fieldPath: .values
                                 properties:
                                   key:
                                     type: string
@@ -490,8 +490,8 @@ spec:
                                     maxLength: 317
                                     description: Label.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                                   operator:
                                     enum:
@@ -510,7 +510,7 @@ spec:
                                       type: string
                                       maxLength: 63
                                       x-kubernetes-validations:
-                                        - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                        - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                           reason: FieldValueInvalid
                 routing:
@@ -519,7 +519,7 @@ spec:
                   properties:
                     service:
                       type: object
-                      description: "The Services NAME-primary, NAME-replicas and NAME-any."
+                      description: The Services NAME-primary, NAME-replicas and NAME-any.
                       properties:
                         type:
                           enum:
@@ -532,10 +532,10 @@ spec:
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: "Annotations for the Services, for example to configure a cloud load balancer."
+                          description: Annotations for the Services, for example to configure a cloud load balancer.
                           x-kubernetes-validations:
-                            - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                              message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                               reason: FieldValueInvalid
                           additionalProperties:
                             type: string
@@ -549,17 +549,17 @@ spec:
                       maxProperties: 64
                       description: Additional labels for the pods.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
-                        - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
-                          - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     annotations:
@@ -567,10 +567,10 @@ spec:
                       maxProperties: 64
                       description: Annotations for the pods.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
-                        - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
                       additionalProperties:
@@ -581,19 +581,19 @@ spec:
                       maxProperties: 64
                       description: Labels that a node must have.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
-                          - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     affinity:
                       type: object
-                      description: "Scheduling constraints for members, as in the affinity field of a pod."
+                      description: Scheduling constraints for members, as in the affinity field of a pod.
                       properties:
                         nodeAffinity:
                           type: object
@@ -627,14 +627,14 @@ spec:
                                             - operator
                                           description: A node selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                             - rule: "!(self.operator in ['Gt', 'Lt']) || has(self.values) && size(self.values) == 1 && self.values[0].matches('^[0-9]{1,18}$')"
                                               message: Gt and Lt need one whole number
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -642,8 +642,8 @@ spec:
                                               maxLength: 317
                                               description: Node label key.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -664,7 +664,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
@@ -701,7 +701,7 @@ spec:
                                                 type: string
                                                 maxLength: 253
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
                                                     reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
@@ -737,14 +737,14 @@ spec:
                                             - operator
                                           description: A node selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                             - rule: "!(self.operator in ['Gt', 'Lt']) || has(self.values) && size(self.values) == 1 && self.values[0].matches('^[0-9]{1,18}$')"
                                               message: Gt and Lt need one whole number
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -752,8 +752,8 @@ spec:
                                               maxLength: 317
                                               description: Node label key.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -774,7 +774,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
@@ -811,7 +811,7 @@ spec:
                                                 type: string
                                                 maxLength: 253
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
                                                     reason: FieldValueInvalid
                         podAffinity:
@@ -838,14 +838,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -860,10 +860,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -871,8 +871,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -891,7 +891,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
@@ -903,14 +903,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -925,10 +925,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -936,8 +936,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -956,7 +956,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
@@ -974,8 +974,8 @@ spec:
                                     maxLength: 317
                                     description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
@@ -1009,14 +1009,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1031,10 +1031,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1042,8 +1042,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1062,7 +1062,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
@@ -1074,14 +1074,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1096,10 +1096,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1107,8 +1107,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1127,7 +1127,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
@@ -1145,8 +1145,8 @@ spec:
                                         maxLength: 317
                                         description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
-                                          - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                            message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
@@ -1172,14 +1172,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -1194,10 +1194,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -1205,8 +1205,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1225,7 +1225,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
@@ -1237,14 +1237,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -1259,10 +1259,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -1270,8 +1270,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1290,7 +1290,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
@@ -1308,8 +1308,8 @@ spec:
                                     maxLength: 317
                                     description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
@@ -1343,14 +1343,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1365,10 +1365,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1376,8 +1376,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1396,7 +1396,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
@@ -1408,14 +1408,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1430,10 +1430,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1441,8 +1441,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1461,7 +1461,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
@@ -1479,8 +1479,8 @@ spec:
                                         maxLength: 317
                                         description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
-                                          - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                            message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                     tolerations:
                       type: array
@@ -1494,24 +1494,24 @@ spec:
                           - rule: "!has(self.operator) || self.operator != 'Exists' || !has(self.value) || self.value == ''"
                             message: "Exists takes no value: remove it, or use Equal"
                             reason: FieldValueForbidden
-                            fieldPath: ".value"
-                          - rule: "(has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')"
+                            fieldPath: .value
+                          - rule: (has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')
                             message: is required unless the operator is Exists
                             reason: FieldValueRequired
-                            fieldPath: ".key"
+                            fieldPath: .key
                           - rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')"
                             message: is valid only with the effect NoExecute
                             reason: FieldValueForbidden
-                            fieldPath: ".tolerationSeconds"
+                            fieldPath: .tolerationSeconds
                         properties:
                           key:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Taint key. If omitted with Exists, all taints match."
+                            description: Taint key. If omitted with Exists, all taints match.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                              - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                 reason: FieldValueInvalid
                           operator:
                             enum:
@@ -1524,7 +1524,7 @@ spec:
                             maxLength: 63
                             description: Value for Equal.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                 reason: FieldValueInvalid
                           effect:
@@ -1533,12 +1533,12 @@ spec:
                               - PreferNoSchedule
                               - NoExecute
                             type: string
-                            description: "Taint effect to match. If omitted, all effects match."
+                            description: Taint effect to match. If omitted, all effects match.
                           tolerationSeconds:
                             type: integer
                             minimum: 0
                             maximum: 2147483647
-                            description: "How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely."
+                            description: How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely.
                     topologySpreadConstraints:
                       type: array
                       maxItems: 8
@@ -1546,7 +1546,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - topologyKey
                         - whenUnsatisfiable
-                      description: "Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints."
+                      description: Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints.
                       items:
                         type: object
                         required:
@@ -1559,10 +1559,10 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Node label that defines the topology domain, such as topology.kubernetes.io/zone."
+                            description: Node label that defines the topology domain, such as topology.kubernetes.io/zone.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                              - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                 reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
@@ -1580,7 +1580,7 @@ spec:
                       maxLength: 253
                       description: PriorityClass of the pods. Changing it causes a rolling restart.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                 paused:
@@ -1603,7 +1603,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -1629,10 +1629,10 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.
@@ -1647,10 +1647,10 @@ spec:
                   description: Number of existing voters.
                 readyMembers:
                   type: string
-                  description: "Healthy members out of the desired members, such as 3/3."
+                  description: Healthy members out of the desired members, such as 3/3.
                 selector:
                   type: string
-                  description: "Label selector of the voter pods, for the scale subresource."
+                  description: Label selector of the voter pods, for the scale subresource.
                 members:
                   type: array
                   x-kubernetes-list-type: map
@@ -1679,7 +1679,7 @@ spec:
                         description: Current role of the member.
                       state:
                         type: string
-                        description: "State reported by the agent, or unreachable."
+                        description: State reported by the agent, or unreachable.
                       why:
                         type: string
                         description: Human-readable explanation of the state.
@@ -1717,7 +1717,7 @@ spec:
                             description: Port of mysqld on 127.0.0.1.
                           mysqlAddress:
                             type: string
-                            description: "Address that mysqld listens on, as host:port."
+                            description: Address that mysqld listens on, as host:port.
                           dataDir:
                             type: string
                             description: Data directory.
@@ -1732,7 +1732,7 @@ spec:
                   properties:
                     at:
                       type: string
-                      description: "When the new primary started to accept clients (RFC 3339)."
+                      description: When the new primary started to accept clients (RFC 3339).
                     from:
                       type: string
                       description: The previous primary.
@@ -1747,7 +1747,7 @@ spec:
                       description: Write outage in milliseconds.
                     lostTransactions:
                       type: integer
-                      description: "Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown."
+                      description: Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown.
                 quorumLoss:
                   type: object
                   required:
@@ -1757,7 +1757,7 @@ spec:
                   properties:
                     since:
                       type: string
-                      description: "Start of spec.ha.quorumLossTimeout (RFC 3339)."
+                      description: Start of spec.ha.quorumLossTimeout (RFC 3339).
                     term:
                       type: integer
                       description: Raft term of the surviving members. The timeout restarts when it changes.
@@ -1770,14 +1770,14 @@ spec:
                   properties:
                     primary:
                       type: string
-                      description: "Address for writes, as host:port."
+                      description: Address for writes, as host:port.
                     replicas:
                       type: string
-                      description: "Address for reads, as host:port."
+                      description: Address for reads, as host:port.
                 failovers:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: "The latest changes of primary with their steps, newest first."
+                  description: The latest changes of primary with their steps, newest first.
                   items:
                     type: object
                     required:
@@ -1797,7 +1797,7 @@ spec:
                           - failover
                           - switchover
                         type: string
-                        description: "Whether this was the first election, a failover or a switchover."
+                        description: Whether this was the first election, a failover or a switchover.
                       cause:
                         type: string
                         description: Why.
@@ -1809,14 +1809,14 @@ spec:
                         description: The new primary. Omitted until one is elected.
                       noticedAt:
                         type: string
-                        description: "When the failure was detected or writes were blocked (RFC 3339)."
+                        description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
                         description: Write outage in milliseconds. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
-                        description: "Steps of the change, in chronological order."
+                        description: Steps of the change, in chronological order.
                         items:
                           type: object
                           required:
@@ -1836,7 +1836,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - operation
                     - id
-                  description: "The latest planned operations, newest first. A request listed here is not executed again."
+                  description: The latest planned operations, newest first. A request listed here is not executed again.
                   items:
                     type: object
                     required:
@@ -1845,7 +1845,7 @@ spec:
                       - state
                       - message
                       - startedAt
-                    description: "One planned operation, requested by annotation."
+                    description: One planned operation, requested by annotation.
                     properties:
                       operation:
                         type: string
@@ -1854,7 +1854,7 @@ spec:
                       id:
                         type: string
                         maxLength: 63
-                        description: "Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy."
+                        description: Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy.
                       state:
                         enum:
                           - Running
@@ -1865,10 +1865,10 @@ spec:
                         description: "Running: in progress. Done: succeeded. Refused: rejected without any change. Failed: started but did not succeed."
                       message:
                         type: string
-                        description: "Human-readable result, or what to do next."
+                        description: Human-readable result, or what to do next.
                       member:
                         type: string
-                        description: "The member named in the request, if any."
+                        description: The member named in the request, if any.
                       from:
                         type: string
                         description: "Switchover: the previous primary."
@@ -1889,10 +1889,10 @@ spec:
                         description: "Switchover: write outage in milliseconds."
                       startedAt:
                         type: string
-                        description: "When the operation started (RFC 3339)."
+                        description: When the operation started (RFC 3339).
                       finishedAt:
                         type: string
-                        description: "When the operation finished (RFC 3339). Omitted while it is running."
+                        description: When the operation finished (RFC 3339). Omitted while it is running.
                 credentialsSecret:
                   type: string
                   description: Secret that holds the credentials of the application account.

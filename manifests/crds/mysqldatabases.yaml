@@ -27,36 +27,36 @@ spec:
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].status'
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
           description: Whether MySQL matches the spec.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Cluster
           type: string
-          jsonPath: ".spec.clusterRef.name"
+          jsonPath: .spec.clusterRef.name
           description: Name of the MysqlCluster.
         - name: Schema
           type: string
-          jsonPath: ".status.schema"
+          jsonPath: .status.schema
           description: Name of the schema in MySQL.
         - name: Charset
           type: string
-          jsonPath: ".spec.characterSet"
+          jsonPath: .spec.characterSet
           description: Default character set of new tables.
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.clusterRef.name"
-        - jsonPath: ".spec.clusterRef.namespace"
+        - jsonPath: .spec.clusterRef.name
+        - jsonPath: .spec.clusterRef.namespace
       schema:
         openAPIV3Schema:
           type: object
@@ -67,15 +67,15 @@ spec:
             - rule: "(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)"
               message: "cannot be changed: restore the previous value, and create another MysqlDatabase for the other name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
             - rule: "size((has(self.spec.name) ? self.spec.name : self.metadata.name)) <= 64"
               message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces: the object name is too long, so set spec.name'
               reason: FieldValueInvalid
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
             - rule: "!((has(self.spec.name) ? self.spec.name : self.metadata.name).lowerAscii() in ['mysql', 'sys', 'performance_schema', 'information_schema', 'radondb'])"
               message: "is a system or operator schema: choose another name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
           properties:
             apiVersion:
               type: string
@@ -88,7 +88,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   maxLength: 253
                   description: Name of the object.
             spec:
@@ -100,7 +100,7 @@ spec:
                 - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')"
                   message: "must be a collation of the character set: its name begins with it"
                   reason: FieldValueInvalid
-                  fieldPath: ".collation"
+                  fieldPath: .collation
               properties:
                 clusterRef:
                   type: object
@@ -108,7 +108,7 @@ spec:
                     - name
                   description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
-                    - rule: "self == oldSelf"
+                    - rule: self == oldSelf
                       message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
@@ -118,16 +118,16 @@ spec:
                       maxLength: 40
                       description: Name of the MysqlCluster.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
                           reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
+                      description: Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
                           reason: FieldValueInvalid
                 name:
@@ -136,8 +136,8 @@ spec:
                   maxLength: 64
                   description: Name of the schema. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
-                    - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                    - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                      message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                       reason: FieldValueInvalid
                 characterSet:
                   enum:
@@ -191,8 +191,8 @@ spec:
                   maxLength: 64
                   description: Default collation of new tables. Defaults to the default collation of the character set.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")'
-                      message: "must be the name of a collation, as utf8mb4_0900_ai_ci"
+                    - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
+                      message: must be the name of a collation, as utf8mb4_0900_ai_ci
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -213,7 +213,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -239,10 +239,10 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.

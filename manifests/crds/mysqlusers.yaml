@@ -27,37 +27,37 @@ spec:
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].status'
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
           description: Whether MySQL matches the spec.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Cluster
           type: string
-          jsonPath: ".spec.clusterRef.name"
+          jsonPath: .spec.clusterRef.name
           description: Name of the MysqlCluster.
         - name: User
           type: string
-          jsonPath: ".spec.user"
-          description: "MySQL user name, if it differs from the object name."
+          jsonPath: .spec.user
+          description: MySQL user name, if it differs from the object name.
         - name: Hosts
           type: string
-          jsonPath: ".spec.hosts"
+          jsonPath: .spec.hosts
           description: Hosts that the account can connect from.
           priority: 1
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.clusterRef.name"
-        - jsonPath: ".spec.clusterRef.namespace"
+        - jsonPath: .spec.clusterRef.name
+        - jsonPath: .spec.clusterRef.namespace
       schema:
         openAPIV3Schema:
           type: object
@@ -68,15 +68,15 @@ spec:
             - rule: "(has(self.spec.user) ? self.spec.user : self.metadata.name) == (has(oldSelf.spec.user) ? oldSelf.spec.user : oldSelf.metadata.name)"
               message: "cannot be changed: restore the previous value, and create another MysqlUser for the other name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
             - rule: "size((has(self.spec.user) ? self.spec.user : self.metadata.name)) <= 32"
               message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
             - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
               message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
           properties:
             apiVersion:
               type: string
@@ -89,7 +89,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   maxLength: 253
                   description: Name of the object.
             spec:
@@ -105,7 +105,7 @@ spec:
                     - name
                   description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
-                    - rule: "self == oldSelf"
+                    - rule: self == oldSelf
                       message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
@@ -115,16 +115,16 @@ spec:
                       maxLength: 40
                       description: Name of the MysqlCluster.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
                           reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
+                      description: Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
                           reason: FieldValueInvalid
                 user:
@@ -133,8 +133,8 @@ spec:
                   maxLength: 32
                   description: MySQL user name. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")'
-                      message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"'
+                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
+                      message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
                       reason: FieldValueInvalid
                 hosts:
                   type: array
@@ -147,55 +147,55 @@ spec:
                     minLength: 1
                     maxLength: 255
                     x-kubernetes-validations:
-                      - rule: 'self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")'
+                      - rule: self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")
                         message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
                         reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in."
+                  description: Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in.
                   items:
                     type: object
                     required:
                       - privileges
                       - schema
-                    description: "Privileges on one schema, table or set of columns."
+                    description: Privileges on one schema, table or set of columns.
                     x-kubernetes-validations:
                       - rule: "!has(self.table) || self.schema != '*'"
-                        message: "requires a specific schema instead of *"
+                        message: requires a specific schema instead of *
                         reason: FieldValueInvalid
-                        fieldPath: ".table"
+                        fieldPath: .table
                       - rule: "!has(self.columns) || has(self.table)"
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
-                        fieldPath: ".columns"
-                      - rule: "self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])"
-                        message: "must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys"
+                        fieldPath: .columns
+                      - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])
+                        message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
-                        fieldPath: ".privileges"
-                      - rule: "self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])"
+                        fieldPath: .privileges
+                      - rule: self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])
                         message: must be among SELECT on the system schema performance_schema
                         reason: FieldValueForbidden
-                        fieldPath: ".privileges"
+                        fieldPath: .privileges
                       - rule: "!has(self.columns) || self.privileges.all(name, name in ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES', 'ALL'])"
-                        message: "must be among SELECT, INSERT, UPDATE, REFERENCES for columns"
+                        message: must be among SELECT, INSERT, UPDATE, REFERENCES for columns
                         reason: FieldValueInvalid
-                        fieldPath: ".privileges"
+                        fieldPath: .privileges
                     properties:
                       privileges:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected."
+                        description: Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected.
                         items:
                           type: string
                           minLength: 1
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: 'self.matches("^[A-Z]+([ _][A-Z]+)*$")'
-                              message: "must be a privilege in capitals, as SELECT or SHOW VIEW"
+                            - rule: self.matches("^[A-Z]+([ _][A-Z]+)*$")
+                              message: must be a privilege in capitals, as SELECT or SHOW VIEW
                               reason: FieldValueInvalid
                             - rule: "!(self in ['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN', 'PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN', 'BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN', 'TRANSACTION_GTID_TAG'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
@@ -219,10 +219,10 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible."
+                        description: Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible.
                         x-kubernetes-validations:
-                          - rule: "self.matches(\"^\\\\*$|^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone'
+                          - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                            message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
                             reason: FieldValueInvalid
                           - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
                             message: "is a system or operator schema: privileges on it cannot be granted"
@@ -231,24 +231,24 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "Table or view. If omitted, the grant applies to the whole schema."
+                        description: Table or view. If omitted, the grant applies to the whole schema.
                         x-kubernetes-validations:
-                          - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                          - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                            message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                             reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Columns of the table. If omitted, the grant applies to the whole table."
+                        description: Columns of the table. If omitted, the grant applies to the whole table.
                         items:
                           type: string
                           minLength: 1
                           maxLength: 64
                           x-kubernetes-validations:
-                            - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                            - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                              message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                               reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
@@ -260,7 +260,7 @@ spec:
                     - rule: "!(has(self.issuer) || has(self.subject)) || !has(self.require) || self.require == 'x509'"
                       message: must be x509 or omitted when issuer or subject is set
                       reason: FieldValueInvalid
-                      fieldPath: ".require"
+                      fieldPath: .require
                   properties:
                     require:
                       enum:
@@ -268,23 +268,23 @@ spec:
                         - ssl
                         - x509
                       type: string
-                      description: "ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set."
+                      description: ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set.
                     issuer:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA."
+                      description: Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
+                        - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                     subject:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Required subject of the client certificate, such as /C=DE/O=Example/CN=app."
+                      description: Required subject of the client certificate, such as /C=DE/O=Example/CN=app.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
+                        - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                 limits:
@@ -325,9 +325,9 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
-                      description: "Name of the Secret, in the MysqlUser's namespace."
+                      description: Name of the Secret, in the MysqlUser's namespace.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                     key:
@@ -337,20 +337,20 @@ spec:
                       default: password
                       description: Key in the Secret.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[-._a-zA-Z0-9]+$")'
+                        - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
                           reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
-                  default: "1h"
-                  description: "How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h."
+                  default: 1h
+                  description: How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                      message: "must be a duration like 30m, 24h or 0s"
+                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                      message: must be a duration like 30m, 24h or 0s
                       reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
-                      message: "must be at most 168h (one week)"
+                      message: must be at most 168h (one week)
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -371,7 +371,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -397,17 +397,17 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.
                 accounts:
                   type: array
                   x-kubernetes-list-type: set
-                  description: "MySQL accounts that exist for this object, such as 'app'@'%'."
+                  description: MySQL accounts that exist for this object, such as 'app'@'%'.
                   items:
                     type: string
                 passwordVersion:

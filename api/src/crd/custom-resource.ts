@@ -23,6 +23,18 @@ export interface KindDescription {
   /** Fields that `kubectl get --field-selector` takes. */
   readonly selectableFields: readonly string[];
   readonly scale?: boolean;
+  /** What the controller needs beyond reading these objects and writing their status. */
+  readonly controller: {
+    readonly setsFinalizer?: true;
+    /** It creates objects that have one of this kind as their blocking owner. */
+    readonly ownsObjects?: true;
+    /** Permissions that the hand-written part of its role does not grant yet. */
+    readonly rules?: readonly {
+      readonly apiGroups: readonly string[];
+      readonly resources: readonly string[];
+      readonly verbs: readonly string[];
+    }[];
+  };
 }
 
 /** The CustomResourceDefinition of a kind: plain data, the same every time. */

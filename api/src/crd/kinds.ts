@@ -1,39 +1,8 @@
 import { MYSQL_CLUSTER_KIND, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { MYSQL_DATABASE_KIND, mysqlDatabaseSchema } from '../v1/mysql-database.ts';
 import { MYSQL_USER_KIND, mysqlUserSchema } from '../v1/mysql-user.ts';
-import type { KindDescription, PrinterColumn } from './custom-resource.ts';
-
-const age: PrinterColumn = {
-  name: 'Age',
-  type: 'date',
-  jsonPath: '.metadata.creationTimestamp',
-  description: 'Creation time.',
-};
-const status: PrinterColumn = {
-  name: 'Status',
-  type: 'string',
-  jsonPath: '.status.conditions[?(@.type=="Ready")].reason',
-  description: 'Reason of the Ready condition.',
-};
-const message: PrinterColumn = {
-  name: 'Message',
-  type: 'string',
-  jsonPath: '.status.conditions[?(@.type=="Ready")].message',
-  description: 'Message of the Ready condition.',
-  priority: 1,
-};
-const cluster: PrinterColumn = {
-  name: 'Cluster',
-  type: 'string',
-  jsonPath: '.spec.clusterRef.name',
-  description: 'Name of the MysqlCluster.',
-};
-const ready: PrinterColumn = {
-  name: 'Ready',
-  type: 'string',
-  jsonPath: '.status.conditions[?(@.type=="Ready")].status',
-  description: 'Whether MySQL matches the spec.',
-};
+import { age, cluster, message, ready, status } from './columns.ts';
+import type { KindDescription } from './custom-resource.ts';
 
 export const MYSQL_CLUSTER: KindDescription = {
   kind: MYSQL_CLUSTER_KIND,
@@ -42,6 +11,7 @@ export const MYSQL_CLUSTER: KindDescription = {
   shortName: 'myc',
   schema: { ...mysqlClusterSchema },
   scale: true,
+  controller: { ownsObjects: true },
   columns: [
     {
       name: 'Ready',
@@ -80,6 +50,7 @@ export const MYSQL_USER: KindDescription = {
   singular: 'mysqluser',
   shortName: 'myu',
   schema: { ...mysqlUserSchema },
+  controller: { setsFinalizer: true },
   columns: [
     ready,
     status,
@@ -109,6 +80,7 @@ export const MYSQL_DATABASE: KindDescription = {
   singular: 'mysqldatabase',
   shortName: 'myd',
   schema: { ...mysqlDatabaseSchema },
+  controller: { setsFinalizer: true },
   columns: [
     ready,
     status,
@@ -131,5 +103,8 @@ export const MYSQL_DATABASE: KindDescription = {
   selectableFields: ['.spec.clusterRef.name', '.spec.clusterRef.namespace'],
 };
 
-/** Every kind, in the order in which they make sense to a reader. */
+/**
+ * Every kind, in the order of the API reference. The CRDs, the controller's permissions, the
+ * webhook's registration and `radondb report` are derived from this list.
+ */
 export const KINDS: readonly KindDescription[] = [MYSQL_CLUSTER, MYSQL_USER, MYSQL_DATABASE];

@@ -1,7 +1,7 @@
+import { KINDS } from '../crd/kinds.ts';
+import { isRecord } from '../record.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '../v1/mysql-cluster.ts';
-import { MYSQL_DATABASE_KIND } from '../v1/mysql-database.ts';
-import { MYSQL_USER_KIND } from '../v1/mysql-user.ts';
 import { checkLocal, warnOfIgnored } from './local.ts';
 import { validateMysqlCluster } from './mysql-cluster.ts';
 import type { FieldWarning } from './rule.ts';
@@ -87,7 +87,7 @@ function checkKind(value: unknown): readonly FieldProblem[] {
       {
         field: 'kind',
         reason: 'FieldValueNotSupported',
-        message: [MYSQL_USER_KIND, MYSQL_DATABASE_KIND].includes(kind)
+        message: KINDS.some((it) => it.kind === kind)
           ? `is applied through the Kubernetes API: put the ${kind} in a separate file and apply it with kubectl`
           : `must be ${MYSQL_CLUSTER_KIND}, not ${JSON.stringify(kind)}`,
       },
@@ -110,8 +110,4 @@ function describe(value: unknown): string {
   const kind = typeof value['kind'] === 'string' ? value['kind'] : 'object';
   const name = isRecord(metadata) ? metadata['name'] : undefined;
   return typeof name === 'string' ? `${kind}/${name}` : kind;
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -2,6 +2,7 @@
  * What each command needs of RBAC: the one list that docs/reference/cli.md shows, `doctor` asks about, and a test runs the commands with. Rights marked as
  * optional make an answer better; without them the command says what it could not see.
  */
+import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
 import { OPERATIONS } from '@radondb/api/operations';
 
 export interface Right {
@@ -81,8 +82,11 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
       { group: 'apps', resource: 'statefulsets', verbs: ['list'] },
       { group: 'policy', resource: 'poddisruptionbudgets', verbs: ['list'] },
       { group: 'networking.k8s.io', resource: 'networkpolicies', verbs: ['list'] },
-      { group: 'radondb.com', resource: 'mysqlusers', verbs: ['list'] },
-      { group: 'radondb.com', resource: 'mysqldatabases', verbs: ['list'] },
+      ...KINDS.filter((kind) => kind !== MYSQL_CLUSTER).map(({ plural }) => ({
+        ...CLUSTERS,
+        resource: plural,
+        verbs: ['list'],
+      })),
       EVENTS,
       { ...core('pods', ['list']), ofOperator: true } as const,
       { ...core('pods', ['get'], 'log'), ofOperator: true } as const,

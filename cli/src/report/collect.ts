@@ -1,6 +1,8 @@
 /** Everything that helps somebody else to understand a cluster from afar: objects, events, statuses, logs. Nothing leaves here unredacted. */
+
 import { readFile } from 'node:fs/promises';
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
+import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
 import { type BoxLayout, clusterLayout, memberLayout, messageOf } from '@radondb/box';
 import { ApiError } from '@radondb/controller/runtime/kube/api-error';
 import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
@@ -44,7 +46,7 @@ const CHILDREN: readonly Resource[] = [
   resources.POD_DISRUPTION_BUDGETS,
   resources.NETWORK_POLICIES,
 ];
-const DECLARED = [resources.MYSQL_USERS, resources.MYSQL_DATABASES];
+const DECLARED = KINDS.filter((kind) => kind !== MYSQL_CLUSTER).map(resources.resourceOf);
 
 export async function collectReport(
   context: Context,

@@ -1,4 +1,6 @@
 /** The resources of Kubernetes that the controller reads or writes. */
+import { type KindDescription, MYSQL_CLUSTER, MYSQL_DATABASE, MYSQL_USER } from '@radondb/api/crd';
+import { API_GROUP } from '@radondb/api/v1/group';
 import type { Resource } from './kube-object.ts';
 
 function core(plural: string, kind: string): Resource {
@@ -69,23 +71,11 @@ export const EVENTS: Resource = {
   namespaced: true,
 };
 
-/** Ours. */
-export const MYSQL_CLUSTERS: Resource = {
-  group: 'radondb.com',
-  version: 'v1',
-  plural: 'mysqlclusters',
-  kind: 'MysqlCluster',
-  namespaced: true,
-};
+/** The resource of one of our own kinds. */
+export function resourceOf({ kind, plural }: KindDescription): Resource {
+  return { group: API_GROUP, version: 'v1', plural, kind, namespaced: true };
+}
 
-export const MYSQL_USERS: Resource = {
-  ...MYSQL_CLUSTERS,
-  plural: 'mysqlusers',
-  kind: 'MysqlUser',
-};
-
-export const MYSQL_DATABASES: Resource = {
-  ...MYSQL_CLUSTERS,
-  plural: 'mysqldatabases',
-  kind: 'MysqlDatabase',
-};
+export const MYSQL_CLUSTERS = resourceOf(MYSQL_CLUSTER);
+export const MYSQL_USERS = resourceOf(MYSQL_USER);
+export const MYSQL_DATABASES = resourceOf(MYSQL_DATABASE);

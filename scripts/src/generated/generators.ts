@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { customResourceDefinition, KINDS, renderApiReference, renderYaml } from '@radondb/api/crd';
+import { customResourceDefinition, KINDS, renderApiReference } from '@radondb/api/crd';
 import { renderDockerfile } from '../images/dockerfile.ts';
 import { renderArgoConfigMap } from './argocd-config-map.ts';
 import type { Generator } from './generator.ts';
@@ -9,6 +9,7 @@ import { renderPlot } from './ha-plot.ts';
 import { type Benches, renderResults } from './ha-results.ts';
 import { readRuns } from './ha-run.ts';
 import { renderChart, renderHelmDefinitions, renderHelmTemplates } from './helm-chart.ts';
+import { fillKinds, renderYaml } from './kinds.ts';
 import { buildFolder, renderDocuments } from './kustomize.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
@@ -20,9 +21,20 @@ const definitions: readonly Generator[] = KINDS.map((kind) => ({
   produce: async () => NOTICE + renderYaml(customResourceDefinition(kind)),
 }));
 
+/** Hand-written manifests with regions that list the kinds. */
+const regions: readonly Generator[] = [
+  'manifests/base/controller-cluster-role.yaml',
+  'manifests/base/webhook-configuration.yaml',
+  'manifests/crds/Kustomization',
+  'manifests/overlays/namespaced/rights.yaml',
+].map((output) => ({
+  output,
+  produce: async () => fillKinds(await readFile(join(ROOT, output), 'utf8'), KINDS),
+}));
+
 /** The definitions of now, whatever is on disk. */
 async function readManifest(path: string): Promise<string> {
-  const definition = definitions.find(({ output }) => join(ROOT, output) === path);
+  const definition = [...definitions, ...regions].find(({ output }) => join(ROOT, output) === path);
   return definition === undefined ? await readFile(path, 'utf8') : await definition.produce();
 }
 
@@ -54,7 +66,8 @@ const chart: readonly Generator[] = [
   {
     output: `${CHART}/templates/operator.yaml`,
     produce: async () =>
-      MADE_FROM + renderHelmTemplates(await buildFolder(join(ROOT, 'manifests/base'))),
+      MADE_FROM +
+      renderHelmTemplates(await buildFolder(join(ROOT, 'manifests/base'), readManifest)),
   },
 ];
 
@@ -105,6 +118,7 @@ export const GENERATORS: readonly Generator[] = [
   ...measurements,
   argo,
   ...definitions,
+  ...regions,
   ...chart,
   install,
 ];

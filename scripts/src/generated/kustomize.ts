@@ -53,7 +53,7 @@ export async function buildFolder(
   folder: string,
   read: (path: string) => Promise<string> = async (path) => await readFile(path, 'utf8'),
 ): Promise<readonly Document[]> {
-  const kustomization = await readKustomization(folder);
+  const kustomization = await readKustomization(folder, read);
   const built: Document[] = [];
   for (const resource of kustomization.resources ?? []) {
     const path = join(folder, resource);
@@ -65,12 +65,15 @@ export async function buildFolder(
   return built;
 }
 
-async function readKustomization(folder: string): Promise<Kustomization> {
+async function readKustomization(
+  folder: string,
+  read: (path: string) => Promise<string>,
+): Promise<Kustomization> {
   const names = (await readdir(folder)).filter((it) => /^kustomization(\.ya?ml)?$/i.test(it));
   const [name] = names;
   if (name === undefined || names.length > 1)
     throw new Error(`${folder} has ${names.length} kustomizations: one is needed`);
-  const kustomization = parse(await readFile(join(folder, name), 'utf8')) as Kustomization;
+  const kustomization = parse(await read(join(folder, name))) as Kustomization;
   const unknown = Object.keys(kustomization).filter((field) => !KNOWN.has(field));
   if (unknown.length === 0) return kustomization;
   throw new Error(`${join(folder, name)}: ${unknown.join(', ')} is not known to kustomize.ts`);

@@ -29,43 +29,43 @@ spec:
       subresources:
         status: {}
         scale:
-          specReplicasPath: ".spec.replicas"
-          statusReplicasPath: ".status.replicas"
-          labelSelectorPath: ".status.selector"
+          specReplicasPath: .spec.replicas
+          statusReplicasPath: .status.replicas
+          labelSelectorPath: .status.selector
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: ".status.readyMembers"
+          jsonPath: .status.readyMembers
           description: Healthy members out of the desired members.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Primary
           type: string
-          jsonPath: ".status.primary"
+          jsonPath: .status.primary
           description: The member that accepts writes.
         - name: Redundant
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Redundant")].status'
+          jsonPath: .status.conditions[?(@.type=="Redundant")].status
           description: Whether the cluster can tolerate the loss of another member.
         - name: Version
           type: string
-          jsonPath: ".spec.mysql.version"
+          jsonPath: .spec.mysql.version
           description: MySQL release series.
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.mysql.version"
-        - jsonPath: ".spec.paused"
-        - jsonPath: ".status.primary"
+        - jsonPath: .spec.mysql.version
+        - jsonPath: .spec.paused
+        - jsonPath: .status.primary
       schema:
         openAPIV3Schema:
           type: object
@@ -76,7 +76,7 @@ spec:
             - rule: "!self.metadata.name.endsWith('-reader')"
               message: "must not end with -reader: that suffix is reserved for the readers of a cluster"
               reason: FieldValueForbidden
-              fieldPath: ".metadata.name"
+              fieldPath: .metadata.name
           properties:
             apiVersion:
               type: string
@@ -89,7 +89,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z]([-a-z0-9]*[a-z0-9])?$"
+                  pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
                   maxLength: 40
                   description: "DNS label of at most 40 characters: the names of members and services start with it."
             spec:
@@ -99,15 +99,15 @@ spec:
                 - rule: "!isQuantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')) || quantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')).compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
                   message: "cannot shrink: restore the previous size, or load a dump into a new cluster"
                   reason: FieldValueForbidden
-                  fieldPath: ".storage.size"
+                  fieldPath: .storage.size
                 - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') == (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '')"
                   message: "cannot be changed: restore the previous class, or load a dump into a new cluster"
                   reason: FieldValueForbidden
-                  fieldPath: ".storage.storageClassName"
+                  fieldPath: .storage.storageClassName
                 - rule: "!has(oldSelf.mysql) || !has(oldSelf.mysql.version) || has(self.mysql) && has(self.mysql.version)"
                   message: "cannot be removed, because the newest series would be used: restore the previous version"
                   reason: FieldValueRequired
-                  fieldPath: ".mysql.version"
+                  fieldPath: .mysql.version
               properties:
                 replicas:
                   type: integer
@@ -117,7 +117,7 @@ spec:
                   description: "Number of voting members, preferably odd. 0 hibernates the cluster: all members, including readers, stop and their volumes are kept."
                 readers:
                   type: object
-                  description: "Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting or delayed replication."
+                  description: Read replicas that never vote, acknowledge writes or become primary. Use them for read scaling, reporting or delayed replication.
                   properties:
                     replicas:
                       type: integer
@@ -128,11 +128,11 @@ spec:
                     delay:
                       type: string
                       maxLength: 32
-                      default: "0s"
+                      default: 0s
                       description: "Replication delay, such as 30m or 6h, for recovering accidentally deleted data. At most 720h. Delayed readers are not behind any Service: connect to one by its pod name. Changing the delay needs no restart."
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")'
-                          message: "must be a duration of whole seconds like 30s, 10m or 6h"
+                        - rule: self.matches("^([0-9]{1,6}(s|m|h)){1,3}$")
+                          message: must be a duration of whole seconds like 30s, 10m or 6h
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(s|m|h)){1,3}$') || duration(self) <= duration('720h')"
                           message: "must be at most 720h: unapplied relay logs are kept on the volume"
@@ -144,29 +144,29 @@ spec:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.cpu"
+                          fieldPath: .requests.cpu
                         - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
                           message: must be at most limits.memory
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.memory"
+                          fieldPath: .requests.memory
                       properties:
                         requests:
                           type: object
-                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
+                          description: Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -176,10 +176,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -192,16 +192,16 @@ spec:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -211,10 +211,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -227,7 +227,7 @@ spec:
                     - rule: "!has(self.image) || !has(oldSelf.image) || self.image != oldSelf.image || (has(self.version) ? self.version : '9.7') == (has(oldSelf.version) ? oldSelf.version : '9.7')"
                       message: "is the image of the previous version: set an image of the new version, or remove the field (null) to use the default image"
                       reason: FieldValueInvalid
-                      fieldPath: ".image"
+                      fieldPath: .image
                   properties:
                     version:
                       enum:
@@ -236,17 +236,17 @@ spec:
                       type: string
                       description: MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.
                       x-kubernetes-validations:
-                        - rule: "double(self) >= double(oldSelf)"
+                        - rule: double(self) >= double(oldSelf)
                           message: "cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster"
                           reason: FieldValueForbidden
                     image:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too."
+                      description: Image that contains mysqld of that series; the operator adds its agent. Defaults to the image configured in the operator and is pinned when the cluster is created. When you change the version, change or remove this field too.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")'
-                          message: "must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…"
+                        - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
+                          message: must be the name of an image, as registry.example.com/mysql:9.7 or with @sha256:…
                           reason: FieldValueInvalid
                     config:
                       type: object
@@ -256,34 +256,34 @@ spec:
                         x-kubernetes-preserve-unknown-fields: true
                     resources:
                       type: object
-                      description: "CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), or 128 MiB when there is no limit."
+                      description: CPU and memory of each member. Unless mysql.config sets it, the InnoDB buffer pool is half of the memory limit (less for limits below 1.5 GiB), or 128 MiB when there is no limit.
                       x-kubernetes-validations:
                         - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
                           message: must be at most limits.cpu
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.cpu"
+                          fieldPath: .requests.cpu
                         - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
                           message: must be at most limits.memory
                           reason: FieldValueInvalid
-                          fieldPath: ".requests.memory"
+                          fieldPath: .requests.memory
                       properties:
                         requests:
                           type: object
-                          description: "Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested."
+                          description: Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.
                           x-kubernetes-validations:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -293,10 +293,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -309,16 +309,16 @@ spec:
                             - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
                               message: "must be at least 512Mi: MySQL and its agent do not start with less"
                               reason: FieldValueInvalid
-                              fieldPath: ".memory"
+                              fieldPath: .memory
                           properties:
                             cpu:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "CPU cores, such as 2 or 500m."
+                              description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -328,10 +328,10 @@ spec:
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
-                              description: "Memory in bytes, such as 2Gi. At least 512Mi."
+                              description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: "type(self) != string || self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$\")"
-                                  message: "must be an amount like 500m, 2, 512Mi or 20Gi"
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
@@ -344,10 +344,10 @@ spec:
                     size:
                       type: string
                       maxLength: 32
-                      default: "10Gi"
-                      description: "Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased."
+                      default: 10Gi
+                      description: Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[0-9]{1,15}(\\\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$\")"
+                        - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
                           reason: FieldValueInvalid
                         - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0"
@@ -359,7 +359,7 @@ spec:
                       maxLength: 253
                       description: StorageClass of the volumes. Immutable. Defaults to the default StorageClass.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                     reclaimPolicy:
@@ -384,11 +384,11 @@ spec:
                         delay:
                           type: string
                           maxLength: 32
-                          default: "0s"
-                          description: "How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h."
+                          default: 0s
+                          description: How long the primary must be unavailable before a failover starts, such as 5s or 1m30s. At most 1h.
                           x-kubernetes-validations:
-                            - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                              message: "must be a duration like 30s, 1m30s or 500ms"
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 1m30s or 500ms
                               reason: FieldValueInvalid
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
@@ -396,11 +396,11 @@ spec:
                     maxLag:
                       type: string
                       maxLength: 32
-                      default: "30s"
-                      description: "Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up."
+                      default: 30s
+                      description: Maximum replication lag, such as 30s or 5m. A replica that lags more is removed from the read Services until it catches up.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                          message: "must be a duration like 30s, 1m30s or 500ms"
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 30s, 1m30s or 500ms
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1s')"
                           message: "must be at least 1s: members are polled twice a second"
@@ -415,14 +415,14 @@ spec:
                     quorumLossTimeout:
                       type: string
                       maxLength: 32
-                      default: "10m"
+                      default: 10m
                       description: "How long quorumLossPolicy: degrade waits for the majority. Set it higher than the time a pod needs to start on another node."
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                          message: "must be a duration like 30s, 1m30s or 10m"
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 30s, 1m30s or 10m
                           reason: FieldValueInvalid
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
-                          message: "must be at least 30s, so that a restart is not mistaken for a lost member"
+                          message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
                     durability:
                       enum:
@@ -439,10 +439,10 @@ spec:
                       type: object
                       description: Namespaces whose MysqlUser and MysqlDatabase objects can refer to this cluster.
                       x-kubernetes-validations:
-                        - rule: "has(self.selector) == (has(self.from) && self.from == 'Selector')"
+                        - rule: has(self.selector) == (has(self.from) && self.from == 'Selector')
                           message: "is required with from: Selector and not allowed otherwise"
                           reason: FieldValueInvalid
-                          fieldPath: ".selector"
+                          fieldPath: .selector
                       properties:
                         from:
                           enum:
@@ -461,14 +461,14 @@ spec:
                               maxProperties: 64
                               description: Labels that must have these values.
                               x-kubernetes-validations:
-                                - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                  message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                  message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                   reason: FieldValueInvalid
                               additionalProperties:
                                 type: string
                                 maxLength: 63
                                 x-kubernetes-validations:
-                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                     reason: FieldValueInvalid
                             matchExpressions:
@@ -483,10 +483,10 @@ spec:
                                   - operator
                                 description: A label selector requirement.
                                 x-kubernetes-validations:
-                                  - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                    message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                  - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                    message: In and NotIn need values, Exists and DoesNotExist take none
                                     reason: FieldValueInvalid
-                                    fieldPath: ".values"
+                                    fieldPath: .values
                                 properties:
                                   key:
                                     type: string
@@ -494,8 +494,8 @@ spec:
                                     maxLength: 317
                                     description: Label.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                                   operator:
                                     enum:
@@ -514,7 +514,7 @@ spec:
                                       type: string
                                       maxLength: 63
                                       x-kubernetes-validations:
-                                        - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                        - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                           reason: FieldValueInvalid
                 routing:
@@ -523,7 +523,7 @@ spec:
                   properties:
                     service:
                       type: object
-                      description: "The Services NAME-primary, NAME-replicas and NAME-any."
+                      description: The Services NAME-primary, NAME-replicas and NAME-any.
                       properties:
                         type:
                           enum:
@@ -536,10 +536,10 @@ spec:
                         annotations:
                           type: object
                           maxProperties: 64
-                          description: "Annotations for the Services, for example to configure a cloud load balancer."
+                          description: Annotations for the Services, for example to configure a cloud load balancer.
                           x-kubernetes-validations:
-                            - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                              message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                               reason: FieldValueInvalid
                           additionalProperties:
                             type: string
@@ -553,17 +553,17 @@ spec:
                       maxProperties: 64
                       description: Additional labels for the pods.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
-                        - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
-                          - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     annotations:
@@ -571,10 +571,10 @@ spec:
                       maxProperties: 64
                       description: Annotations for the pods.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
-                        - rule: "self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))"
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
                           message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
                           reason: FieldValueForbidden
                       additionalProperties:
@@ -585,19 +585,19 @@ spec:
                       maxProperties: 64
                       description: Labels that a node must have.
                       x-kubernetes-validations:
-                        - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                          message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                           reason: FieldValueInvalid
                       additionalProperties:
                         type: string
                         maxLength: 63
                         x-kubernetes-validations:
-                          - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                             message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                             reason: FieldValueInvalid
                     affinity:
                       type: object
-                      description: "Scheduling constraints for members, as in the affinity field of a pod."
+                      description: Scheduling constraints for members, as in the affinity field of a pod.
                       properties:
                         nodeAffinity:
                           type: object
@@ -631,14 +631,14 @@ spec:
                                             - operator
                                           description: A node selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                             - rule: "!(self.operator in ['Gt', 'Lt']) || has(self.values) && size(self.values) == 1 && self.values[0].matches('^[0-9]{1,18}$')"
                                               message: Gt and Lt need one whole number
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -646,8 +646,8 @@ spec:
                                               maxLength: 317
                                               description: Node label key.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -668,7 +668,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
@@ -705,7 +705,7 @@ spec:
                                                 type: string
                                                 maxLength: 253
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
                                                     reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
@@ -741,14 +741,14 @@ spec:
                                             - operator
                                           description: A node selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: self.operator in ['Gt', 'Lt'] || (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                             - rule: "!(self.operator in ['Gt', 'Lt']) || has(self.values) && size(self.values) == 1 && self.values[0].matches('^[0-9]{1,18}$')"
                                               message: Gt and Lt need one whole number
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -756,8 +756,8 @@ spec:
                                               maxLength: 317
                                               description: Node label key.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -778,7 +778,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                       matchFields:
@@ -815,7 +815,7 @@ spec:
                                                 type: string
                                                 maxLength: 253
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                                                     message: 'must be the name of a node: lower case letters, digits, "-" and "."'
                                                     reason: FieldValueInvalid
                         podAffinity:
@@ -842,14 +842,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -864,10 +864,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -875,8 +875,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -895,7 +895,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
@@ -907,14 +907,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -929,10 +929,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -940,8 +940,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -960,7 +960,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
@@ -978,8 +978,8 @@ spec:
                                     maxLength: 317
                                     description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
@@ -1013,14 +1013,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1035,10 +1035,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1046,8 +1046,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1066,7 +1066,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
@@ -1078,14 +1078,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1100,10 +1100,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1111,8 +1111,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1131,7 +1131,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
@@ -1149,8 +1149,8 @@ spec:
                                         maxLength: 317
                                         description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
-                                          - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                            message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                         podAntiAffinity:
                           type: object
@@ -1176,14 +1176,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -1198,10 +1198,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -1209,8 +1209,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1229,7 +1229,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaceSelector:
@@ -1241,14 +1241,14 @@ spec:
                                         maxProperties: 64
                                         description: Labels that must have these values.
                                         x-kubernetes-validations:
-                                          - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                            message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                            message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                                         additionalProperties:
                                           type: string
                                           maxLength: 63
                                           x-kubernetes-validations:
-                                            - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                               message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                               reason: FieldValueInvalid
                                       matchExpressions:
@@ -1263,10 +1263,10 @@ spec:
                                             - operator
                                           description: A label selector requirement.
                                           x-kubernetes-validations:
-                                            - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                              message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                            - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                              message: In and NotIn need values, Exists and DoesNotExist take none
                                               reason: FieldValueInvalid
-                                              fieldPath: ".values"
+                                              fieldPath: .values
                                           properties:
                                             key:
                                               type: string
@@ -1274,8 +1274,8 @@ spec:
                                               maxLength: 317
                                               description: Label.
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                  message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                  message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                   reason: FieldValueInvalid
                                             operator:
                                               enum:
@@ -1294,7 +1294,7 @@ spec:
                                                 type: string
                                                 maxLength: 63
                                                 x-kubernetes-validations:
-                                                  - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                  - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                     message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                     reason: FieldValueInvalid
                                   namespaces:
@@ -1312,8 +1312,8 @@ spec:
                                     maxLength: 317
                                     description: Node label that defines the topology domain.
                                     x-kubernetes-validations:
-                                      - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                        message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                      - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                        message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                         reason: FieldValueInvalid
                             preferredDuringSchedulingIgnoredDuringExecution:
                               type: array
@@ -1347,14 +1347,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1369,10 +1369,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1380,8 +1380,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1400,7 +1400,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaceSelector:
@@ -1412,14 +1412,14 @@ spec:
                                             maxProperties: 64
                                             description: Labels that must have these values.
                                             x-kubernetes-validations:
-                                              - rule: 'self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))'
-                                                message: 'keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                              - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                                message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                 reason: FieldValueInvalid
                                             additionalProperties:
                                               type: string
                                               maxLength: 63
                                               x-kubernetes-validations:
-                                                - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                   message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                   reason: FieldValueInvalid
                                           matchExpressions:
@@ -1434,10 +1434,10 @@ spec:
                                                 - operator
                                               description: A label selector requirement.
                                               x-kubernetes-validations:
-                                                - rule: "(self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)"
-                                                  message: "In and NotIn need values, Exists and DoesNotExist take none"
+                                                - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                                  message: In and NotIn need values, Exists and DoesNotExist take none
                                                   reason: FieldValueInvalid
-                                                  fieldPath: ".values"
+                                                  fieldPath: .values
                                               properties:
                                                 key:
                                                   type: string
@@ -1445,8 +1445,8 @@ spec:
                                                   maxLength: 317
                                                   description: Label.
                                                   x-kubernetes-validations:
-                                                    - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                                      message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                                    - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                                      message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                                       reason: FieldValueInvalid
                                                 operator:
                                                   enum:
@@ -1465,7 +1465,7 @@ spec:
                                                     type: string
                                                     maxLength: 63
                                                     x-kubernetes-validations:
-                                                      - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                                                      - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                                         message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                                         reason: FieldValueInvalid
                                       namespaces:
@@ -1483,8 +1483,8 @@ spec:
                                         maxLength: 317
                                         description: Node label that defines the topology domain.
                                         x-kubernetes-validations:
-                                          - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                            message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                                          - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                            message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                             reason: FieldValueInvalid
                     tolerations:
                       type: array
@@ -1498,24 +1498,24 @@ spec:
                           - rule: "!has(self.operator) || self.operator != 'Exists' || !has(self.value) || self.value == ''"
                             message: "Exists takes no value: remove it, or use Equal"
                             reason: FieldValueForbidden
-                            fieldPath: ".value"
-                          - rule: "(has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')"
+                            fieldPath: .value
+                          - rule: (has(self.key) && self.key != '') || (has(self.operator) && self.operator == 'Exists')
                             message: is required unless the operator is Exists
                             reason: FieldValueRequired
-                            fieldPath: ".key"
+                            fieldPath: .key
                           - rule: "!has(self.tolerationSeconds) || (has(self.effect) && self.effect == 'NoExecute')"
                             message: is valid only with the effect NoExecute
                             reason: FieldValueForbidden
-                            fieldPath: ".tolerationSeconds"
+                            fieldPath: .tolerationSeconds
                         properties:
                           key:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Taint key. If omitted with Exists, all taints match."
+                            description: Taint key. If omitted with Exists, all taints match.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                              - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                 reason: FieldValueInvalid
                           operator:
                             enum:
@@ -1528,7 +1528,7 @@ spec:
                             maxLength: 63
                             description: Value for Equal.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")'
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                 message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                 reason: FieldValueInvalid
                           effect:
@@ -1537,12 +1537,12 @@ spec:
                               - PreferNoSchedule
                               - NoExecute
                             type: string
-                            description: "Taint effect to match. If omitted, all effects match."
+                            description: Taint effect to match. If omitted, all effects match.
                           tolerationSeconds:
                             type: integer
                             minimum: 0
                             maximum: 2147483647
-                            description: "How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely."
+                            description: How long a NoExecute taint is tolerated. If omitted, it is tolerated indefinitely.
                     topologySpreadConstraints:
                       type: array
                       maxItems: 8
@@ -1550,7 +1550,7 @@ spec:
                       x-kubernetes-list-map-keys:
                         - topologyKey
                         - whenUnsatisfiable
-                      description: "Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints."
+                      description: Topology spread constraints. By default, members are spread as evenly as possible over nodes and zones. An empty list sets no constraints.
                       items:
                         type: object
                         required:
@@ -1563,10 +1563,10 @@ spec:
                             type: string
                             minLength: 1
                             maxLength: 317
-                            description: "Node label that defines the topology domain, such as topology.kubernetes.io/zone."
+                            description: Node label that defines the topology domain, such as topology.kubernetes.io/zone.
                             x-kubernetes-validations:
-                              - rule: 'self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")'
-                                message: 'must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/'
+                              - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
                                 reason: FieldValueInvalid
                           whenUnsatisfiable:
                             enum:
@@ -1584,7 +1584,7 @@ spec:
                       maxLength: 253
                       description: PriorityClass of the pods. Changing it causes a rolling restart.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                 paused:
@@ -1607,7 +1607,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -1633,10 +1633,10 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.
@@ -1651,10 +1651,10 @@ spec:
                   description: Number of existing voters.
                 readyMembers:
                   type: string
-                  description: "Healthy members out of the desired members, such as 3/3."
+                  description: Healthy members out of the desired members, such as 3/3.
                 selector:
                   type: string
-                  description: "Label selector of the voter pods, for the scale subresource."
+                  description: Label selector of the voter pods, for the scale subresource.
                 members:
                   type: array
                   x-kubernetes-list-type: map
@@ -1683,7 +1683,7 @@ spec:
                         description: Current role of the member.
                       state:
                         type: string
-                        description: "State reported by the agent, or unreachable."
+                        description: State reported by the agent, or unreachable.
                       why:
                         type: string
                         description: Human-readable explanation of the state.
@@ -1721,7 +1721,7 @@ spec:
                             description: Port of mysqld on 127.0.0.1.
                           mysqlAddress:
                             type: string
-                            description: "Address that mysqld listens on, as host:port."
+                            description: Address that mysqld listens on, as host:port.
                           dataDir:
                             type: string
                             description: Data directory.
@@ -1736,7 +1736,7 @@ spec:
                   properties:
                     at:
                       type: string
-                      description: "When the new primary started to accept clients (RFC 3339)."
+                      description: When the new primary started to accept clients (RFC 3339).
                     from:
                       type: string
                       description: The previous primary.
@@ -1751,7 +1751,7 @@ spec:
                       description: Write outage in milliseconds.
                     lostTransactions:
                       type: integer
-                      description: "Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown."
+                      description: Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown.
                 quorumLoss:
                   type: object
                   required:
@@ -1761,7 +1761,7 @@ spec:
                   properties:
                     since:
                       type: string
-                      description: "Start of spec.ha.quorumLossTimeout (RFC 3339)."
+                      description: Start of spec.ha.quorumLossTimeout (RFC 3339).
                     term:
                       type: integer
                       description: Raft term of the surviving members. The timeout restarts when it changes.
@@ -1774,14 +1774,14 @@ spec:
                   properties:
                     primary:
                       type: string
-                      description: "Address for writes, as host:port."
+                      description: Address for writes, as host:port.
                     replicas:
                       type: string
-                      description: "Address for reads, as host:port."
+                      description: Address for reads, as host:port.
                 failovers:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: "The latest changes of primary with their steps, newest first."
+                  description: The latest changes of primary with their steps, newest first.
                   items:
                     type: object
                     required:
@@ -1801,7 +1801,7 @@ spec:
                           - failover
                           - switchover
                         type: string
-                        description: "Whether this was the first election, a failover or a switchover."
+                        description: Whether this was the first election, a failover or a switchover.
                       cause:
                         type: string
                         description: Why.
@@ -1813,14 +1813,14 @@ spec:
                         description: The new primary. Omitted until one is elected.
                       noticedAt:
                         type: string
-                        description: "When the failure was detected or writes were blocked (RFC 3339)."
+                        description: When the failure was detected or writes were blocked (RFC 3339).
                       unavailableMs:
                         type: integer
                         description: Write outage in milliseconds. Omitted while the change is in progress.
                       steps:
                         type: array
                         x-kubernetes-list-type: atomic
-                        description: "Steps of the change, in chronological order."
+                        description: Steps of the change, in chronological order.
                         items:
                           type: object
                           required:
@@ -1840,7 +1840,7 @@ spec:
                   x-kubernetes-list-map-keys:
                     - operation
                     - id
-                  description: "The latest planned operations, newest first. A request listed here is not executed again."
+                  description: The latest planned operations, newest first. A request listed here is not executed again.
                   items:
                     type: object
                     required:
@@ -1849,7 +1849,7 @@ spec:
                       - state
                       - message
                       - startedAt
-                    description: "One planned operation, requested by annotation."
+                    description: One planned operation, requested by annotation.
                     properties:
                       operation:
                         type: string
@@ -1858,7 +1858,7 @@ spec:
                       id:
                         type: string
                         maxLength: 63
-                        description: "Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy."
+                        description: Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy.
                       state:
                         enum:
                           - Running
@@ -1869,10 +1869,10 @@ spec:
                         description: "Running: in progress. Done: succeeded. Refused: rejected without any change. Failed: started but did not succeed."
                       message:
                         type: string
-                        description: "Human-readable result, or what to do next."
+                        description: Human-readable result, or what to do next.
                       member:
                         type: string
-                        description: "The member named in the request, if any."
+                        description: The member named in the request, if any.
                       from:
                         type: string
                         description: "Switchover: the previous primary."
@@ -1893,10 +1893,10 @@ spec:
                         description: "Switchover: write outage in milliseconds."
                       startedAt:
                         type: string
-                        description: "When the operation started (RFC 3339)."
+                        description: When the operation started (RFC 3339).
                       finishedAt:
                         type: string
-                        description: "When the operation finished (RFC 3339). Omitted while it is running."
+                        description: When the operation finished (RFC 3339). Omitted while it is running.
                 credentialsSecret:
                   type: string
                   description: Secret that holds the credentials of the application account.
@@ -1932,37 +1932,37 @@ spec:
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].status'
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
           description: Whether MySQL matches the spec.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Cluster
           type: string
-          jsonPath: ".spec.clusterRef.name"
+          jsonPath: .spec.clusterRef.name
           description: Name of the MysqlCluster.
         - name: User
           type: string
-          jsonPath: ".spec.user"
-          description: "MySQL user name, if it differs from the object name."
+          jsonPath: .spec.user
+          description: MySQL user name, if it differs from the object name.
         - name: Hosts
           type: string
-          jsonPath: ".spec.hosts"
+          jsonPath: .spec.hosts
           description: Hosts that the account can connect from.
           priority: 1
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.clusterRef.name"
-        - jsonPath: ".spec.clusterRef.namespace"
+        - jsonPath: .spec.clusterRef.name
+        - jsonPath: .spec.clusterRef.namespace
       schema:
         openAPIV3Schema:
           type: object
@@ -1973,15 +1973,15 @@ spec:
             - rule: "(has(self.spec.user) ? self.spec.user : self.metadata.name) == (has(oldSelf.spec.user) ? oldSelf.spec.user : oldSelf.metadata.name)"
               message: "cannot be changed: restore the previous value, and create another MysqlUser for the other name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
             - rule: "size((has(self.spec.user) ? self.spec.user : self.metadata.name)) <= 32"
               message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
             - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
               message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.user"
+              fieldPath: .spec.user
           properties:
             apiVersion:
               type: string
@@ -1994,7 +1994,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   maxLength: 253
                   description: Name of the object.
             spec:
@@ -2010,7 +2010,7 @@ spec:
                     - name
                   description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
-                    - rule: "self == oldSelf"
+                    - rule: self == oldSelf
                       message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
@@ -2020,16 +2020,16 @@ spec:
                       maxLength: 40
                       description: Name of the MysqlCluster.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
                           reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
+                      description: Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
                           reason: FieldValueInvalid
                 user:
@@ -2038,8 +2038,8 @@ spec:
                   maxLength: 32
                   description: MySQL user name. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")'
-                      message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"'
+                    - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
+                      message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
                       reason: FieldValueInvalid
                 hosts:
                   type: array
@@ -2052,55 +2052,55 @@ spec:
                     minLength: 1
                     maxLength: 255
                     x-kubernetes-validations:
-                      - rule: 'self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")'
+                      - rule: self.matches("^[0-9A-Fa-f:.%_]+(/[0-9.]+)?$")
                         message: "must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved"
                         reason: FieldValueInvalid
                 grants:
                   type: array
                   maxItems: 64
                   x-kubernetes-list-type: atomic
-                  description: "Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in."
+                  description: Privileges of the account. Privileges that are not listed are revoked. By default, the account can only log in.
                   items:
                     type: object
                     required:
                       - privileges
                       - schema
-                    description: "Privileges on one schema, table or set of columns."
+                    description: Privileges on one schema, table or set of columns.
                     x-kubernetes-validations:
                       - rule: "!has(self.table) || self.schema != '*'"
-                        message: "requires a specific schema instead of *"
+                        message: requires a specific schema instead of *
                         reason: FieldValueInvalid
-                        fieldPath: ".table"
+                        fieldPath: .table
                       - rule: "!has(self.columns) || has(self.table)"
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
-                        fieldPath: ".columns"
-                      - rule: "self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])"
-                        message: "must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys"
+                        fieldPath: .columns
+                      - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])
+                        message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
-                        fieldPath: ".privileges"
-                      - rule: "self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])"
+                        fieldPath: .privileges
+                      - rule: self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])
                         message: must be among SELECT on the system schema performance_schema
                         reason: FieldValueForbidden
-                        fieldPath: ".privileges"
+                        fieldPath: .privileges
                       - rule: "!has(self.columns) || self.privileges.all(name, name in ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES', 'ALL'])"
-                        message: "must be among SELECT, INSERT, UPDATE, REFERENCES for columns"
+                        message: must be among SELECT, INSERT, UPDATE, REFERENCES for columns
                         reason: FieldValueInvalid
-                        fieldPath: ".privileges"
+                        fieldPath: .privileges
                     properties:
                       privileges:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected."
+                        description: Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected.
                         items:
                           type: string
                           minLength: 1
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: 'self.matches("^[A-Z]+([ _][A-Z]+)*$")'
-                              message: "must be a privilege in capitals, as SELECT or SHOW VIEW"
+                            - rule: self.matches("^[A-Z]+([ _][A-Z]+)*$")
+                              message: must be a privilege in capitals, as SELECT or SHOW VIEW
                               reason: FieldValueInvalid
                             - rule: "!(self in ['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN', 'PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN', 'BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN', 'TRANSACTION_GTID_TAG'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
@@ -2124,10 +2124,10 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible."
+                        description: Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible.
                         x-kubernetes-validations:
-                          - rule: "self.matches(\"^\\\\*$|^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone'
+                          - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                            message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
                             reason: FieldValueInvalid
                           - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
                             message: "is a system or operator schema: privileges on it cannot be granted"
@@ -2136,24 +2136,24 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: "Table or view. If omitted, the grant applies to the whole schema."
+                        description: Table or view. If omitted, the grant applies to the whole schema.
                         x-kubernetes-validations:
-                          - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                            message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                          - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                            message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                             reason: FieldValueInvalid
                       columns:
                         type: array
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: "Columns of the table. If omitted, the grant applies to the whole table."
+                        description: Columns of the table. If omitted, the grant applies to the whole table.
                         items:
                           type: string
                           minLength: 1
                           maxLength: 64
                           x-kubernetes-validations:
-                            - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                              message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                            - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                              message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                               reason: FieldValueInvalid
                       withGrantOption:
                         type: boolean
@@ -2165,7 +2165,7 @@ spec:
                     - rule: "!(has(self.issuer) || has(self.subject)) || !has(self.require) || self.require == 'x509'"
                       message: must be x509 or omitted when issuer or subject is set
                       reason: FieldValueInvalid
-                      fieldPath: ".require"
+                      fieldPath: .require
                   properties:
                     require:
                       enum:
@@ -2173,23 +2173,23 @@ spec:
                         - ssl
                         - x509
                       type: string
-                      description: "ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set."
+                      description: ssl requires an encrypted connection. x509 also requires a client certificate that the cluster trusts. Defaults to none, or to x509 if issuer or subject is set.
                     issuer:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA."
+                      description: Required issuer of the client certificate, such as /C=DE/O=Example/CN=CA.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
+                        - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                     subject:
                       type: string
                       minLength: 1
                       maxLength: 512
-                      description: "Required subject of the client certificate, such as /C=DE/O=Example/CN=app."
+                      description: Required subject of the client certificate, such as /C=DE/O=Example/CN=app.
                       x-kubernetes-validations:
-                        - rule: "self.matches(\"^[^\\\\x00-\\\\x1f\\\\x7f]+$\")"
+                        - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
                           message: must be text without line breaks
                           reason: FieldValueInvalid
                 limits:
@@ -2230,9 +2230,9 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
-                      description: "Name of the Secret, in the MysqlUser's namespace."
+                      description: Name of the Secret, in the MysqlUser's namespace.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
                     key:
@@ -2242,20 +2242,20 @@ spec:
                       default: password
                       description: Key in the Secret.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[-._a-zA-Z0-9]+$")'
+                        - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
                           reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
-                  default: "1h"
-                  description: "How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h."
+                  default: 1h
+                  description: How long the previous password stays valid after the Secret changes, such as 30m or 24h, so that clients can be restarted one by one. 0s discards it immediately. At most 168h.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")'
-                      message: "must be a duration like 30m, 24h or 0s"
+                    - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                      message: must be a duration like 30m, 24h or 0s
                       reason: FieldValueInvalid
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
-                      message: "must be at most 168h (one week)"
+                      message: must be at most 168h (one week)
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -2276,7 +2276,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -2302,17 +2302,17 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.
                 accounts:
                   type: array
                   x-kubernetes-list-type: set
-                  description: "MySQL accounts that exist for this object, such as 'app'@'%'."
+                  description: MySQL accounts that exist for this object, such as 'app'@'%'.
                   items:
                     type: string
                 passwordVersion:
@@ -2350,36 +2350,36 @@ spec:
       additionalPrinterColumns:
         - name: Ready
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].status'
+          jsonPath: .status.conditions[?(@.type=="Ready")].status
           description: Whether MySQL matches the spec.
         - name: Status
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].reason'
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
           description: Reason of the Ready condition.
         - name: Cluster
           type: string
-          jsonPath: ".spec.clusterRef.name"
+          jsonPath: .spec.clusterRef.name
           description: Name of the MysqlCluster.
         - name: Schema
           type: string
-          jsonPath: ".status.schema"
+          jsonPath: .status.schema
           description: Name of the schema in MySQL.
         - name: Charset
           type: string
-          jsonPath: ".spec.characterSet"
+          jsonPath: .spec.characterSet
           description: Default character set of new tables.
         - name: Age
           type: date
-          jsonPath: ".metadata.creationTimestamp"
+          jsonPath: .metadata.creationTimestamp
           description: Creation time.
         - name: Message
           type: string
-          jsonPath: '.status.conditions[?(@.type=="Ready")].message'
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
           description: Message of the Ready condition.
           priority: 1
       selectableFields:
-        - jsonPath: ".spec.clusterRef.name"
-        - jsonPath: ".spec.clusterRef.namespace"
+        - jsonPath: .spec.clusterRef.name
+        - jsonPath: .spec.clusterRef.namespace
       schema:
         openAPIV3Schema:
           type: object
@@ -2390,15 +2390,15 @@ spec:
             - rule: "(has(self.spec.name) ? self.spec.name : self.metadata.name) == (has(oldSelf.spec.name) ? oldSelf.spec.name : oldSelf.metadata.name)"
               message: "cannot be changed: restore the previous value, and create another MysqlDatabase for the other name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
             - rule: "size((has(self.spec.name) ? self.spec.name : self.metadata.name)) <= 64"
               message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces: the object name is too long, so set spec.name'
               reason: FieldValueInvalid
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
             - rule: "!((has(self.spec.name) ? self.spec.name : self.metadata.name).lowerAscii() in ['mysql', 'sys', 'performance_schema', 'information_schema', 'radondb'])"
               message: "is a system or operator schema: choose another name"
               reason: FieldValueForbidden
-              fieldPath: ".spec.name"
+              fieldPath: .spec.name
           properties:
             apiVersion:
               type: string
@@ -2411,7 +2411,7 @@ spec:
               properties:
                 name:
                   type: string
-                  pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
                   maxLength: 253
                   description: Name of the object.
             spec:
@@ -2423,7 +2423,7 @@ spec:
                 - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')"
                   message: "must be a collation of the character set: its name begins with it"
                   reason: FieldValueInvalid
-                  fieldPath: ".collation"
+                  fieldPath: .collation
               properties:
                 clusterRef:
                   type: object
@@ -2431,7 +2431,7 @@ spec:
                     - name
                   description: The cluster that this object belongs to. Immutable.
                   x-kubernetes-validations:
-                    - rule: "self == oldSelf"
+                    - rule: self == oldSelf
                       message: "cannot be changed: restore the previous value, and create another object for the other cluster"
                       reason: FieldValueForbidden
                   properties:
@@ -2441,16 +2441,16 @@ spec:
                       maxLength: 40
                       description: Name of the MysqlCluster.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
                           reason: FieldValueInvalid
                     namespace:
                       type: string
                       minLength: 1
                       maxLength: 63
-                      description: "Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object."
+                      description: Namespace of the MysqlCluster, whose spec.accounts must allow the namespace of this object. Defaults to the namespace of this object.
                       x-kubernetes-validations:
-                        - rule: 'self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")'
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9]*[a-z0-9])?$")
                           message: 'must be the name of a namespace: lower case letters, digits and "-"'
                           reason: FieldValueInvalid
                 name:
@@ -2459,8 +2459,8 @@ spec:
                   maxLength: 64
                   description: Name of the schema. Immutable. Defaults to the object name.
                   x-kubernetes-validations:
-                    - rule: "self.matches(\"^[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%]([^\\\\x00-\\\\x1f\\\\x7f\\\"'`\\\\\\\\/;*%]*[^\\\\x00-\\\\x20\\\\x7f\\\"'`\\\\\\\\/;*%])?$\")"
-                      message: 'must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces'
+                    - rule: self.matches("^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
+                      message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces
                       reason: FieldValueInvalid
                 characterSet:
                   enum:
@@ -2514,8 +2514,8 @@ spec:
                   maxLength: 64
                   description: Default collation of new tables. Defaults to the default collation of the character set.
                   x-kubernetes-validations:
-                    - rule: 'self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")'
-                      message: "must be the name of a collation, as utf8mb4_0900_ai_ci"
+                    - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
+                      message: must be the name of a collation, as utf8mb4_0900_ai_ci
                       reason: FieldValueInvalid
                 reclaimPolicy:
                   enum:
@@ -2536,7 +2536,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: "Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions."
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
                   items:
                     type: object
                     required:
@@ -2562,10 +2562,10 @@ spec:
                         description: Machine-readable reason in CamelCase.
                       message:
                         type: string
-                        description: "Human-readable details, including what to do next."
+                        description: Human-readable details, including what to do next.
                       lastTransitionTime:
                         type: string
-                        description: "When the status last changed (RFC 3339)."
+                        description: When the status last changed (RFC 3339).
                       observedGeneration:
                         type: integer
                         description: The metadata.generation that the condition is based on.

@@ -1,0 +1,49 @@
+import { CLUSTER_LABEL } from '@radondb/api';
+import { changedBeyondStatus, keysFrom } from '../../runtime/keys-from.ts';
+import { type KubeObject, keyOf, type Resource } from '../../runtime/kube-object.ts';
+import * as resources from '../../runtime/resources.ts';
+import type { Kind } from '../kind.ts';
+import { EVENT_REASONS } from './actions.ts';
+import { createMysqlClusterReconcile } from './reconcile.ts';
+
+const CHILDREN: readonly Resource[] = [
+  resources.STATEFUL_SETS,
+  resources.PODS,
+  resources.CONFIG_MAPS,
+  resources.SECRETS,
+  resources.SERVICES,
+  resources.PERSISTENT_VOLUME_CLAIMS,
+  resources.POD_DISRUPTION_BUDGETS,
+  resources.NETWORK_POLICIES,
+  resources.SERVICE_ACCOUNTS,
+  resources.ROLES,
+  resources.ROLE_BINDINGS,
+];
+
+export const mysqlClusterKind: Kind = {
+  resource: resources.MYSQL_CLUSTERS,
+  cache: { keeping: 'as-text' },
+  children: CHILDREN,
+  eventReasons: Object.values(EVENT_REASONS),
+  triggers: (caches) => [
+    keysFrom({
+      source: caches.of(resources.MYSQL_CLUSTERS),
+      keysOf: (object) => [keyOf(object.metadata)],
+      isRelevant: changedBeyondStatus,
+    }),
+    ...CHILDREN.map((child) =>
+      keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
+    ),
+  ],
+  reconciler: (context, caches) =>
+    createMysqlClusterReconcile({
+      ...context,
+      clusters: () => caches.of(resources.MYSQL_CLUSTERS).store.size,
+    }),
+};
+
+function clusterKeys({ metadata }: KubeObject): readonly string[] {
+  const name = metadata.labels?.[CLUSTER_LABEL];
+  if (name === undefined) return [];
+  return [keyOf({ name, ...(metadata.namespace && { namespace: metadata.namespace }) })];
+}

@@ -1,0 +1,6 @@
+import { mysqlDatabaseKind, mysqlUserKind } from './accounts/kinds.ts';
+import { mysqlClusterKind } from './cluster/kind.ts';
+import type { Kind } from './kind.ts';
+
+/** Every kind that is reconciled. */
+export const KINDS: readonly Kind[] = [mysqlClusterKind, mysqlUserKind, mysqlDatabaseKind];

@@ -1,0 +1,55 @@
+/** The parts of the manifests that are derived from the descriptors of the kinds. */
+import type { KindDescription } from '@radondb/api/crd';
+import { API_GROUP } from '@radondb/api/v1/group';
+import { stringify } from 'yaml';
+
+type Kinds = readonly KindDescription[];
+
+const REGION = /^( *)(# BEGIN kinds: (\w+).*)\n(?:.*\n)*?\1# END kinds$/gm;
+const PARTS: Readonly<Record<string, (kinds: Kinds) => readonly string[]>> = {
+  rules,
+  resources: (kinds) => [`resources: ${list(kinds.map(({ plural }) => plural))}`],
+  files: (kinds) => kinds.map(({ plural }) => `- ${plural}.yaml`).toSorted(),
+};
+
+/** Kubernetes reads YAML 1.1, in which `on` and `no` are booleans unless they are quoted. */
+export function renderYaml(value: unknown): string {
+  return stringify(value, { compat: 'yaml-1.1', lineWidth: 0, aliasDuplicateObjects: false });
+}
+
+/** Rewrites the lines between `# BEGIN kinds: PART` and `# END kinds` in a hand-written file. */
+export function fillKinds(text: string, kinds: Kinds): string {
+  if (text.search(REGION) < 0) throw new Error('the manifest has no "# BEGIN kinds" region');
+  return text.replaceAll(REGION, (_all, margin: string, begin: string, part: string) => {
+    const lines = PARTS[part]?.(kinds);
+    if (lines === undefined) throw new Error(`"${begin}" names an unknown part`);
+    return [begin, ...lines, '# END kinds'].map((line) => margin + line).join('\n');
+  });
+}
+
+function rules(kinds: Kinds): readonly string[] {
+  const ours = (some: Kinds, subresource: string, verbs: readonly string[]) => {
+    const resources = some.map(({ plural }) => plural + subresource);
+    return { apiGroups: [API_GROUP], resources, verbs };
+  };
+  const finalized = kinds.filter(({ controller }) => controller.setsFinalizer);
+  const others = kinds.filter((kind) => !finalized.includes(kind));
+  const owners = kinds.filter(({ controller }) => controller.ownsObjects);
+  return [
+    ours(others, '', ['get', 'list', 'watch']),
+    ours(finalized, '', ['get', 'list', 'watch', 'patch']),
+    ours(kinds, '/status', ['patch']),
+    ours(owners, '/finalizers', ['update']),
+    ...kinds.flatMap(({ controller }) => controller.rules ?? []),
+  ]
+    .filter(({ resources }) => resources.length > 0)
+    .flatMap(({ apiGroups, resources, verbs }) => [
+      `- apiGroups: ${list(apiGroups)}`,
+      `  resources: ${list(resources)}`,
+      `  verbs: ${list(verbs)}`,
+    ]);
+}
+
+function list(items: readonly string[]): string {
+  return `[${items.map((item) => item || '""').join(', ')}]`;
+}
