@@ -5,7 +5,6 @@ import type {
   SwitchoverAnswer,
   SwitchoverRequest,
 } from '@radondb/api';
-import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol/members';
 import { Accounts } from './accounts/accounts.ts';
 import { NotPrimaryError } from './accounts/errors.ts';
@@ -53,21 +52,8 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     rebuild: (request, { signal }) => member.rebuild(request, signal),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
-    ...(settings && { configure: (request) => configure(context, settings, request) }),
+    ...(settings && { configure: (request) => settings.apply(request, context.server) }),
   };
-}
-
-async function configure(
-  { server }: MemberContext,
-  settings: Settings,
-  request: ConfigureRequest,
-): Promise<void> {
-  await settings.apply(request, async (changes) => {
-    // It reads what has just been written when it starts.
-    if (server.state === 'down') return;
-    if (server.state !== 'up') throw new SettingsRefusedError('mysqld starts now: ask again');
-    await server.sql.setGlobals(changes);
-  });
 }
 
 /** Any member accepts the request and proposes it. The raft leader and the primary act on it. */

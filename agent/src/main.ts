@@ -1,6 +1,6 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dropUnwritable } from '@radondb/api';
 import { lockDirectory } from '@radondb/raft/node';
@@ -11,9 +11,8 @@ import { Cluster } from './cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './cluster/directory.ts';
 import { openRaft } from './cluster/raft-node.ts';
 import { ConfigError, dropMallocSettings, readSettings, type Settings } from './config/config.ts';
-import { podMyCnf } from './config/pod-config.ts';
-import { Settings as MysqldSettings, withSettings } from './config/settings.ts';
-import { keepStarted } from './config/started-with.ts';
+import { openSettings } from './config/open-settings.ts';
+import { withSettings } from './config/settings.ts';
 import { MemberFile } from './disk/member-file.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
@@ -57,11 +56,7 @@ async function main(): Promise<number> {
 
 async function run(settings: Settings, log: Pino): Promise<number> {
   const { credentials, pod } = settings;
-  const { directory, clusterId, member, mysqld } = settings.config;
-  if (pod !== null) {
-    await mkdir(directory, { recursive: true });
-    await writeFile(mysqld.configFile, pod.myCnf, { mode: 0o640 });
-  }
+  const { directory, clusterId, member } = settings.config;
   const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
   // Before there is a cluster log: only its files are looked at.
   const stopped = createMysqldServer(settings.config, credentials, log);
@@ -79,7 +74,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
       }),
   });
   const cluster = new Cluster({ clock, log });
-  const living = pod === null ? null : settingsOf(pod, mysqld.configFile);
+  const living = pod === null ? null : await openSettings(pod, settings.config, log);
   const founds = file.record.founds ?? null;
   const recovered = founds === null ? null : await historyOf(founds, stopped);
   const told = withDirectory(
@@ -92,7 +87,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     mayBegin: !file.record.hadData || founds !== null,
     ...{ logger: log, lookup: book.lookup },
   });
-  const server = createMysqldServer(config, credentials, log);
+  const server = createMysqldServer(config, credentials, log, undefined, living?.guard);
   const agent = new Agent({
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
     identity: pod?.identity ?? null,
@@ -119,24 +114,6 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   await running;
   await raft.close();
   return 0;
-}
-
-/** my.cnf is written beside and renamed: mysqld may start at any moment. */
-function settingsOf(
-  { cluster, place }: NonNullable<Settings['pod']>,
-  configFile: string,
-): MysqldSettings {
-  const { podFolder } = place;
-  return new MysqldSettings({
-    cluster,
-    ...(podFolder === null
-      ? {}
-      : { keep: async (started) => await keepStarted(podFolder, started) }),
-    write: async (mysql) => {
-      await writeFile(`${configFile}.new`, podMyCnf({ ...cluster, mysql }, place), { mode: 0o640 });
-      await rename(`${configFile}.new`, configFile);
-    },
-  });
 }
 
 /** Left where the supervisor finds it: why starting again may not help. */

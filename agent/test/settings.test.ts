@@ -1,13 +1,19 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { CheckedConfig } from '../src/config/checked-config.ts';
 import {
-  type SettingChange,
   Settings,
   SettingsRefusedError,
   settingChanges,
   withSettings,
 } from '../src/config/settings.ts';
+import {
+  MysqldStartError,
+  MysqlStatementError,
+  MysqlUnreachableError,
+} from '../src/mysqld/errors.ts';
+import { DAMAGED, IN_USE } from '../src/mysqld/log-tail.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {
@@ -23,25 +29,114 @@ function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {
   };
 }
 
-function theSettings(config: ClusterConfig['mysql']['config']) {
-  const done: string[] = [];
-  const settings = new Settings({
-    cluster: aCluster(config),
-    write: async (mysql) => void done.push(`write ${JSON.stringify(mysql.config)}`),
+/** Settings over a mysqld that rejects every value named "bad", "unstartable" only in a real start. */
+function theSettings(config, lastGood = config) {
+  const done = [];
+  const disk = { myCnf: config, lastGood };
+  const has = (word) => Object.values(disk.myCnf).includes(word);
+  const checked = new CheckedConfig({
+    version: '9.7',
+    wanted: config,
+    lastGood: lastGood && { version: '9.7', config: lastGood },
+    write: async (written) => {
+      disk.myCnf = written;
+      done.push(`write ${JSON.stringify(written)}`);
+    },
+    save: async (saved) => {
+      disk.lastGood = saved.config;
+    },
+    validate: async () => {
+      done.push('validate');
+      return has('bad') ? 'T 0 [ERROR] [MY-000077] [Server] /bin/mysqld: Bad value.' : null;
+    },
+    log: { warn: () => {} },
   });
-  const set = async (changes: readonly SettingChange[]): Promise<void> =>
-    void done.push(...changes.map(({ name, value }) => `set ${name} ${value?.text ?? 'DEFAULT'}`));
-  return { settings, set, done };
+  const settings = new Settings({ cluster: aCluster(config), checked });
+  const setGlobals = async (changes) => {
+    for (const { name, value } of changes) {
+      if (value?.text === 'bad') throw new MysqlStatementError(`settings: Bad ${name}`, 1231);
+      done.push(`set ${name} ${value?.text ?? 'DEFAULT'}`);
+    }
+  };
+  const start = async (failure = null) =>
+    await settings.guard.start(async () => {
+      done.push('start');
+      if (failure !== null) throw failure;
+      if (has('unstartable')) throw new MysqldStartError('ended', null, ['Cannot start']);
+    });
+  const why = () => settings.findings.map(({ message }) => message).join();
+  return { settings, set: { state: 'up', sql: { setGlobals } }, done, disk, start, why };
 }
 
+const unreachable = {
+  state: 'up',
+  sql: { setGlobals: () => Promise.reject(new MysqlUnreachableError('refused')) },
+};
+
+suite('settings at a start', () => {
+  test('unchanged settings are neither validated nor written again', async () => {
+    const { start, done } = theSettings({ 'back-log': '9' }, { back_log: 9 });
+    await start();
+    assert.deepEqual(done, ['start']);
+  });
+
+  test('changed settings are validated once and become the last good ones', async () => {
+    const { start, done, disk } = theSettings({ back_log: 9 }, {});
+    await start();
+    await start();
+    assert.deepEqual(done, ['validate', 'start', 'start']);
+    assert.deepEqual(disk.lastGood, { back_log: 9 });
+  });
+
+  test('settings that fail validation are never used for a start', async () => {
+    const { start, done, disk, why } = theSettings({ lc_messages: 'bad' }, { back_log: 9 });
+    await start();
+    await start();
+    assert.deepEqual(done, ['validate', 'write {"back_log":9}', 'start', 'start']);
+    assert.deepEqual([why(), disk.lastGood], ['Bad value', { back_log: 9 }]);
+  });
+
+  test('settings that only a real start rejects are replaced by the last good ones', async () => {
+    const { start, disk, why } = theSettings({ lc_messages: 'unstartable' }, {});
+    await start();
+    assert.deepEqual([why(), disk.myCnf], ['Cannot start', {}]);
+  });
+
+  test('without last good settings the start fails with the message of MySQL', async () => {
+    const { start, disk } = theSettings({ lc_messages: 'unstartable' }, null);
+    await assert.rejects(start(), /Cannot start/);
+    assert.equal(disk.lastGood, null);
+  });
+
+  for (const [cause, failure] of [
+    ['damaged data', () => new MysqldStartError('ended', DAMAGED, ['corrupt'])],
+    ['a port in use', () => new MysqldStartError('ended', [...IN_USE][0], ['bind'])],
+    ['a kill', () => new MysqldStartError('ended (SIGKILL)', null, [])],
+  ])
+    test(`new settings are not blamed for ${cause}`, async () => {
+      const { start, disk, why } = theSettings({ back_log: 9 }, {});
+      await assert.rejects(start(failure()), { hint: failure().hint });
+      await start();
+      assert.deepEqual([why(), disk.myCnf], ['', { back_log: 9 }]);
+    });
+
+  test('correcting a dynamic setting restarts a member that fell back as a whole', async () => {
+    const { settings, set, start, why } = theSettings({ back_log: 9, sql_mode: 'bad' }, {});
+    await start();
+    assert.equal(settings.restartRevision, 's1');
+    await settings.apply({ revision: 'r2', config: {} }, set);
+    assert.deepEqual([why(), settings.restartRevision], ['', '']);
+  });
+});
+
 suite('settings without a restart', () => {
-  test('are written for the next start, then set; what needs a restart stays as it was', async () => {
+  test('are set, then written for the next start; what needs a restart stays as it was', async () => {
     const { settings, set, done } = theSettings({ max_connections: 5, table_open_cache: 9 });
     await settings.apply({ revision: 'r2', config: { wait_timeout: 30 } }, set);
     assert.deepEqual(done, [
-      'write {"table_open_cache":9,"wait_timeout":30}',
       'set max_connections DEFAULT',
       'set wait_timeout 30',
+      'write {"table_open_cache":9,"wait_timeout":30}',
     ]);
     assert.equal(settings.revision, 'r2');
   });
@@ -50,7 +145,6 @@ suite('settings without a restart', () => {
     const kept: string[] = [];
     const settings = new Settings({
       cluster: aCluster({}),
-      write: async () => {},
       keep: async ({ restartRevision }) => void kept.push(restartRevision),
     });
     settings.hasStarted();
@@ -70,20 +164,39 @@ suite('settings without a restart', () => {
     const config = withSettings({ ...aConfig('A') }, settings);
     assert.deepEqual(config.failover, { enabled: true, delayMs: 0 });
     const ha = { failover: { enabled: false, delayMs: 7 }, maxLagMs: 9 };
-    const refuses = async () => await Promise.reject(new Error('refused'));
-    await assert.rejects(settings.apply({ revision: 'r2', config: {}, ha }, refuses));
+    await assert.rejects(
+      settings.apply({ revision: 'r2', config: { wait_timeout: 1 }, ha }, unreachable),
+    );
     assert.deepEqual([config.failover, config.maxLagMs], [ha.failover, 9]);
   });
 
-  test('that the server refuses are not taken for applied', async () => {
+  test('that the server rejects are undone, reported and never written', async () => {
+    const { settings, set, done, why } = theSettings({});
+    await settings.apply({ revision: 'r2', config: { max_connections: 99, sql_mode: 'bad' } }, set);
+    assert.deepEqual(done, [
+      'set max_connections 99',
+      'set max_connections DEFAULT',
+      'set sql_mode DEFAULT',
+    ]);
+    assert.equal(why(), 'Bad sql_mode');
+    await settings.apply({ revision: 'r1', config: {} }, set);
+    assert.deepEqual([why(), settings.restartRevision], ['', 's1']);
+  });
+
+  test('that arrive while the server is down are validated before its start', async () => {
+    const { settings, set, start, disk, why } = theSettings({});
+    await settings.apply(
+      { revision: 'r2', config: { sql_mode: 'bad' } },
+      { ...set, state: 'down' },
+    );
+    await start();
+    assert.deepEqual([why(), disk.myCnf], ['Bad value', {}]);
+  });
+
+  test('that do not reach the server are not taken for applied', async () => {
     const { settings, set } = theSettings({});
     const request = { revision: 'r2', config: { wait_timeout: 30 } };
-    await assert.rejects(
-      settings.apply(request, async () => {
-        throw new Error('refused');
-      }),
-      /refused/,
-    );
+    await assert.rejects(settings.apply(request, unreachable), /refused/);
     assert.equal(settings.revision, 'r1');
     await settings.apply(request, set);
     assert.equal(settings.revision, 'r2');

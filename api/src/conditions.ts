@@ -33,6 +33,8 @@ export const CONDITION_REASONS = Object.freeze({
   progressing: 'Progressing',
   /** Stalled: the spec has problems; the last good one stays in force. */
   invalidSpec: 'InvalidSpec',
+  /** Stalled, ConfigApplied: mysqld rejected the settings; the last good ones stay in use. */
+  settingsRejected: 'SettingsRejected',
   /** Stalled: a member has failed and does not come back by itself. */
   memberFailed: 'MemberFailed',
   /** Available: the primary is open. */

@@ -1,14 +1,19 @@
 /** The settings that an agent and its mysqld take without a restart, in a pod: all members read one file, and each applies its own part. */
-import { checkConfig } from '@radondb/api';
+import { checkConfig, type Finding } from '@radondb/api';
 import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol/configure';
 import type { ClusterConfig } from '@radondb/api/cluster-config';
 import {
+  type Config,
   DYNAMIC_VARIABLES,
   type SettingLiteral,
   settingLiteral,
   splitConfig,
 } from '@radondb/api/my-cnf/dynamic-variables';
+import { settingsRejected } from '@radondb/api/status/rejected-settings';
+import { MysqlStatementError } from '../mysqld/errors.ts';
+import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { AgentConfig } from './agent-config.ts';
+import { type CheckedConfig, isSameConfig } from './checked-config.ts';
 
 /** One `SET GLOBAL name = value`; null: the server's own default. */
 export interface SettingChange {
@@ -42,11 +47,16 @@ export function settingChanges(
     });
 }
 
+/** The part of `MysqldServer` that settings are applied to. */
+export interface ConfiguredServer {
+  readonly state: 'down' | 'starting' | 'up';
+  readonly sql: { setGlobals(changes: readonly SettingChange[]): Promise<void> };
+}
+
 export interface SettingsDeps {
   /** What the agent has started with. */
   readonly cluster: ClusterConfig;
-  /** Writes my.cnf for these settings, for mysqld's next start. */
-  readonly write: (mysql: ClusterConfig['mysql']) => Promise<void>;
+  readonly checked: CheckedConfig;
   /** mysqld has come up with them. */
   readonly keep?: (cluster: ClusterConfig) => Promise<void>;
 }
@@ -55,19 +65,18 @@ export class Settings {
   readonly #deps: SettingsDeps;
   /** What needs a restart stays what the agent has started with. */
   readonly #restart: ClusterConfig['mysql']['config'];
-  #dynamic: ClusterConfig['mysql']['config'];
   #revision: string;
   #ha: Partial<HaSettings>;
   #last: Promise<void> = Promise.resolve();
 
   #isKept = false;
+  /** New settings were applied to a server that had fallen back to older restart settings. */
+  #isPartlyApplied = false;
 
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs } = deps.cluster;
-    const { dynamic, restart } = splitConfig(mysql.config);
     this.#deps = deps;
-    this.#restart = restart;
-    this.#dynamic = dynamic;
+    this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
     this.#ha = { failover, ...(maxLagMs === undefined ? {} : { maxLagMs }) };
   }
@@ -85,50 +94,86 @@ export class Settings {
     return this.#ha;
   }
 
-  /** What this agent was started with, as the controller names it. */
-  get restartRevision(): string {
-    return this.#deps.cluster.restartRevision;
+  /** To be given to the server: it decides which settings mysqld starts with. */
+  get guard(): StartGuard {
+    return this.#deps.checked;
   }
 
-  /** What mysqld runs with, as the controller names it. */
+  /**
+   * What this agent was started with, as the controller names it. Empty, which makes the controller
+   * restart the pod, when mysqld still runs with older settings although none is rejected any more.
+   */
+  get restartRevision(): string {
+    const { checked, cluster } = this.#deps;
+    const isOutdated = this.#isPartlyApplied && !isSameConfig(checked.running, checked.wanted);
+    return isOutdated && checked.rejection === null ? '' : cluster.restartRevision;
+  }
+
+  /** The latest settings that mysqld has accepted or rejected, as the controller names them. */
   get revision(): string {
     return this.#revision;
   }
 
+  get findings(): readonly Finding[] {
+    const { rejection } = this.#deps.checked;
+    return rejection === null ? [] : [settingsRejected(rejection)];
+  }
+
   /**
-   * my.cnf first: a server that restarts in between has what was asked for. Repeating it is free.
-   * @param set carries the changes out on the running server
-   * @throws SettingsRefusedError, or what `set` throws: then it is to be asked again
+   * A running server is asked first, and only what it accepts is kept for its next start. Repeating
+   * a request is free.
+   * @throws SettingsRefusedError, or MysqlUnreachableError: then it is to be asked again
    */
-  apply(
-    request: ConfigureRequest,
-    set: (changes: readonly SettingChange[]) => Promise<void>,
-  ): Promise<void> {
-    const done = this.#last.then(() => this.#apply(request, set));
+  apply(request: ConfigureRequest, server: ConfiguredServer): Promise<void> {
+    const done = this.#last.then(() => this.#apply(request, server));
     this.#last = done.catch(() => {});
     return done;
   }
 
   async #apply(
     { revision, config, ha }: ConfigureRequest,
-    set: (changes: readonly SettingChange[]) => Promise<void>,
+    server: ConfiguredServer,
   ): Promise<void> {
     if (revision === this.#revision) return;
     // Whatever becomes of the server's settings: a failover may wait for it.
     if (ha !== undefined) this.#ha = ha;
-    const { mysql } = this.#deps.cluster;
+    const { checked, cluster } = this.#deps;
     const problems = [
       ...Object.keys(config)
         .filter((name) => !DYNAMIC_VARIABLES.has(name))
         .map((name) => `${name} needs a restart`),
-      ...checkConfig(config, mysql.version).map(({ field, message }) => `${field} ${message}`),
+      ...checkConfig(config, cluster.mysql.version).map(
+        ({ field, message }) => `${field} ${message}`,
+      ),
     ];
     if (problems.length > 0)
       throw new SettingsRefusedError('these settings cannot be applied', problems);
-    await this.#deps.write({ ...mysql, config: { ...this.#restart, ...config } });
-    await set(settingChanges(this.#dynamic, config));
-    this.#dynamic = config;
+    const wanted = { ...this.#restart, ...config };
+    if (!isSameConfig(wanted, checked.wanted)) {
+      if (checked.isStarting) throw new SettingsRefusedError('mysqld is starting: try again');
+      // A server that is down tries them at its next start.
+      if (server.state === 'up') await this.#setGlobals(config, wanted, server);
+      else checked.wanted = wanted;
+    }
     this.#revision = revision;
+  }
+
+  /** All or nothing. */
+  async #setGlobals(config: Config, wanted: Config, { sql }: ConfiguredServer): Promise<void> {
+    const { checked } = this.#deps;
+    const { restart, dynamic } = splitConfig(checked.running);
+    try {
+      await sql.setGlobals(settingChanges(dynamic, config));
+    } catch (error) {
+      if (!(error instanceof MysqlStatementError)) throw error;
+      await sql.setGlobals(settingChanges(config, dynamic));
+      checked.wanted = wanted;
+      checked.reject(wanted, error.message.replace(/^settings: /u, ''));
+      return;
+    }
+    checked.wanted = wanted;
+    this.#isPartlyApplied = !isSameConfig(restart, this.#restart);
+    await checked.accept({ ...restart, ...config });
   }
 }
 

@@ -29,6 +29,7 @@ import { ownSince } from './own-account.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { fencePrimary, letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import { askForRebuild } from './rebuild.ts';
+import { afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
 import { fallSilent } from './silence.ts';
@@ -57,6 +58,7 @@ export class Member {
   #state: MemberState = 'starting';
   #why = 'starts';
   #failures = 0;
+  #repeated: RepeatedFailure | null = null;
   #stopped = false;
 
   /** `onChange` is called whenever what this member would report has changed. */
@@ -249,12 +251,16 @@ export class Member {
     try {
       const changed = await this.#perform(step, abort.signal);
       this.#failures = 0;
+      this.#repeated = null;
       return changed ? 0 : IDLE_MS;
     } catch (error) {
       if (abort.signal.aborted) return 0;
       this.#failures += 1;
       log.warn({ step: step.do, error: describe(error), attempt: this.#failures }, 'step failed');
+      const failure = { step: step.do, code: codeOf(error), message: describe(error) };
+      this.#repeated = afterFailure(this.#repeated, failure);
       this.#stepFailed(step, error);
+      this.#say(this.#state, this.#why);
       return Math.min(RETRY_MS.first * 2 ** this.#failures, RETRY_MS.most);
     } finally {
       signal.removeEventListener('abort', stopWith);
@@ -420,7 +426,12 @@ export class Member {
     this.#onChange();
   }
 
-  #say(state: MemberState, why: string): void {
+  /** While a step that keeps failing is retried, its error is reported instead. */
+  #say(stepState: MemberState, stepWhy: string): void {
+    const isRetried = !this.#stopped && this.#running?.step.do === this.#repeated?.step;
+    const failure = isRetried ? whyFailing(this.#repeated) : null;
+    const state = failure === null ? stepState : 'failed';
+    const why = failure ?? stepWhy;
     if (this.#state === state && this.#why === why) return;
     this.#state = state;
     this.#why = why;

@@ -57,6 +57,7 @@ export class Monitor implements MetricsAppDeps {
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision } = settings;
+    findings.push(...settings.findings);
     return { ...report, findings, restartRevision, configRevision: revision };
   }
 

@@ -7,15 +7,20 @@ const TAIL_LINES = 12;
 export const DAMAGED =
   'The data is damaged: do not delete anything, this member can be cloned anew.';
 
+const PORT_IN_USE = 'A port is in use: another server listens there.';
+const DATA_IN_USE = 'Another mysqld uses this data folder.';
+/** Hints that blame another process, not this server's settings or data. */
+export const IN_USE: ReadonlySet<string | null> = new Set([PORT_IN_USE, DATA_IN_USE]);
+
 /** What the log's words mean for a person. First match wins. */
 const HINTS: readonly (readonly [RegExp, string])[] = [
   [
     /Can't start server: Bind on TCP\/IP port|Address already in use|Do you already have another mysqld/iu,
-    'A port is in use: another server listens there.',
+    PORT_IN_USE,
   ],
   [
     /Unable to lock \.\/ibdata1|InnoDB: Check that you do not already have another mysqld/iu,
-    'Another mysqld uses this data folder.',
+    DATA_IN_USE,
   ],
   [
     /No space left on device|errno: 28|Disk is full/iu,

@@ -47,6 +47,7 @@ import {
 import { checkRewound } from './rewind-check.ts';
 import { runServer } from './run-server.ts';
 import { startArgs } from './server-args.ts';
+import { type StartGuard, UNGUARDED } from './start-guard.ts';
 import { type RecoveryBegin, StartMarker } from './start-marker.ts';
 import { prepareTimeZones } from './time-zones.ts';
 
@@ -75,8 +76,9 @@ export function createMysqldServer(
   credentials: AgentCredentials,
   log: Logger,
   writeback: RelayWriteback = new RelayWriteback(mysqldLayout(config.directory).data),
+  guard: StartGuard = UNGUARDED,
 ): MysqldServer {
-  return new MysqldServerAdapter(config, credentials, log, writeback);
+  return new MysqldServerAdapter(config, credentials, log, writeback, guard);
 }
 
 class MysqldServerAdapter implements MysqldServer {
@@ -87,6 +89,7 @@ class MysqldServerAdapter implements MysqldServer {
   readonly #marker: StartMarker;
   readonly #sql: MysqldSqlAdapter;
   readonly #writeback: RelayWriteback;
+  readonly #guard: StartGuard;
   readonly #listeners: ExitListener[] = [];
   #child: MysqldProcess | null = null;
   #state: 'down' | 'starting' | 'up' = 'down';
@@ -109,6 +112,7 @@ class MysqldServerAdapter implements MysqldServer {
     credentials: AgentCredentials,
     log: Logger,
     writeback: RelayWriteback,
+    guard: StartGuard,
   ) {
     this.#config = config;
     this.#credentials = credentials;
@@ -117,6 +121,7 @@ class MysqldServerAdapter implements MysqldServer {
     this.#marker = new StartMarker(this.#layout.startsFile);
     this.#sql = this.#connection(this.#layout.data);
     this.#writeback = writeback;
+    this.#guard = guard;
   }
 
   get state(): 'down' | 'starting' | 'up' {
@@ -146,6 +151,10 @@ class MysqldServerAdapter implements MysqldServer {
   }
 
   async initialise(signal: AbortSignal): Promise<void> {
+    await this.#guard.run(() => this.#initialise(signal));
+  }
+
+  async #initialise(signal: AbortSignal): Promise<void> {
     await this.#whileDown('initialise', async () => {
       const { data, initialising, log } = this.#layout;
       // An empty folder may have been made for a volume; anything in it may be somebody's data.
@@ -171,6 +180,10 @@ class MysqldServerAdapter implements MysqldServer {
   }
 
   async start(signal: AbortSignal, found: RecoveryFindings = NOBODY_LISTENS): Promise<void> {
+    await this.#guard.start(() => this.#start(signal, found));
+  }
+
+  async #start(signal: AbortSignal, found: RecoveryFindings): Promise<void> {
     await this.#whileDown('start', async () => {
       if (!(await exists(this.#layout.data)))
         throw new MysqldStateError('there is no data to start');
@@ -324,14 +337,16 @@ class MysqldServerAdapter implements MysqldServer {
     return await this.#whileDown('clone', async () => {
       const began = performance.now();
       this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'clone begins');
-      const unsound = await fetchClone(donor, {
-        config: this.#config,
-        credentials: this.#credentials,
-        layout: this.#layout,
-        signal: options.signal,
-        connection: (folder) => this.#connection(folder),
-        onProgress: options.onProgress ?? (() => {}),
-      });
+      const unsound = await this.#guard.run(() =>
+        fetchClone(donor, {
+          config: this.#config,
+          credentials: this.#credentials,
+          layout: this.#layout,
+          signal: options.signal,
+          connection: (folder) => this.#connection(folder),
+          onProgress: options.onProgress ?? (() => {}),
+        }),
+      );
       await options.beforeSwap(unsound);
       await swapIn(this.#layout);
       // The files are new, and their server was stopped cleanly.

@@ -52,6 +52,9 @@ export class UnsafeConfigError extends Error {
 type Line = readonly [string, string | number];
 type Section = readonly [string, readonly Line[]];
 
+/** The heading of the last section of my.cnf. */
+export const USER_SECTION = '# From spec.mysql.config';
+
 const MIB = 1024 * 1024;
 
 /**
@@ -229,7 +232,7 @@ function userSection({ spec }: MyCnfInput): string[] {
   const lines = entries
     .map(([written, value]) => `${renderedName(written)} = ${configText(value)}`)
     .sort();
-  return ['', '# From spec.mysql.config', '[mysqld]', ...lines];
+  return ['', USER_SECTION, '[mysqld]', ...lines];
 }
 
 /** A plugin's setting is unknown while mysqld makes its data directory: plugins are not loaded then. */

@@ -1,6 +1,7 @@
 import type { Finding } from '../agent-protocol.ts';
 import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { describeRejections } from './rejected-settings.ts';
 import {
   applierErrorOf,
   type ClusterView,
@@ -247,6 +248,10 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
     };
   }
   const failed = [...view.members].filter(([, report]) => report?.state === 'failed');
+  const rejections = describeRejections(view.members);
+  if (rejections !== null && failed.length === 0) {
+    return { type: T.stalled, status: 'True', reason: R.settingsRejected, message: rejections };
+  }
   if (failed.length > 0) {
     const names = failed.map(([name]) => name);
     return {

@@ -1,5 +1,6 @@
 /** Which member is restarted next, so that all run with what the spec says now. Pure. */
 import type { MemberReport } from '@radondb/api';
+import { rejectionOf } from '@radondb/api/status/rejected-settings';
 import type { ClusterView } from '@radondb/api/status/view';
 import { hasReceivedAll, isCatchingUp } from './catching-up.ts';
 import type { PodFacts } from './pod-facts.ts';
@@ -56,6 +57,8 @@ export function nextRolloutStep(input: RolloutInput): RolloutStep {
     if (next !== undefined) return { kind: 'delete', pod: next };
     return wait(whatLacks(down, behind));
   }
+  const rejected = rejectedBy(input);
+  if (rejected !== null) return rejected;
   const [replica] = replicas;
   if (replica !== undefined) return { kind: 'delete', pod: replica };
   if (primary !== null && members.length > 1) return { kind: 'switchover', from: primary };
@@ -77,9 +80,19 @@ export function nextReaderStep(input: Omit<RolloutInput, 'isNew'>): RolloutStep 
   if (!isTemplateSeen) return wait('the StatefulSet controller has not seen the new template yet');
   const down = members.filter((name) => name !== next.name && !view.ready.includes(name));
   if (idle === undefined && down.length > 0) return wait(whatLacks(down, []));
+  const rejected = idle === undefined ? rejectedBy(input) : null;
+  if (rejected !== null) return rejected;
   return next.isTerminating
     ? wait(`pod ${next.name} is not back yet`)
     : { kind: 'delete', pod: next };
+}
+
+/** Restarting more members would only show the same rejection on each of them. */
+function rejectedBy({ pods, revision, view }: Omit<RolloutInput, 'isNew'>): RolloutStep | null {
+  const pod = pods.find(
+    (it) => it.revision === revision && rejectionOf(view.members.get(it.name)) !== null,
+  );
+  return pod === undefined ? null : wait(`MySQL rejected the settings on ${pod.name}`);
 }
 
 function isIdle(

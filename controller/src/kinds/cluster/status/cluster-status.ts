@@ -13,6 +13,7 @@ import {
   ROLE_LABEL,
   replicasServiceName,
 } from '@radondb/api';
+import { describeRejections } from '@radondb/api/status/rejected-settings';
 import type { Kept } from '../kept.ts';
 import { type Observation, objectKey } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
@@ -93,6 +94,7 @@ function conditions(input: ClusterStatusInput, computed: MysqlClusterStatus): Co
     ...withoutMajority(input, drafts),
     ...changedOf(input, drafts),
     ...ownOf(input),
+    ...notApplied(input),
   ];
   for (const draft of changed) drafts.set(draft.type, draft);
   return [...drafts.values()].map(({ type, status, reason, message }) => {
@@ -195,6 +197,13 @@ function ownOf(input: ClusterStatusInput): readonly Draft[] {
     ];
   }
   return [paused, ...restarts(rollout, input.unset)];
+}
+
+function notApplied({ observation }: ClusterStatusInput): readonly Draft[] {
+  const message = describeRejections(observation.reports);
+  if (message === null) return [];
+  const reason = CONDITION_REASONS.settingsRejected;
+  return [{ type: T.configApplied, status: 'False', reason, message }];
 }
 
 function settling(type: string, status: Draft['status'], unset: readonly string[]): Draft {

@@ -1,0 +1,29 @@
+/** A step that keeps failing is reported as failed, also while it is being retried. Pure. */
+import type { MemberStep } from '../core/member-step.ts';
+
+/** Consecutive failures of one kind of step. */
+export interface RepeatedFailure {
+  readonly step: MemberStep['do'];
+  readonly count: number;
+  readonly code: unknown;
+  readonly message: string;
+}
+
+/** About six seconds of retries: longer than a change of primary disturbs a step. */
+const STATEMENT_FAILURES = 6;
+
+export function afterFailure(
+  before: RepeatedFailure | null,
+  failure: Omit<RepeatedFailure, 'count'>,
+): RepeatedFailure {
+  return { ...failure, count: before?.step === failure.step ? before.count + 1 : 1 };
+}
+
+/** What to report instead of the step's own state; null while it may be a passing failure. */
+export function whyFailing(failure: RepeatedFailure | null): string | null {
+  if (failure === null || failure.count < 2) return null;
+  const { step, count, code, message } = failure;
+  if (step === 'reseed') return `clone failed: ${message}`;
+  if (code === 'MYSQLD_START' || step === 'start' || step === 'initialise') return message;
+  return code === 'MYSQL_STATEMENT' && count >= STATEMENT_FAILURES ? message : null;
+}
