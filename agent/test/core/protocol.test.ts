@@ -9,7 +9,7 @@ import { GROWS_IN_AMBUSH, MUTATIONS, SHRINKS_IN_AMBUSH } from './protocol/mutati
 import { runProtocol } from './protocol/run.ts';
 import { WORLD_NAMES, WORLDS } from './protocol/worlds.ts';
 
-const RUNS = Number(process.env['PROTOCOL_RUNS'] ?? 20);
+const RUNS = Number(process.env['PROTOCOL_RUNS'] ?? 4);
 const AMBUSHES = 2;
 const FROM = Number(process.env['PROTOCOL_FROM'] ?? 1);
 

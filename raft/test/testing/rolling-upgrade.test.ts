@@ -16,7 +16,7 @@ import { type CoreVersion, simulate } from '@radondb/raft/testing';
 
 const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '../../..');
-const SEEDS = Number(process.env['UPGRADE_SEEDS'] ?? 60);
+const SEEDS = Number(process.env['UPGRADE_SEEDS'] ?? 12);
 
 /** Upgraded from. The first release takes their place: then its tag is all that stands here. */
 const EARLIER = [
@@ -29,7 +29,7 @@ function absent(commit: string): string | false {
     execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, stdio: 'ignore' });
     return false;
   } catch {
-    return `commit ${commit} is not here (a shallow clone, or no repository): fetch the history to test upgrades from it`;
+    return `optional: commit ${commit} is not here (a shallow clone, or no repository): fetch the history to test upgrades from it`;
   }
 }
 

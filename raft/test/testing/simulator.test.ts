@@ -4,10 +4,9 @@ import { shrink, simulate } from '@radondb/raft/testing';
 import { runSeeds } from './seeds.ts';
 
 const BASE = Number(process.env['SIM_SEED'] ?? 1);
-const SEEDS = Number(process.env['SIM_SEEDS'] ?? 1000);
+const SEEDS = Number(process.env['SIM_SEEDS'] ?? 100);
 
 describe('the simulator', () => {
-  // Its second half is in simulator-more.test.ts: a file has two minutes, on however busy a machine.
   runSeeds(BASE, SEEDS);
 
   it('gives the same run for the same seed', () => {

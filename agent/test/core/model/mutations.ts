@@ -18,6 +18,8 @@ export interface Mutation {
   readonly rules: Partial<Rules>;
   /** Within this many runs it must be found. */
   readonly seeds: number;
+  /** The seed that is known to find it, and so is tried first. */
+  readonly pinned?: number;
   readonly world?: Pick<RunOptions, 'voters' | 'readers' | 'destroys' | 'steps' | 'changes'>;
 }
 
@@ -33,6 +35,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W = 1 for five voters',
     rules: { waitFor: () => 1 },
     seeds: 2_000,
+    pinned: 19,
     world: { voters: 5 },
   },
   {
@@ -40,6 +43,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a reader acknowledges',
     rules: { readersAcknowledge: true, theElectedLocksOutStrangers: false },
     seeds: 500,
+    pinned: 29,
     world: { readers: 1 },
   },
   {
@@ -47,24 +51,28 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'elected with one promise fewer than Q',
     rules: { choosePrimary: withOnePromiseFewer },
     seeds: 500,
+    pinned: 5,
   },
   {
     rule: 'I3',
     what: 'a promise does not bind the primary',
     rules: { promiseFencesThePrimary: false },
     seeds: 500,
+    pinned: 39,
   },
   {
     rule: 'I3',
     what: 'a promise leaves the receiver running',
     rules: { promiseStopsTheReceiver: false },
     seeds: 500,
+    pinned: 314,
   },
   {
     rule: 'I4',
     what: 'the one with the most transactions is elected',
     rules: { choosePrimary: mostTransactions },
     seeds: 5_000,
+    pinned: 368,
   },
   {
     rule: 'I4',
@@ -94,6 +102,7 @@ export const MUTATIONS: readonly Mutation[] = [
       },
     },
     seeds: 5_000,
+    pinned: 179,
     world: { voters: 5 },
   },
   {
@@ -101,6 +110,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'the applier that raced into the void is not looked at again',
     rules: { trimLooksAgain: false },
     seeds: 5_000,
+    pinned: 4_269,
     world: { voters: 5 },
   },
   {
@@ -108,6 +118,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'clients come in when the elected becomes writable',
     rules: { clientsComeInAfterOpen: false },
     seeds: 500,
+    pinned: 348,
   },
   {
     rule: 'I8',
@@ -120,6 +131,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'an emptied disk still counts as the last primary’s',
     rules: { anEmptiedDiskSpeaksForNothing: false },
     seeds: 2_000,
+    pinned: 7,
     world: { destroys: true },
   },
   {
@@ -127,24 +139,28 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a mysqld that was down already is recorded as stopped and synced',
     rules: { onlyACleanStopIsSynced: false },
     seeds: 5_000,
+    pinned: 92,
   },
   {
     rule: 'I9',
     what: 'mysqld exits, is started again and serves the same epoch (X10)',
     rules: { anExitEndsTheEpoch: false },
     seeds: 5_000,
+    pinned: 61,
   },
   {
     rule: 'I11',
     what: 'a clone keeps its server_uuid',
     rules: { aCloneHasANewUuid: false },
     seeds: 1_000,
+    pinned: 65,
   },
   {
     rule: 'I11',
     what: 'a rewind keeps its server_uuid',
     rules: { aRewindHasANewUuid: false },
     seeds: 1_000,
+    pinned: 18,
   },
   {
     rule: 'rewind',
@@ -154,18 +170,21 @@ export const MUTATIONS: readonly Mutation[] = [
         decideRewind({ ...facts, starts: { unfinished: 0, inThisBoot: true } }),
     },
     seeds: 5_000,
+    pinned: 382,
   },
   {
     rule: 'I12',
     what: 'acts on its log before it has caught up (X7, X8)',
     rules: { actsOnlyWhenCaughtUp: false },
     seeds: 5_000,
+    pinned: 210,
   },
   {
     rule: 'X1',
     what: 'a former primary is fenced but not killed',
     rules: { promiseKillsTheFormerPrimary: false },
     seeds: 500,
+    pinned: 111,
   },
   {
     rule: 'X2',
@@ -178,6 +197,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a switchover is taken back after the promise',
     rules: { revertOnlyBeforeThePromise: false },
     seeds: 2_000,
+    pinned: 685,
   },
   {
     rule: 'X4',
@@ -190,6 +210,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'lineage of opened epochs',
     rules: { choosePrimary: (s, p, o) => choosePrimary(openedOnly(s), p, o) },
     seeds: 5_000,
+    pinned: 5,
   },
   {
     rule: 'X5',
@@ -202,18 +223,21 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'whole again without a write after the connection',
     rules: { wholeOnlyAfterAMark: false },
     seeds: 5_000,
+    pinned: 12,
   },
   {
     rule: 'X11',
     what: 'a second elect of the same epoch is applied',
     rules: { applyEntry: electsTwice },
     seeds: 1_000,
+    pinned: 20,
   },
   {
     rule: 'X12',
     what: 'a relay log with void and acknowledged content is dropped whole',
     rules: { trimAppliesTheBaseFirst: false },
     seeds: 5_000,
+    pinned: 179,
     world: { voters: 5 },
   },
   {
@@ -221,6 +245,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'members change without a barrier: a removed voter held the only other copy',
     rules: { changeWritesABarrier: false },
     seeds: 5_000,
+    pinned: 946,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -228,6 +253,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W rises without a barrier',
     rules: { changeWritesABarrier: false },
     seeds: 5_000,
+    pinned: 706,
     world: { voters: 5, changes: true },
   },
   {
@@ -235,6 +261,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'the barrier waits for the old W only',
     rules: { changeRaisesW: false },
     seeds: 5_000,
+    pinned: 361,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -242,6 +269,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a leaver goes on acknowledging',
     rules: { changeSilencesTheLeaver: false },
     seeds: 5_000,
+    pinned: 39,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -249,6 +277,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a leaver that cannot be reached is not locked out',
     rules: { changeLocksOutTheUnreachable: false },
     seeds: 10_000,
+    pinned: 1_332,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -256,6 +285,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a leaver acknowledges again by the voters that it knows',
     rules: { acknowledgementFollowsVersions: false },
     seeds: 5_000,
+    pinned: 39,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -263,6 +293,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W falls by an entry that is not newer',
     rules: { waitFollowsVersions: false },
     seeds: 5_000,
+    pinned: 361,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -270,6 +301,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a change is taken back while its entry may still be committed',
     rules: { aChangeGivenUpEndsWithAnEntry: false },
     seeds: 40_000,
+    pinned: 853,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -277,6 +309,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W = 1 for five voters that leave and join',
     rules: { waitFor: (n) => Math.min(1, acknowledgementsFor(n)) },
     seeds: 5_000,
+    pinned: 414,
     world: { voters: 5, changes: true },
   },
   {

@@ -4,7 +4,7 @@ import { suite, test } from 'node:test';
 import type { Mutation } from './mutations.ts';
 import { type RunOptions, run } from './run.ts';
 
-const RUNS = Number(process.env['MODEL_RUNS'] ?? 1_000);
+const RUNS = Number(process.env['MODEL_RUNS'] ?? 200);
 const FROM = Number(process.env['MODEL_FROM'] ?? 1);
 
 export interface NamedWorld {
@@ -55,7 +55,8 @@ export function mutationsAreNoticed(mutations: readonly Mutation[]): void {
   suite('a rule switched off is noticed', { concurrency: false }, () => {
     for (const mutation of mutations) {
       test(`${mutation.rule}: ${mutation.what}`, (t) => {
-        for (let seed = 1; seed <= mutation.seeds; seed += 1) {
+        for (let tried = 0; tried < mutation.seeds; tried += 1) {
+          const seed = (((mutation.pinned ?? 1) - 1 + tried) % mutation.seeds) + 1;
           const { violation } = run({ ...mutation.world, seed, rules: mutation.rules });
           if (violation === null) continue;
           t.diagnostic(

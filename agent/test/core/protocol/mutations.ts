@@ -51,10 +51,10 @@ export const SHRINKS_IN_AMBUSH = { ...AMBUSHED, ambushedTo: 3 };
 
 const TUNED: Readonly<Record<string, Tuning>> = {
   'I1: a commit returns one acknowledgement early': { from: 12, within: 300 },
-  'I2: W = 1 for five voters': { from: 11, within: 300 },
+  'I2: W = 1 for five voters': { from: 20, within: 300 },
   'I2: a reader acknowledges': {
     world: { voters: 3, spares: 2, faults: { 'other voters': 20 } },
-    from: 17,
+    from: 144,
     within: 300,
   },
   'I3: elected with one promise fewer than Q': { from: 2, within: 300 },
@@ -63,27 +63,27 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 410,
     within: 300,
   },
-  'I3: a promise leaves the receiver running': { from: 21, within: 300 },
+  'I3: a promise leaves the receiver running': { from: 25, within: 300 },
   'I4: the one with the most transactions is elected': { from: 90, within: 300 },
   'I4: the elected does not look whether it has base': {
     world: { voters: 3, faults: ELECTED_FAILS },
-    from: 280,
+    from: 512,
     within: 300,
   },
-  'I5: the elected drops its relay log without applying it': { from: 7, within: 300 },
+  'I5: the elected drops its relay log without applying it': { from: 109, within: 300 },
   'I5: a promise drops the relay log': { from: 4, within: 300 },
   'I5: a relay log with void content is applied': {
     world: { voters: 5, faults: HOLDERS_FAIL },
     from: 15,
     within: 300,
   },
-  'I6: clients come in when the elected becomes writable': { from: 10, within: 300 },
+  'I6: clients come in when the elected becomes writable': { from: 30, within: 300 },
   'I7: a primary without a lease serves on': { from: 362, within: 300 },
   'I8: amnesiac voters count as whole': { from: 40, within: 300 },
   'I8: an emptied disk still counts as the last primary’s': { from: 14, within: 300 },
   'I8: a mysqld that was down already is recorded as stopped and synced': {
     world: { voters: 5, faults: STOPS },
-    from: 117,
+    from: 165,
     within: 300,
   },
   'I9: mysqld exits, is started again and serves the same epoch (X10)': { from: 216, within: 300 },
@@ -92,12 +92,12 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   'rewind: after a start that died inside recovery': { from: 118, within: 300 },
   'X1: a former primary is fenced but not killed': {
     world: { voters: 5, faults: { 'primary hangs': 12 } },
-    from: 148,
+    from: 350,
     within: 300,
   },
   'X2: recorded answers decide, and base is not checked': {
     world: { voters: 3, faults: ELECTED_FAILS },
-    from: 280,
+    from: 512,
     within: 300,
   },
   'X3: a switchover is taken back after the promise': {
@@ -107,7 +107,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'X4: only whole voters count, no disk does alone': { from: 1, within: 300 },
   'X5: lineage of opened epochs': { from: 1, within: 300 },
-  'X5: lineage of elected epochs': { from: 9, within: 300 },
+  'X5: lineage of elected epochs': { from: 16, within: 300 },
   'X6: a leaver goes on acknowledging': { world: VOTERS_CHANGE, from: 7, within: 300 },
   'liveness: what was void for the last elected is no candidate for ever': {
     world: { voters: 5, faults: HOLDERS_FAIL },
@@ -159,7 +159,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 1,
     within: 0,
   },
-  'X9: whole again without a write after the connection': { from: 54, within: 300 },
+  'X9: whole again without a write after the connection': { from: 273, within: 300 },
   'I2: W = 1 for five voters that leave and join': {
     world: GROWS_IN_AMBUSH,
     from: 8,
@@ -172,7 +172,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'X12: a relay log with void and acknowledged content is dropped whole': {
     world: { voters: 5, faults: HOLDERS_FAIL },
-    from: 16,
+    from: 266,
     within: 300,
   },
 };

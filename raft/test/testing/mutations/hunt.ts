@@ -8,8 +8,10 @@ export interface Hunt {
   readonly rule: string;
 }
 
-export function hunt(bug: PlantedBug, seeds: number): Hunt {
-  for (let seed = 1; seed <= seeds; seed++) {
+/** Tries the seeds from 1 to `seeds`, starting at `first`. */
+export function hunt(bug: PlantedBug, seeds: number, first = 1): Hunt {
+  for (let tried = 0; tried < seeds; tried++) {
+    const seed = ((first - 1 + tried) % seeds) + 1;
     const { violation } = simulate({ seed, bug, chaosMs: 4000 });
     if (violation !== null) return { seed, rule: violation.rule };
   }

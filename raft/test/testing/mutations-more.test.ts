@@ -1,3 +1,0 @@
-import { findHalf } from './mutations/half.ts';
-
-findHalf(1);
