@@ -1,13 +1,34 @@
 /** The cluster log as this agent has applied it: raft's state machine on one side, a watched value on the other. */
 import type { Finding } from '@radondb/api';
+import { type Capability, membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import {
   applyEntry,
   type ClusterEntry,
   type ClusterState,
   EMPTY_CLUSTER,
 } from '../core/cluster-log.ts';
-import { decodeEntry, decodeState, encodeEntry, encodeState } from '../core/entry-codec.ts';
+import {
+  decodeEntry,
+  decodeState,
+  ENTRY_CAPABILITIES,
+  encodeEntry,
+  encodeState,
+} from '../core/entry-codec.ts';
 import type { Clock, Logger, RaftNode } from '../ports.ts';
+import type { HealthTable } from './health-table.ts';
+
+/** An entry was not proposed, because it would end the agents that cannot read it. */
+export class CapabilityMissingError extends Error {
+  override readonly name = 'CapabilityMissingError';
+  readonly code = 'REFUSED';
+
+  constructor(capability: Capability, members: readonly string[]) {
+    super(
+      `Cannot use ${capability}: these members are unreachable or run an older agent: ` +
+        `${members.join(', ')}. Restart the cluster to upgrade its agents`,
+    );
+  }
+}
 
 /** What became of an entry when it was applied. */
 export interface EntryResult {
@@ -21,6 +42,7 @@ export class Cluster {
   #unopened = 0;
   #caughtUp = false;
   #raft: RaftNode | null = null;
+  #health: Pick<HealthTable, 'of'> | undefined;
   readonly #listeners = new Set<() => void>();
   readonly #clock: Clock;
   readonly #log: Logger;
@@ -42,8 +64,21 @@ export class Cluster {
     restore: (data: Uint8Array): void => this.#become(decodeState(data)),
   };
 
-  attach(raft: RaftNode): void {
+  attach(raft: RaftNode, health?: Pick<HealthTable, 'of'>): void {
     this.#raft = raft;
+    this.#health = health;
+  }
+
+  /** The members that have not reported a capability, among all that receive the log or will. */
+  lacking(capability: Capability): readonly string[] {
+    return membersLacking(capability, this.#recipients(), (name) => this.#health?.of(name)?.health);
+  }
+
+  *#recipients(): Iterable<string> {
+    const { config, settings } = this.#state;
+    yield* config.voters;
+    for (const { name } of settings?.directory ?? []) yield name;
+    for (const { id, context } of this.#raft?.status().members ?? []) yield context ?? String(id);
   }
 
   get state(): ClusterState {
@@ -94,12 +129,19 @@ export class Cluster {
     await this.#raft.read({ consistency: 'read-index', ...options });
   }
 
-  /** Resolves when the entry was applied here, applied or refused. Rejects when its fate is unknown: look at `state` again. */
+  /**
+   * Resolves when the entry was applied here, applied or refused. Rejects when its fate is unknown:
+   * look at `state` again.
+   * @throws CapabilityMissingError, with nothing proposed, unless every member can read the entry
+   */
   async propose(
     entry: ClusterEntry,
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
   ): Promise<EntryResult> {
     if (this.#raft === null) throw new Error('the raft node is not open yet');
+    const capability = ENTRY_CAPABILITIES[entry.kind];
+    const lacking = this.lacking(capability);
+    if (lacking.length > 0) throw new CapabilityMissingError(capability, lacking);
     const { result } = await this.#raft.propose(encodeEntry(entry), options);
     return result as EntryResult;
   }

@@ -1,15 +1,18 @@
 /** Bytes of the cluster log's entries and of its snapshot: JSON with a version, so that a later agent can tell what it reads. */
+import type { Capability } from '@radondb/api/agent-protocol/capabilities';
 import type { ClusterEntry, ClusterState } from './cluster-log.ts';
 
 const VERSION = 1;
-const KINDS: ReadonlySet<string> = new Set([
-  'found',
-  'revoke',
-  'elect',
-  'open',
-  'members',
-  'settings',
-]);
+
+/** What a member needs to read each kind of entry. A new kind needs a new capability. */
+export const ENTRY_CAPABILITIES: Readonly<Record<ClusterEntry['kind'], Capability>> = {
+  found: 'cluster-log-v1',
+  revoke: 'cluster-log-v1',
+  elect: 'cluster-log-v1',
+  open: 'cluster-log-v1',
+  members: 'cluster-log-v1',
+  settings: 'cluster-log-v1',
+};
 
 /** The log holds something that this agent cannot read; it must not go on (an entry skipped is a decision missed). */
 export class ClusterLogFormatError extends Error {
@@ -25,7 +28,7 @@ export function encodeEntry(entry: ClusterEntry): Uint8Array {
 export function decodeEntry(data: Uint8Array): ClusterEntry {
   const value = decode(data) as { entry?: { kind?: unknown } };
   const kind = value.entry?.kind;
-  if (typeof kind !== 'string' || !KINDS.has(kind)) {
+  if (typeof kind !== 'string' || !Object.hasOwn(ENTRY_CAPABILITIES, kind)) {
     throw new ClusterLogFormatError(
       `unknown entry kind ${JSON.stringify(kind)} in the cluster log`,
     );

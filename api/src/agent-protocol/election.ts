@@ -31,6 +31,8 @@ export interface MemberHealth {
   readonly clones?: boolean;
   /** No commit of this primary has been acknowledged for 10 s, and some wait. Left out: they go through. */
   readonly hangs?: boolean;
+  /** See `capabilities.ts`. Absent: the base capabilities only. */
+  readonly capabilities?: readonly string[];
   /** Absent on the primary, while mysqld does not answer, and from agents that do not measure it. */
   readonly backlog?: Backlog;
 }
@@ -91,6 +93,7 @@ const memberHealthSchema = Type.Object({
   lateMs: Type.Optional(Type.Number({ minimum: 0 })),
   clones: Type.Optional(flag),
   hangs: Type.Optional(flag),
+  capabilities: Type.Optional(Type.Array(text)),
   backlog: Type.Optional(backlogSchema),
 });
 

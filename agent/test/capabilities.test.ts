@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CAPABILITIES, membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import { Cluster } from '../src/cluster/cluster.ts';
+import { ENTRY_CAPABILITIES, encodeEntry } from '../src/core/entry-codec.ts';
+
+const NEWER = { capabilities: [...CAPABILITIES, 'future'] };
+
+function aCluster(reports) {
+  const log = { debug() {}, info() {} };
+  const cluster = new Cluster({ clock: { monotonicMs: () => 0 }, log });
+  const proposed = [];
+  const members = ['a', 'b', 'learner'].map((context, id) => ({ id, context }));
+  const raft = {
+    status: () => ({ members }),
+    propose: async (data) => ({ result: proposed.push(data) }),
+  };
+  cluster.attach(raft, { of: (name) => (name in reports ? { health: reports[name] } : null) });
+  const data = encodeEntry({ kind: 'found', clusterId: 'c', voters: ['a', 'b', 'c'] });
+  cluster.stateMachine.apply({ index: 1, term: 1, data });
+  return { cluster, proposed };
+}
+
+test('older agents and members without a report lack a new capability', () => {
+  const reports = { newer: NEWER, current: { capabilities: CAPABILITIES }, released: {} };
+  const names = [...Object.keys(reports), 'silent'];
+  const lacking = (capability) => membersLacking(capability, names, (name) => reports[name]);
+  assert.deepEqual(lacking('future'), ['current', 'released', 'silent']);
+  assert.deepEqual(lacking('cluster-log-v1'), []);
+});
+
+test('the entries of a failover are proposed although no member has reported', async () => {
+  const { cluster, proposed } = aCluster({});
+  for (const kind of ['revoke', 'elect', 'open']) await cluster.propose({ kind }, {});
+  assert.equal(proposed.length, 3);
+});
+
+test('a new kind of entry is proposed only when every voter and learner can read it', async (t) => {
+  ENTRY_CAPABILITIES.future = 'future';
+  t.after(() => delete ENTRY_CAPABILITIES.future);
+  const reports = { a: NEWER, b: NEWER, learner: {} };
+  const { cluster, proposed } = aCluster(reports);
+  await assert.rejects(cluster.propose({ kind: 'future' }, {}), {
+    code: 'REFUSED',
+    message: /older agent: c, learner\./,
+  });
+  assert.equal(proposed.length, 0);
+  Object.assign(reports, { c: NEWER, learner: NEWER });
+  await cluster.propose({ kind: 'future' }, {});
+  assert.equal(proposed.length, 1);
+});
+
+test('only the six original kinds of entry count as readable by every agent', () => {
+  const base = Object.entries(ENTRY_CAPABILITIES)
+    .filter(([, capability]) => membersLacking(capability, ['released'], () => ({})).length === 0)
+    .map(([kind]) => kind);
+  assert.deepEqual(base, ['found', 'revoke', 'elect', 'open', 'members', 'settings']);
+});

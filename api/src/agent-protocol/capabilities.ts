@@ -1,0 +1,29 @@
+/**
+ * What an agent can read and do. Agents of different versions run in one cluster, so a new log
+ * entry or format is used only when every member has reported the capability for it.
+ */
+
+/** Every agent has these, including one that reports no capabilities. This list never changes. */
+const BASE_CAPABILITIES = ['cluster-log-v1'] as const;
+
+/** What this version of the agent reports. Add a name for each new format; never remove one. */
+export const CAPABILITIES = [...BASE_CAPABILITIES] as const;
+
+export type Capability = (typeof CAPABILITIES)[number];
+
+/**
+ * The members that are not known to have a capability. It may be used when the result is empty.
+ *
+ * @param reportOf a member's latest report or health; a member without one counts as lacking
+ */
+export function membersLacking(
+  capability: Capability,
+  members: Iterable<string>,
+  reportOf: (member: string) => { readonly capabilities?: readonly string[] } | null | undefined,
+): readonly string[] {
+  // A failover must not wait for a report from the member that failed.
+  if (BASE_CAPABILITIES.some((base) => base === capability)) return [];
+  return [...new Set(members)].filter(
+    (name) => !reportOf(name)?.capabilities?.includes(capability),
+  );
+}
