@@ -10,7 +10,7 @@ import { type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { CleanUpGuard } from './clean-up-guard.ts';
 
 const MAIN = fileURLToPath(new URL('../../cli/src/main.ts', import.meta.url));
-const NODE_ARGS = ['--conditions=@radondb/source', MAIN];
+const SOURCE = '--conditions=@radondb/source';
 const COMMAND_MS = 240_000;
 
 export interface Ended {
@@ -25,13 +25,15 @@ type Status = NonNullable<MysqlCluster['status']>;
 export class DemoCluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'radondb-test-'));
   readonly data = join(this.folder, 'data');
+  /** The entry point that commands run; another version's may be put here. */
+  main = MAIN;
   readonly #env: NodeJS.ProcessEnv;
   readonly #guard: CleanUpGuard;
 
   /** @param env beside that of this process */
   constructor(env: NodeJS.ProcessEnv = {}) {
     this.#env = { ...process.env, RADONDB_DATA: this.data, ...env };
-    const down = [process.execPath, ...NODE_ARGS, 'down', '--delete'];
+    const down = [process.execPath, SOURCE, MAIN, 'down', '--delete'];
     this.#guard = new CleanUpGuard(this.folder, down, this.#env);
   }
 
@@ -39,7 +41,7 @@ export class DemoCluster {
     return new Promise((resolve) => {
       execFile(
         process.execPath,
-        [...NODE_ARGS, ...args],
+        [SOURCE, this.main, ...args],
         { env: this.#env, timeout: COMMAND_MS },
         (error, out, err) => {
           const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;

@@ -17,12 +17,13 @@ export interface ControllerProcess {
 export function startController(
   kubeconfig: string,
   env: Readonly<Record<string, string>> = {},
+  main = MAIN,
 ): ControllerProcess {
   const child: ChildProcess = spawn(
     process.execPath,
     [
       '--conditions=@radondb/source',
-      MAIN,
+      main,
       ...['--kubeconfig', kubeconfig, '--host', '127.0.0.1', '--port', '0'],
     ],
     {

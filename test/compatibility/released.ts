@@ -1,0 +1,48 @@
+/** The code of the last release, with its own locked dependencies, in the user's cache. */
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { userCacheDir } from '@radondb/scripts/mysqld/cache';
+
+export const RELEASED_COMMIT = '430f9bd2842d2ef29109b0fef103b00a1352ef53';
+export const CURRENT_ROOT = fileURLToPath(new URL('../../', import.meta.url));
+
+const run = promisify(execFile);
+
+/** The root of the released tree. The first call extracts it from Git and runs `npm ci` in it. */
+export async function releasedRoot(): Promise<string> {
+  const parent = join(userCacheDir(process.env), 'released');
+  const root = join(parent, RELEASED_COMMIT);
+  if (existsSync(root)) return root;
+  await run('git', ['cat-file', '-e', `${RELEASED_COMMIT}^{commit}`], { cwd: CURRENT_ROOT }).catch(
+    (cause) => {
+      throw new Error(
+        `The compatibility tests need the released commit ${RELEASED_COMMIT}, which this ` +
+          'checkout does not contain. In a shallow clone, run "git fetch --unshallow".',
+        { cause },
+      );
+    },
+  );
+  await mkdir(parent, { recursive: true });
+  const cwd = await mkdtemp(`${root}.partial-`);
+  try {
+    const archive = join(cwd, 'source.tar');
+    await run('git', ['archive', '--output', archive, RELEASED_COMMIT], { cwd: CURRENT_ROOT });
+    await run('tar', ['-xf', archive], { cwd });
+    await rm(archive);
+    const quiet = ['--no-audit', '--no-fund', '--no-update-notifier'];
+    await run('npm', ['ci', '--omit=dev', '--ignore-scripts', '--prefer-offline', ...quiet], {
+      cwd,
+    });
+    await rename(cwd, root).catch((error) => {
+      // Another test process may have finished first.
+      if (!existsSync(root)) throw error;
+    });
+    return root;
+  } finally {
+    await rm(cwd, { recursive: true, force: true });
+  }
+}
