@@ -27,6 +27,7 @@ import { createPeerClient, type PeerClient } from './http/peer-client.ts';
 import { peersOf } from './http/peers-of.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
+import { sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext, MemberMemory } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
@@ -36,6 +37,7 @@ import { Monitor } from './member/monitor.ts';
 import { Observer } from './member/observer.ts';
 import { Pulse } from './member/pulse.ts';
 import { SpaceGuard } from './member/space-guard.ts';
+import { controlFlow } from './member/throttle.ts';
 import { viewOf } from './member/view.ts';
 import { createAgentMetrics } from './metrics/agent-metrics.ts';
 import { processorMs, watchStandstills } from './metrics/standstill.ts';
@@ -175,7 +177,14 @@ export class Agent {
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent runs');
     const standstills = watchStandstills(log);
     const refresh = setInterval(() => this.#refresh(), REFRESH_MS);
-    const background = BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task));
+    const background = [
+      // These two exchange state with the health report and with the member's own steps.
+      ...agentTasks(false, {
+        backlog: (signal) => sampleBacklog(context, signal),
+        'flow-control': (signal) => controlFlow(context, signal),
+      }),
+      ...BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task)),
+    ];
     await this.#supervisor.run([...this.#loops, ...this.#podTasks(), ...background], signal);
     clearInterval(refresh);
     await Promise.all([proxies.primary.close(), proxies.replicas.close()]);

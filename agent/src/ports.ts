@@ -24,8 +24,15 @@ export interface DiskContent {
   readonly serverUuid: string | null;
 }
 
+/** `binlog_group_commit_sync_delay` and `binlog_group_commit_sync_no_delay_count`. */
+export interface GroupCommit {
+  readonly delayUs: number;
+  readonly noDelayCount: number;
+}
+
 /** One reading of a running server. */
 export interface MysqlObservation {
+  readonly groupCommit: GroupCommit;
   readonly version: string;
   readonly serverUuid: string;
   readonly executed: GtidSet;

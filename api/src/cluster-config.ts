@@ -92,6 +92,8 @@ export interface ClusterConfig {
   readonly durability: 'standard' | 'strict';
   /** A member that is further behind is not read from. Absent: written by an earlier operator. */
   readonly maxLagMs?: number;
+  /** Absent: writes are never throttled. */
+  readonly flowControl?: { readonly maxCatchUpMs: number };
   /** Names everything that an agent reads once, when it starts; it reports which it has read. */
   readonly restartRevision: string;
   /** Names the settings that are applied without a restart; an agent reports which it has applied. */
@@ -173,6 +175,7 @@ const clusterConfigSchema = Type.Object({
   }),
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
+  flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   restartRevision: Type.String(),
   dynamicRevision: Type.String(),
   mysql: Type.Object({

@@ -389,6 +389,24 @@ spec:
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
+                    flowControl:
+                      type: object
+                      description: Limits the backlog of the replicas, and thereby the failover time.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: "Whether the primary delays commits while no replica keeps up. Default: true, except for clusters created before this field existed."
+                        maxCatchUp:
+                          type: string
+                          maxLength: 32
+                          description: "Throttling starts when even the fastest replica needs longer than this to apply its relay log. Default: 1s."
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 1s, 30s or 500ms
+                              reason: FieldValueInvalid
+                            - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('500ms')"
+                              message: "must be at least 500ms: a shorter backlog cannot be measured reliably"
+                              reason: FieldValueInvalid
                     maxLag:
                       type: string
                       maxLength: 32
@@ -1748,6 +1766,19 @@ spec:
                     lostTransactions:
                       type: integer
                       description: Number of acknowledged transactions lost. Omitted after a recovery from a lost majority, when the number is unknown.
+                estimatedFailover:
+                  type: object
+                  required:
+                    - fastestMs
+                    - slowestMs
+                  description: The expected time without writes if the primary's mysqld crashed now. Absent when it is unknown or no failover is possible.
+                  properties:
+                    fastestMs:
+                      type: integer
+                      description: Milliseconds, if the replica with the smallest backlog is promoted.
+                    slowestMs:
+                      type: integer
+                      description: Milliseconds, if only the slowest replica has the newest transaction.
                 quorumLoss:
                   type: object
                   required:

@@ -92,6 +92,8 @@ export interface AgentConfig {
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   /** A replica that is further behind is not read from. @default no bound */
   readonly maxLagMs?: number;
+  /** Absent: writes are never throttled. */
+  readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
   readonly times: HaTimes;
 }
 

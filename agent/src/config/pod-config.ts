@@ -66,6 +66,7 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
     credentialsFile: place.internalFolder,
     failover: cluster.failover,
     ...(cluster.maxLagMs === undefined ? {} : { maxLagMs: cluster.maxLagMs }),
+    ...(cluster.flowControl && { flowControl: cluster.flowControl }),
     times: HA_TIMES,
   };
 }

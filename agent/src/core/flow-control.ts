@@ -61,12 +61,15 @@ const CLOSE_TARGETS = 3;
 export function nextFlowState(state: FlowState, input: FlowInput): FlowState {
   const { targetMs } = input;
   const known = input.candidates.filter((it) => it !== null);
-  // A candidate that reports no backlog may well be keeping up.
-  if (known.length < input.candidates.length) return NOT_THROTTLING;
   const applying = known.filter((it) => it.stalledMs < STALLED_MS);
-  if (applying.length === 0) return NOT_THROTTLING;
-
   const elapsedMs = Math.min(input.elapsedMs, MAX_STEP_MS);
+  // A candidate that reports no backlog may well be keeping up. The delay falls quickly rather than
+  // at once, because on an overloaded machine reports are sometimes missing for a moment.
+  if (applying.length === 0 || known.length < input.candidates.length) {
+    const delayMs = changed(state.delayMs, -2, elapsedMs);
+    return delayMs === 0 ? NOT_THROTTLING : { ...state, delayMs };
+  }
+
   const bestMs = Math.min(...applying.map((it) => it.catchUpMs));
   const behindMs = bestMs > targetMs ? state.behindMs + elapsedMs : 0;
   if (!state.isActive && behindMs < START_AFTER_MS) return { ...NOT_THROTTLING, behindMs };
@@ -76,12 +79,14 @@ export function nextFlowState(state: FlowState, input: FlowInput): FlowState {
     idleMs > RELEASE_AFTER_MS
       ? Math.max(-2, -0.2 - (idleMs - RELEASE_AFTER_MS) / 4_000)
       : errorOf(pacesetter(applying, bestMs + CLOSE_TARGETS * targetMs), targetMs);
-  const scaledMs = (state.delayMs + OFFSET_MS) * Math.exp((GAIN * error * elapsedMs) / 1_000);
-  const delayMs = Math.min(MAX_DELAY_MS, scaledMs - OFFSET_MS);
-  if (delayMs >= MIN_DELAY_MS) return { isActive: true, delayMs, behindMs, idleMs };
-  return idleMs > RELEASE_AFTER_MS
-    ? NOT_THROTTLING
-    : { isActive: true, delayMs: 0, behindMs, idleMs };
+  const delayMs = changed(state.delayMs, error, elapsedMs);
+  if (delayMs === 0 && idleMs > RELEASE_AFTER_MS) return NOT_THROTTLING;
+  return { isActive: true, delayMs, behindMs, idleMs };
+}
+
+function changed(delayMs: number, error: number, elapsedMs: number): number {
+  const nextMs = (delayMs + OFFSET_MS) * Math.exp((GAIN * error * elapsedMs) / 1_000) - OFFSET_MS;
+  return nextMs < MIN_DELAY_MS ? 0 : Math.min(MAX_DELAY_MS, nextMs);
 }
 
 /**

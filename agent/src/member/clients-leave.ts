@@ -5,6 +5,7 @@
 import type { ProxiedSessions } from '../ports.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import { type Stopwatch, stopwatch } from './stopwatch.ts';
+import { stopThrottling } from './throttle.ts';
 
 /** For transactions whose clients have been silent for that long: everybody else waits meanwhile. */
 const TRANSACTIONS_MS = 250;
@@ -14,12 +15,15 @@ const LOOK_AGAIN_MS = 2;
 
 /** The answer runs since they were told: from here on a client may wait. */
 export async function letClientsLeave(
-  { server, memory, clock, log }: MemberContext,
+  context: MemberContext,
   announce: () => void,
 ): Promise<Stopwatch> {
+  const { server, memory, clock, log } = context;
   const took = stopwatch(clock);
   memory.handsOver = memory.serving;
   announce();
+  // The commits under way have to finish before the hand-over.
+  await stopThrottling(context);
   const beganAtMs = clock.monotonicMs();
   let staying: ProxiedSessions = { all: 0, inTransaction: 0, events: 0 };
   let silentSinceMs = beganAtMs;

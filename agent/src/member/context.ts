@@ -6,11 +6,14 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
 import type { Lease } from '../cluster/lease.ts';
 import type { AgentConfig, AgentCredentials, PeerConfig } from '../config/agent-config.ts';
+import type { BacklogHistory } from '../core/backlog.ts';
 import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-log.ts';
 import type { SpaceVerdict } from '../core/disk-space.ts';
+import { type FlowState, NOT_THROTTLING } from '../core/flow-control.ts';
 import type { StoppedApplier } from '../core/repair.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
+import { CommitDelay } from '../mysqld/commit-delay.ts';
 import type {
   Clock,
   Logger,
@@ -104,6 +107,10 @@ export class MemberMemory {
   upToDateAtMs: number | null = null;
   /** What is not here yet of what the primary had, oldest first. */
   toldByPrimary: readonly ToldByPrimary[] = [];
+  /** Recent samples of the relay log backlog, for one start of mysqld. */
+  backlog: { readonly generation: number; readonly history: BacklogHistory } | null = null;
+  flow: FlowState = NOT_THROTTLING;
+  readonly commitDelay = new CommitDelay();
   /** Of the disk with the data. */
   space: SpaceVerdict = 'enough';
   hung = false;

@@ -9,6 +9,7 @@ import {
   type Route,
 } from '@radondb/api';
 import type { RebuildReport } from '@radondb/api/agent-protocol/member-report';
+import { withWholeOutages } from '@radondb/api/status/outages';
 import {
   type ClusterState,
   currentPrimaryship,
@@ -18,6 +19,7 @@ import {
 } from '../core/cluster-log.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
+import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
@@ -41,6 +43,7 @@ export function describeHealth(
     ...(isHandingOver(context) ? { handsOver: true } : {}),
     ...(memory.clones ? { clones: true } : {}),
     ...(isHanging(context) ? { hangs: true } : {}),
+    ...backlogField(context),
     mysqld: mysqldState(context),
     candidate: unable === null,
     why: unable ?? member.why,
@@ -140,8 +143,10 @@ export function describeMember(
     ...silentBefore(context),
     ...(memory.leaving ? { leaving: true } : {}),
     ...(isHanging(context) ? { commitsHang: true } : {}),
+    ...backlogField(context),
+    ...(memory.flow.isActive ? { throttleDelayMs: memory.flow.delayMs } : {}),
     findings: [...memory.findings.values(), ...unsoundness(context)],
-    failovers: state.failovers.slice(-20),
+    failovers: withWholeOutages(state.failovers).slice(-20),
     rssBytes: extras.rssBytes,
     eventLoopDelayP99Ms: extras.eventLoopDelayP99Ms,
   };

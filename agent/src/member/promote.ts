@@ -14,6 +14,7 @@ import { everyOne } from '../runtime/every-one.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
+import { stopThrottling } from './throttle.ts';
 
 /** This member cannot open the epoch it was elected for: another one must follow. */
 export class EpochRefusedError extends Error {
@@ -35,7 +36,7 @@ export async function prepareEpoch(
 
   if (server.state === 'down') await startSound(context, base, signal);
   const first = server.sql.content();
-  await everyOne([first, server.sql.shut(1_000)]);
+  await everyOne([first, server.sql.shut(1_000), stopThrottling(context)]);
   let held = await first;
   if (!containsGtids(held.executed, base)) {
     await drain(context, { base, executed: held.executed }, signal);

@@ -64,6 +64,7 @@ class ReportedMetrics implements AgentMetrics {
     this.#gauge('rss', report.rssBytes);
     this.#quantiles('eventLoop', [['0.99', report.eventLoopDelayP99Ms]]);
     this.#mysql(report.mysql, report.role);
+    this.#flowControl(report);
     this.#findings(report);
     this.#failovers(report);
     this.#extra(extra);
@@ -82,6 +83,12 @@ class ReportedMetrics implements AgentMetrics {
     this.#gauge('lag', lagMs === null ? null : lagMs / 1_000);
     this.#gauge('receiver', replica === null ? null : Number(replica.ioRunning));
     this.#gauge('applier', replica === null ? null : Number(replica.sqlRunning));
+  }
+
+  #flowControl({ backlog, throttleDelayMs = 0 }: MemberReport): void {
+    this.#gauge('backlog', backlog?.transactions ?? null);
+    this.#gauge('catchUp', backlog === undefined ? null : backlog.catchUpMs / 1_000);
+    this.#gauge('throttleDelay', throttleDelayMs / 1_000);
   }
 
   #findings({ findings }: MemberReport): void {

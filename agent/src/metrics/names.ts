@@ -56,6 +56,18 @@ export const METRICS = Object.freeze({
     'Commits that waited for their acknowledgements and got them.',
   ],
   lag: ['radondb_replica_lag_seconds', 'How far the applier is behind the primary.'],
+  backlog: [
+    'radondb_replica_backlog_transactions',
+    'Transactions that this voter has received and not yet applied.',
+  ],
+  catchUp: [
+    'radondb_replica_catch_up_seconds',
+    'Estimated time for this voter to apply the transactions that it has received.',
+  ],
+  throttleDelay: [
+    'radondb_flow_control_delay_seconds',
+    'Delay that flow control adds to each group commit; 0 while writes are not throttled.',
+  ],
   receiver: ['radondb_receiver_running', '1 while the replica receives.'],
   applier: ['radondb_applier_running', '1 while the replica applies.'],
   connections: ['radondb_mysqld_connections', "Clients' connections in mysqld."],

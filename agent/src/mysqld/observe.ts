@@ -24,6 +24,8 @@ const STOPPED_BY_OTHER_WORKER = 3030;
 const READ_VARIABLES = [
   ...DEMANDED.map(([name]) => name),
   'sync_relay_log',
+  'binlog_group_commit_sync_delay',
+  'binlog_group_commit_sync_no_delay_count',
   'read_only',
   'super_read_only',
   'offline_mode',
@@ -91,6 +93,10 @@ export function observationOf(row: RowDataPacket): MysqlObservation {
     applierRunning: row['applier'] === 'ON',
     applierError: applierErrorOf(row),
     lagMs: lagOf(row, host !== ''),
+    groupCommit: {
+      delayUs: Number(variables['binlog_group_commit_sync_delay']),
+      noDelayCount: Number(variables['binlog_group_commit_sync_no_delay_count']),
+    },
     semiSync: {
       sourceEnabled: on('rpl_semi_sync_source_enabled'),
       sourceActive: isOn(status['Rpl_semi_sync_source_status']),

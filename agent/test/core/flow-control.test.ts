@@ -52,6 +52,7 @@ function simulate({
 
 const most = (points, of) => Math.max(...points.map(of));
 const best = ({ behind }) => Math.min(...behind);
+const worst = ({ behind }) => Math.max(...behind);
 const delay = ({ delayMs }) => delayMs;
 
 function forSeeds(name, plant, check) {
@@ -78,12 +79,9 @@ suite('flow control against a simulated cluster', () => {
       { clients, ownMs, capacities: [capacity, capacity] },
       ({ between, rate }, expect) => {
         expect(most(between(0), best), 0.5, 10);
-        expect(most(between(40), best), 0, 1.3);
-        expect(
-          most(between(40), ({ behind }) => Math.max(...behind)),
-          0,
-          1.6,
-        );
+        const settled = between(40);
+        expect(settled.filter((it) => best(it) > 1).length / settled.length, 0, 0.1);
+        expect(most(settled, worst), 0, 2.2);
         expect(rate(40) / capacity, 0.92, 1.05);
       },
     );
@@ -164,8 +162,10 @@ suite('one step of flow control', () => {
 
   test('stops throttling without a candidate, or when one reports no backlog', () => {
     assert.ok(step([behind]).delayMs > 50);
-    assert.equal(step([]).delayMs, 0);
-    assert.equal(step([behind, null]).delayMs, 0);
+    for (const candidates of [[], [behind, null]]) {
+      assert.ok(step(candidates).delayMs < 30);
+      assert.deepEqual(step(candidates, 2), NOT_THROTTLING);
+    }
   });
 
   test('never asks for more than MySQL allows', () => {

@@ -139,7 +139,7 @@ suite('the elected', () => {
   });
 
   for (const [what, prepare, why] of [
-    ['lacks a part of base', { executed: gtids('1:1-5') }, /did not apply|lacks/],
+    ['lacks a part of base', { executed: gtids('1:1-5') }, /applied nothing|lacks/],
     ['has another server_uuid than it was elected with', { uuid: uuid(7) }, /server_uuid/],
     [
       'holds more in its relay log than base',

@@ -9,6 +9,8 @@ export interface HaSettings {
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   /** A replica that is further behind is not read from. */
   readonly maxLagMs: number;
+  /** Absent: writes are never throttled. */
+  readonly flowControl?: { readonly maxCatchUpMs: number };
 }
 
 /** `POST /v1/configure`: the settings that an agent and its mysqld take without a restart, all of them; others are left as they are. */
@@ -30,6 +32,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
       Type.Object({
         failover: Type.Object({ enabled: flag, delayMs: count }),
         maxLagMs: count,
+        flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
       }),
     ),
   }),

@@ -1,5 +1,6 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
+import { type Backlog, backlogSchema } from './backlog.ts';
 import {
   amount,
   amountOrNull,
@@ -173,6 +174,10 @@ export interface MemberReport {
   readonly leaving?: boolean;
   /** Its commits wait, and none is acknowledged. Absent: they go through, or it is no primary. */
   readonly commitsHang?: boolean;
+  /** Only from voters that are not the open primary, and not from agents that do not measure it. */
+  readonly backlog?: Backlog;
+  /** What flow control adds to each group commit. Absent while it is not active. */
+  readonly throttleDelayMs?: number;
   readonly rssBytes: number;
   readonly eventLoopDelayP99Ms: number;
 }
@@ -295,6 +300,8 @@ const memberReportSchema = Type.Object({
   silentBefore: Type.Optional(count),
   leaving: Type.Optional(Type.Boolean()),
   commitsHang: Type.Optional(flag),
+  backlog: Type.Optional(backlogSchema),
+  throttleDelayMs: Type.Optional(amount),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,
 });

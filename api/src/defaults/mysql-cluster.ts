@@ -39,6 +39,8 @@ export interface CompleteMysqlClusterSpec {
   readonly ha: {
     readonly failover: { readonly enabled: boolean; readonly delay: string };
     readonly durability: 'standard' | 'strict';
+    /** Its defaults depend on the cluster's age; see versions.ts. */
+    readonly flowControl?: { readonly enabled?: boolean; readonly maxCatchUp?: string };
     readonly maxLag: string;
     readonly quorumLossPolicy: 'block' | 'degrade';
     readonly quorumLossTimeout: string;
@@ -140,6 +142,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     ha: {
       failover: { ...ha.failover, ...spec.ha?.failover },
       durability: spec.ha?.durability ?? ha.durability,
+      ...(spec.ha?.flowControl && { flowControl: spec.ha.flowControl }),
       maxLag: spec.ha?.maxLag ?? ha.maxLag,
       quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
       quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,

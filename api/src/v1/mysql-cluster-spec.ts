@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { accountsSchema } from './accounts.ts';
+import { flowControlSchema } from './flow-control.ts';
 import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
 import { resourcesSchema } from './resources.ts';
@@ -105,6 +106,7 @@ const quorumLossTimeoutSchema = Type.String({
 const haSchema = Type.Object(
   {
     failover: Type.Optional(failoverSchema),
+    flowControl: Type.Optional(flowControlSchema),
     maxLag: Type.Optional(maxLagSchema),
     quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
     quorumLossTimeout: Type.Optional(quorumLossTimeoutSchema),

@@ -85,6 +85,17 @@ const lastFailoverSchema = Type.Object(
   { description: 'The latest change of primary.' },
 );
 
+const estimatedFailoverSchema = Type.Object(
+  {
+    fastestMs: count('Milliseconds, if the replica with the smallest backlog is promoted.'),
+    slowestMs: count('Milliseconds, if only the slowest replica has the newest transaction.'),
+  },
+  {
+    description:
+      "The expected time without writes if the primary's mysqld crashed now. Absent when it is unknown or no failover is possible.",
+  },
+);
+
 const quorumLossSchema = Type.Object(
   {
     since: text('Start of spec.ha.quorumLossTimeout (RFC 3339).'),
@@ -146,6 +157,7 @@ export const mysqlClusterStatusSchema = Type.Object(
       Type.Array(memberSchema, { ...listMap('name'), description: 'Status of each member.' }),
     ),
     lastFailover: Type.Optional(lastFailoverSchema),
+    estimatedFailover: Type.Optional(estimatedFailoverSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     endpoints: Type.Optional(
       Type.Object(

@@ -1,6 +1,7 @@
 import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
+import { failoverEstimateOf } from './failover-estimate.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
@@ -20,6 +21,7 @@ export function clusterLines(
     ...renderTable(HEADER, rows),
     ...notes(view, terminal),
     ...countdownOf(cluster, terminal),
+    ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
     ...lastChangeOf(view.cluster, terminal),
   ];
 }

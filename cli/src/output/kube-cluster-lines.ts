@@ -4,6 +4,7 @@ import { isTrue } from '@radondb/box';
 import type { Complaint } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
 import { healthOf, lagText, lastChangeOf, paintState } from './cluster-table.ts';
+import { failoverEstimateOf } from './failover-estimate.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'FENCED', 'VERSION'];
@@ -31,6 +32,7 @@ export function kubeClusterLines(
         )),
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
+    ...failoverEstimateOf(cluster, terminal),
     ...lastChangeOf(cluster, terminal),
     ...endpointLines(cluster, terminal),
   ];

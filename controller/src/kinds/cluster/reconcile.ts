@@ -80,7 +80,7 @@ export function isWorthWriting(
 
 function lasting(status: MysqlClusterStatus | undefined): unknown {
   const members = status?.members?.map(({ gtidExecuted: _gtid, lagMs: _lag, ...rest }) => rest);
-  return { ...status, members };
+  return { ...status, members, estimatedFailover: undefined };
 }
 
 async function writeStatus(

@@ -58,8 +58,8 @@ function memoryOf({ limits: { memory } }: ContainerResources): number | null {
 }
 
 /** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
-export function haSettings({ failover, maxLagMs }: ClusterModel): HaSettings {
-  return { failover, maxLagMs };
+export function haSettings({ failover, maxLagMs, flowControl }: ClusterModel): HaSettings {
+  return { failover, maxLagMs, ...(flowControl && { flowControl }) };
 }
 
 /** The settings that a running mysqld takes without a restart. */
@@ -78,6 +78,7 @@ export function restartConfig(model: ClusterModel): unknown {
     dynamicRevision: _d,
     failover: _f,
     maxLagMs: _l,
+    flowControl: _w,
     mysql,
     ...rest
   } = withoutRevision(model);

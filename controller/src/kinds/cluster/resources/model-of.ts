@@ -11,7 +11,7 @@ import {
   type ClusterRecovery,
   FIRST_READER_ID,
 } from '@radondb/api/cluster-config';
-import { withDefaultConfig } from '@radondb/api/defaults/versions';
+import { versionedDefaults, withDefaultConfig } from '@radondb/api/defaults/versions';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
@@ -79,12 +79,21 @@ export function modelOf(options: {
     },
     durability: spec.ha.durability,
     maxLagMs: parseDurationMs(spec.ha.maxLag),
+    flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
     service: spec.routing.service,
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',
     operator: { agentImage: operator.agentImage, namespace: operator.namespace },
     secrets,
   };
+}
+
+function flowControlOf(
+  { flowControl }: CompleteMysqlCluster['spec']['ha'],
+  defaultsVersion: number,
+): ClusterModel['flowControl'] {
+  const enabled = flowControl?.enabled ?? versionedDefaults(defaultsVersion).flowControl;
+  return enabled ? { maxCatchUpMs: parseDurationMs(flowControl?.maxCatchUp ?? '1s') } : null;
 }
 
 interface ClusterIdentity {

@@ -53,6 +53,8 @@ export interface ClusterModel {
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   readonly durability: 'standard' | 'strict';
   readonly maxLagMs: number;
+  /** Null: writes are never throttled. */
+  readonly flowControl: { readonly maxCatchUpMs: number } | null;
   readonly service: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly annotations: Readonly<Record<string, string>>;

@@ -1,0 +1,55 @@
+/** Measures this member's relay log backlog, for flow control and for the choice of a candidate. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { countGtids, subtractGtids } from '@radondb/api';
+import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+import { backlogOf, withSample } from '../core/backlog.ts';
+import { holdsNow, type MemberContext } from './context.ts';
+
+const INTERVAL_MS = { behind: 250, idle: 500 };
+/** An older measurement is not reported. */
+const VALID_MS = 5_000;
+
+/** Also runs between epochs and during a promotion, when the estimate matters most. */
+export async function sampleBacklog(context: MemberContext, signal: AbortSignal): Promise<void> {
+  const { memory, log } = context;
+  while (!signal.aborted) {
+    if (isMeasured(context)) {
+      // The pulse decides whether an unanswered query means a hang.
+      await sample(context).catch((error: unknown) =>
+        log.debug({ error: String(error) }, 'cannot measure the backlog'),
+      );
+    } else memory.backlog = null;
+    const isBehind = (memory.backlog?.history.samples.at(-1)?.waiting ?? 0) > 0;
+    await sleep(isBehind ? INTERVAL_MS.behind : INTERVAL_MS.idle, undefined, { signal });
+  }
+}
+
+/** The `backlog` field of the health report and of the member report. */
+export function backlogField(context: MemberContext): { readonly backlog?: Backlog } {
+  const { memory, server, clock } = context;
+  if (!isMeasured(context) || memory.backlog?.generation !== server.generation) return {};
+  const { history } = memory.backlog;
+  const ageMs = clock.monotonicMs() - (history.samples.at(-1)?.atMs ?? 0);
+  return ageMs > VALID_MS ? {} : { backlog: backlogOf(history) };
+}
+
+function isMeasured(context: MemberContext): boolean {
+  const { server, memory, cluster, config } = context;
+  if (server.state !== 'up' || memory.held || memory.hung) return false;
+  const isVoter = cluster.state.config.voters.includes(config.member);
+  return isVoter && holdsNow(memory.serving, context) === null;
+}
+
+async function sample({ server, memory, clock }: MemberContext): Promise<void> {
+  const { generation } = server;
+  const { executed, retrieved } = await server.sql.content();
+  const history = withSample(
+    memory.backlog?.generation === generation ? memory.backlog.history : null,
+    {
+      atMs: clock.monotonicMs(),
+      applied: countGtids(executed),
+      waiting: countGtids(subtractGtids(retrieved, executed)),
+    },
+  );
+  memory.backlog = { generation, history };
+}

@@ -1,0 +1,50 @@
+/** What the status says about the replicas' backlog: throttling, and the time of a failover. */
+import { applyDefaults } from '../defaults/mysql-cluster.ts';
+import { parseDurationMs } from '../duration.ts';
+import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
+import { DURATION_PATTERN } from '../v1/values.ts';
+import type { ClusterView, ConditionDraft } from './view.ts';
+
+/** The type of the condition that is present, and False, while flow control throttles writes. */
+export const REPLICAS_KEEPING_UP = 'ReplicasKeepingUp';
+
+/** An allowance for the election and the promotion after a crash of mysqld. */
+const ELECTION_MS = 300;
+
+/** The message has no figures, so that the status is not rewritten whenever the delay changes. */
+export function throttling(view: ClusterView): readonly ConditionDraft[] {
+  const primary = view.members.get(view.log?.primary ?? '');
+  if (!view.open || primary?.throttleDelayMs === undefined) return [];
+  return [
+    {
+      type: REPLICAS_KEEPING_UP,
+      status: 'False',
+      reason: 'WritesThrottled',
+      message:
+        'Flow control is delaying commits because the replicas apply writes more slowly than they arrive. This keeps failover fast; see spec.ha.flowControl.',
+    },
+  ];
+}
+
+/** Undefined when no failover is possible, or when a replica does not report its backlog. */
+export function estimatedFailover(
+  view: ClusterView,
+  cluster: MysqlCluster,
+): MysqlClusterStatus['estimatedFailover'] {
+  const { log } = view;
+  const { enabled, delay } = applyDefaults(cluster).spec.ha.failover;
+  if (!view.open || log === null || !enabled) return undefined;
+  const replicas = log.voters.flatMap((name) => {
+    const report = name === log.primary ? null : view.members.get(name);
+    return report?.mysql?.ioRunning === true ? [report] : [];
+  });
+  const isQuorum = replicas.length > log.voters.length / 2;
+  if (!isQuorum || replicas.some(({ backlog }) => backlog === undefined)) return undefined;
+  const applying = replicas.filter(({ mysql }) => mysql?.sqlRunning === true);
+  if (applying.length === 0) return undefined;
+  const delayMs = new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0;
+  const timesMs = applying.map(({ backlog }) => {
+    return Math.round((delayMs + ELECTION_MS + (backlog?.catchUpMs ?? 0)) / 100) * 100;
+  });
+  return { fastestMs: Math.min(...timesMs), slowestMs: Math.max(...timesMs) };
+}
