@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdir, readdir, rename, writeFile } from 'node:fs/promises';
+import net from 'node:net';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, equalGtids } from '@radondb/api';
@@ -36,6 +37,8 @@ describe('a clone', { skip }, () => {
     );
     await app.query('CREATE TABLE shop.t (id INT PRIMARY KEY)');
     await app.query('INSERT INTO shop.t VALUES (1), (2), (3)');
+    // InnoDB does not record the GTID of this statement, and a clone must still contain it.
+    await app.query('ANALYZE TABLE shop.t');
     const { executed } = await primary.server.sql.content();
     assert.ok(
       await donor.server.sql.waitExecuted(executed, { deadlineMs: DEADLINE_MS, signal: NEVER }),
@@ -85,6 +88,30 @@ describe('a clone', { skip }, () => {
       },
     );
     assert.deepEqual(await folders(), ['mysql']);
+  });
+
+  it('that lacks transactions of its donor is refused and leaves the data', async () => {
+    const behind = await sandbox.running('behind');
+    // The first connection reaches the donor; the clone then copies a server without its data.
+    let port = donor.source.port;
+    const relay = net.createServer((client) => {
+      const server = net.connect(port, '127.0.0.1');
+      port = behind.source.port;
+      client.on('error', () => server.destroy()).pipe(server);
+      server.on('error', () => client.destroy()).pipe(client);
+    });
+    await new Promise<void>((resolve) => relay.listen(0, '127.0.0.1', resolve));
+    try {
+      const source = { ...donor.source, port: (relay.address() as net.AddressInfo).port };
+      await assert.rejects(
+        member.server.clone(source, { signal: NEVER, beforeSwap: NOTHING }),
+        /the clone lacks transactions that its donor had committed: [0-9a-f-]{36}:1-/u,
+      );
+      assert.deepEqual(await folders(), ['mysql']);
+    } finally {
+      relay.close();
+      await behind.server.kill();
+    }
   });
 
   it('has the data of the donor, its accounts, a uuid of its own and no source', async () => {

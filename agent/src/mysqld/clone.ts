@@ -1,11 +1,12 @@
 import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
+import { isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { ReplicationSource } from '../ports.ts';
 import { recordBase } from './disk-content.ts';
+import { readDonorGtids } from './donor-gtids.ts';
 import { removeDurably, syncTree } from './durable-files.ts';
 import { CloneError } from './errors.ts';
 import { createEmptyServer } from './initialise.ts';
@@ -14,7 +15,6 @@ import { killServersOf } from './leftover.ts';
 import { logSize } from './log-tail.ts';
 import type { MysqldProcess } from './mysqld-process.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
-import { text } from './observe.ts';
 import { quote, quoteAccount } from './quote.ts';
 import { rolledBackSince } from './rewind-check.ts';
 import { runServer } from './run-server.ts';
@@ -67,17 +67,12 @@ export async function fetchClone(
       logFile: layout.log,
       signal,
     });
-    const executed = await withServer(
+    // With DATA DIRECTORY, clone_status.GTID_EXECUTED stays empty, so the donor itself is asked.
+    const expected = await readDonorGtids(donor, signal);
+    await withServer(
       context,
       { folder: layout.scratch, mode: 'scratch', end: 'kill' },
-      async (sql) => {
-        await takeClone(sql, donor, context);
-        const [row] = await sql.rows(
-          'clone status',
-          'SELECT GTID_EXECUTED AS executed FROM performance_schema.clone_status',
-        );
-        return parseGtidSet(text(row?.['executed']));
-      },
+      async (sql) => await takeClone(sql, donor, context),
     );
     await removeDurably(layout.scratch);
     // The donor's uuid is not cloned; should that ever change, two members would hand out the same GTIDs (I11).
@@ -90,8 +85,11 @@ export async function fetchClone(
         // The donor's own source came along, with positions in relay logs that do not exist here.
         await sql.execute('forget the source of the donor', 'RESET REPLICA ALL');
         const content = await sql.content();
-        if (!containsGtids(content.executed, executed)) {
-          throw new CloneError(`the clone holds ${content.executed} and should hold ${executed}`);
+        const missing = subtractGtids(expected, content.executed);
+        if (!isEmptyGtids(missing)) {
+          throw new CloneError(
+            `the clone lacks transactions that its donor had committed: ${missing}`,
+          );
         }
         await recordBase(layout.incoming, content.executed);
       },

@@ -21,8 +21,9 @@ const CUT_OFF = ['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'EPIPE'];
  */
 export const OWN_DEFAULTS = `SET SESSION sql_mode='STRICT_TRANS_TABLES,NO_ENGINE_SUBSTITUTION', transaction_read_only=0, completion_type=0,
   max_execution_time=0, sql_big_selects=1, sql_select_limit=DEFAULT, sql_safe_updates=0`;
+export const LOCK_WAITS = 'lock_wait_timeout=5, innodb_lock_wait_timeout=5';
 /** Unless a statement says otherwise: nothing of the agent's goes to the binlog, and no lock is waited for long. */
-const SESSION_SETUP = `${OWN_DEFAULTS}, sql_log_bin=0, lock_wait_timeout=5, innodb_lock_wait_timeout=5, wait_timeout=31536000, autocommit=1`;
+const SESSION_SETUP = `${OWN_DEFAULTS}, sql_log_bin=0, ${LOCK_WAITS}, wait_timeout=31536000, autocommit=1`;
 
 /** How to reach the agent's own mysqld. */
 export interface SessionTarget {
@@ -30,6 +31,7 @@ export interface SessionTarget {
   readonly port: number;
   readonly user: string;
   readonly password: string;
+  readonly ssl?: { readonly ca: string };
 }
 
 /** One conversation with the server. */
@@ -46,6 +48,7 @@ export interface Session {
  */
 export class Sessions {
   readonly #target: SessionTarget;
+  readonly #setup: string;
   readonly #idle: Connection[] = [];
   readonly #all = new Set<Connection>();
   readonly #usedAtMs = new WeakMap<Connection, number>();
@@ -53,8 +56,10 @@ export class Sessions {
   readonly #giveUps = new Set<(reason: string) => void>();
   #closed = false;
 
-  constructor(target: SessionTarget) {
+  /** @param setup the first statement of each session; the default needs the agent's privileges */
+  constructor(target: SessionTarget, setup: string = SESSION_SETUP) {
     this.#target = target;
+    this.#setup = setup;
   }
 
   /**
@@ -175,7 +180,7 @@ export class Sessions {
     connection.on('error', () => this.#destroy(connection));
     this.#all.add(connection);
     try {
-      await connection.query(SESSION_SETUP);
+      await connection.query(this.#setup);
     } catch (error) {
       this.#destroy(connection);
       throw error;
@@ -202,7 +207,7 @@ export class Sessions {
   async #restore(connection: Connection): Promise<void> {
     try {
       await connection.reset();
-      await connection.query(SESSION_SETUP);
+      await connection.query(this.#setup);
       this.#putBack(connection);
     } catch {
       this.#destroy(connection);

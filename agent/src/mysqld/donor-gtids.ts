@@ -1,0 +1,26 @@
+import { readFile } from 'node:fs/promises';
+import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import type { ReplicationSource } from '../ports.ts';
+import { text } from './observe.ts';
+import { OWN_DEFAULTS, only, Sessions } from './sessions.ts';
+
+const DEADLINE_MS = 30_000;
+
+/** Reads `gtid_executed` from a donor. A clone that starts afterwards must contain all of it. */
+export async function readDonorGtids(
+  donor: ReplicationSource,
+  signal: AbortSignal,
+): Promise<GtidSet> {
+  const { host, port, user, password, caFile } = donor;
+  const tls = caFile === null ? {} : { ssl: { ca: await readFile(caFile, 'utf8') } };
+  const sessions = new Sessions({ host, port, user, password, ...tls }, OWN_DEFAULTS);
+  const what = 'read the GTIDs of the donor';
+  try {
+    return await sessions.use({ what, deadlineMs: DEADLINE_MS, signal }, async (session) => {
+      const row = only(await session.rows('SELECT @@GLOBAL.gtid_executed AS executed'), what);
+      return parseGtidSet(text(row['executed']));
+    });
+  } finally {
+    sessions.close();
+  }
+}
