@@ -1,5 +1,5 @@
 /** Restarts of all members or of one. The rollout performs them; these operations track it. Pure. */
-import type { OperationRequest, OperationStatus } from '@radondb/api';
+import type { MysqlCluster, OperationRequest, OperationStatus } from '@radondb/api';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
@@ -43,9 +43,22 @@ function pollRestart(
     );
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
-  if (rollout?.kind === 'done')
-    return ended(record, 'Done', 'All members have been restarted.', input);
-  return saying(record, `Members restart in turn. ${progressOf(input)}`.trim());
+  if (rollout?.kind !== 'done')
+    return saying(record, `Members restart in turn. ${progressOf(input)}`.trim());
+  // The rollout is done as soon as the last outdated pod is gone.
+  const isHibernated = (input.cluster['spec'] as MysqlCluster['spec'])?.replicas === 0;
+  const pending = isHibernated ? [] : input.members.filter((member) => !isBack(member, input));
+  return pending.length === 0
+    ? ended(record, 'Done', 'All members have been restarted.', input)
+    : saying(record, `Waiting for ${pending.join(', ')} to become ready.`);
+}
+
+/** A member that was fenced by hand never becomes ready, so it counts once its agent answers. */
+function isBack(member: string, { pods, view }: OperationsInput): boolean {
+  return (
+    pods.some(({ name, isTerminating }) => name === member && !isTerminating) &&
+    (view.ready.includes(member) || view.members.get(member)?.fenced === true)
+  );
 }
 
 function pollMember(
