@@ -9,10 +9,10 @@ import type {
 } from '../ports.ts';
 import { PROXIED } from '../proxy/proxied-variable.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
-import { MysqlStatementError } from './errors.ts';
 import { enableEvents } from './events.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
+import { ping } from './ping.ts';
 import { quote, quoteName } from './quote.ts';
 import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';
@@ -23,7 +23,6 @@ const OBSERVE_MS = 2_000;
 const STATEMENT_MS = 5_000;
 /** Accounts are written while W acknowledgements are waited for, several times. */
 const ACCOUNT_MS = 15_000;
-const READ_ONLY = 1290;
 /** Rows of radondb.epoch that nudges take in turn: all that its TINYINT has after the barrier's. */
 const NUDGE_ROWS = { first: 2, count: 254 };
 /** Not of information_schema.innodb_trx, which is made anew only after a tenth of a second in which nobody has read it. */
@@ -61,7 +60,7 @@ export class MysqldSqlAdapter implements MysqldSql {
     this.#replicationUser = options.replication.user;
     const own = [...options.ownUsers, ...replicaAccounts(options.replication.user)];
     this.#ownUsers = own;
-    this.#replication = new Replication(this.#sessions, options.localAddress ?? null);
+    this.#replication = new Replication(this.#sessions, options.localAddress ?? null, own);
     this.#semiSync = new SemiSync(this.#sessions);
     this.#fence = new Fence(this.#sessions, own, options.dataFolder);
   }
@@ -104,13 +103,7 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async ping(deadlineMs: number): Promise<void> {
-    await this.#sessions.use({ what: 'ping', deadlineMs }, async (session) => {
-      try {
-        await session.execute('UPDATE radondb.ping SET pings = pings + 1 WHERE id = 1');
-      } catch (error) {
-        if (!(error instanceof MysqlStatementError && error.errno === READ_ONLY)) throw error;
-      }
-    });
+    await this.#sessions.use({ what: 'ping', deadlineMs }, ping);
   }
 
   async stopReceiver(deadlineMs: number): Promise<boolean> {

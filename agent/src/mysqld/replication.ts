@@ -9,6 +9,7 @@ import {
   unionGtids,
 } from '@radondb/api/gtid';
 import type { ReplicationSource } from '../ports.ts';
+import { killApplierBlockers } from './applier-blockers.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
 import { MysqlUnreachableError, UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';
@@ -37,13 +38,15 @@ export type OnDrop = (dropped: GtidSet, when: 'next' | 'done') => Promise<void>;
 export class Replication {
   readonly #sessions: Sessions;
   readonly #localAddress: string | null;
+  readonly #ownUsers: readonly string[];
   /** Changes of the channel one after the other. */
   #last: Promise<unknown> = Promise.resolve();
   /** User and password that the receiver was started with; the server is never told them in a table or a file. */
   #startedWith: string | null = null;
 
   /** @param localAddress that the receiver connects from; null: the system's choice */
-  constructor(sessions: Sessions, localAddress: string | null) {
+  constructor(sessions: Sessions, localAddress: string | null, ownUsers: readonly string[]) {
+    this.#ownUsers = ownUsers;
     this.#sessions = sessions;
     this.#localAddress = localAddress;
   }
@@ -240,7 +243,9 @@ export class Replication {
             `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quote(set.toString())}, ${seconds.toFixed(3)}) AS late`,
           );
           if (Number(only(rows, 'wait')['late']) === 0) return true;
-          return (await readChannel(session)).applierFailed ? false : null;
+          if ((await readChannel(session)).applierFailed) return false;
+          await killApplierBlockers(session, this.#ownUsers);
+          return null;
         });
       },
       { deadlineMs: options.deadlineMs, everyMs: 0, signal },
@@ -317,7 +322,10 @@ export class Replication {
     const ending = delay(HALVES_EVERY_MS, undefined, { signal })
       .then(async () => {
         const look = async (): Promise<null> => {
-          await this.#use('stop the applier', endHalves);
+          await this.#use('stop the applier', async (other) => {
+            await endHalves(other);
+            await killApplierBlockers(other, this.#ownUsers);
+          });
           return null;
         };
         await waitFor(look, { deadlineMs: STATEMENT_MS, everyMs: HALVES_EVERY_MS, signal });

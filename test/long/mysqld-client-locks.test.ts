@@ -1,0 +1,164 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import path from 'node:path';
+import { after, afterEach, before, describe, it } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
+import {
+  type InterposedSandbox,
+  noInterposedSandbox,
+  openInterposedSandbox,
+} from '../support/interposed-sandbox.ts';
+import { DEADLINE_MS, eventually, NEVER, type SandboxMember } from '../support/mysqld-sandbox.ts';
+
+/** The deadline that the agent gives its liveness write. */
+const STALLED_MS = 5_000;
+
+describe('client locks', { skip: noInterposedSandbox }, () => {
+  let box: InterposedSandbox;
+  let primary: SandboxMember;
+  let replica: SandboxMember;
+  let clients = [];
+  let nextId = 0;
+
+  const connect = async (member) => {
+    const client = await member.client('locker', 'locker');
+    clients.push(client);
+    return client;
+  };
+  const holding = async (member, statements) => {
+    const client = await connect(member);
+    for (const statement of statements) await client.query(statement);
+    return client;
+  };
+  const write = async (...statements) =>
+    await primary.server.sql.write(
+      { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER },
+      async (session) => {
+        for (const statement of statements) await session.execute(statement);
+      },
+    );
+  const replicaCatchesUp = async () => {
+    const { executed } = await primary.server.sql.content();
+    return await replica.server.sql.waitExecuted(executed, { deadlineMs: 10_000, signal: NEVER });
+  };
+  const someoneWaits = async (member, state) =>
+    await eventually(`a session is in the state ${state}`, async () => {
+      const rows = await member.server.sql.rows('test', 'SHOW PROCESSLIST');
+      return rows.some((row) => state.test(row.State));
+    });
+  const setDisk = async (disk) => {
+    const pid = await readFile(path.join(primary.directory, 'mysql', 'mysqld.pid'), 'utf8');
+    await box.interposer.tell(Number(pid), { disk, clockMs: 0 });
+  };
+
+  before(async () => {
+    box = await openInterposedSandbox(['primary', 'replica']);
+    [primary, replica] = box.members;
+    // More privileges than a MysqlUser can have, so that every kind of lock can be taken.
+    await write(
+      "CREATE USER locker IDENTIFIED BY 'locker'",
+      'GRANT SELECT, INSERT, UPDATE, LOCK TABLES, RELOAD, BACKUP_ADMIN ON *.* TO locker',
+      'CREATE TABLE shop.t (id INT PRIMARY KEY, n INT)',
+      'INSERT INTO shop.t VALUES (0, 0)',
+    );
+    assert.ok(await replicaCatchesUp());
+    await replica.server.sql.letReadersIn();
+  });
+  afterEach(async () => {
+    await setDisk('works');
+    for (const client of clients) client.destroy();
+    clients = [];
+  });
+  after(async () => await box?.close());
+
+  for (const statements of [
+    ['FLUSH TABLES WITH READ LOCK'],
+    ['FLUSH TABLES radondb.ping WITH READ LOCK'],
+    ['FLUSH TABLES radondb.ping FOR EXPORT'],
+    ['LOCK TABLES radondb.ping WRITE'],
+    ['LOCK INSTANCE FOR BACKUP'],
+    ['BEGIN', 'SELECT * FROM radondb.ping FOR UPDATE'],
+  ]) {
+    it(`${statements.join('; ')} does not fail the liveness checks of a primary`, async () => {
+      const client = await holding(primary, statements);
+      await primary.server.sql.ping(STALLED_MS);
+      await primary.server.sql.ping(STALLED_MS);
+      await primary.server.sql.answer(STALLED_MS);
+      await primary.server.sql.observe();
+      await client.query('SELECT 1');
+    });
+  }
+
+  it('a stalled disk fails every liveness write, including those that wait for an earlier one', async () => {
+    await setDisk('stalls');
+    await assert.rejects(primary.server.sql.ping(STALLED_MS));
+    await assert.rejects(primary.server.sql.ping(STALLED_MS));
+    await setDisk('works');
+    await eventually('the liveness write succeeds again', () =>
+      primary.server.sql.ping(STALLED_MS).then(
+        () => true,
+        () => false,
+      ),
+    );
+  });
+
+  it('a stalled disk is detected while a client holds a lock', async () => {
+    await holding(primary, ['LOCK TABLES radondb.ping READ']);
+    const writer = await connect(primary);
+    await setDisk('stalls');
+    writer.query('UPDATE shop.t SET n = n + 1').catch(() => {});
+    await someoneWaits(primary, /handler commit/u);
+    await assert.rejects(primary.server.sql.ping(STALLED_MS));
+  });
+
+  const insert = () => `INSERT INTO shop.t VALUES (${++nextId}, 0)`;
+  for (const [statements, change] of [
+    [['FLUSH TABLES WITH READ LOCK'], insert],
+    [['LOCK TABLES shop.t READ'], insert],
+    [['FLUSH TABLES shop.t FOR EXPORT'], insert],
+    [['BEGIN', 'SELECT * FROM shop.t FOR SHARE'], () => 'UPDATE shop.t SET n = n + 1'],
+    [['BEGIN', 'SELECT * FROM shop.t'], () => `ALTER TABLE shop.t COMMENT '${++nextId}'`],
+    [['LOCK INSTANCE FOR BACKUP'], () => `ALTER TABLE shop.t COMMENT '${++nextId}'`],
+  ]) {
+    it(`${statements.join('; ')} on a replica does not keep it from catching up for a switchover`, async () => {
+      assert.ok(await replicaCatchesUp());
+      const bystander = await holding(replica, ['BEGIN', 'SELECT * FROM radondb.epoch']);
+      const holder = await holding(replica, statements);
+      await write(change());
+      assert.equal(await replicaCatchesUp(), true);
+      await assert.rejects(holder.query('SELECT 1'));
+      await bystander.query('SELECT 1');
+    });
+  }
+
+  it('a table flush that waits for a long query does not keep a replica from catching up', async () => {
+    const reader = await connect(replica);
+    reader.query('SELECT SLEEP(600) FROM shop.t').catch(() => {});
+    await someoneWaits(replica, /User sleep/u);
+    (await connect(replica)).query('FLUSH LOCAL TABLES').catch(() => {});
+    await someoneWaits(replica, /table flush/u);
+    await write(insert());
+    assert.equal(await replicaCatchesUp(), true);
+  });
+
+  it('a lock on a replica does not keep its applier from stopping', async () => {
+    await holding(replica, ['FLUSH TABLES WITH READ LOCK']);
+    await write(insert());
+    await someoneWaits(replica, /global read lock/u);
+    await replica.server.sql.stopApplier();
+    assert.equal((await replica.server.sql.observe()).applierRunning, false);
+    await replica.server.sql.startApplier();
+  });
+
+  it('a global read lock and the transactions that wait for it do not prevent a switchover', async () => {
+    const writer = await holding(primary, ['BEGIN', insert()]);
+    await holding(primary, ['FLUSH TABLES WITH READ LOCK']);
+    const commit = assert.rejects(writer.query('COMMIT'));
+    await someoneWaits(primary, /commit lock/u);
+    await delay(1_100);
+    assert.deepEqual(await primary.server.sql.longTransactions(0), []);
+    await primary.server.sql.shut(DEADLINE_MS);
+    assert.equal(await primary.server.sql.denyWrites(DEADLINE_MS), true);
+    await commit;
+  });
+});
