@@ -111,7 +111,7 @@ function memberStatus(options: {
       name,
       role,
       state: 'unreachable',
-      why: 'Its agent does not answer: look whether it runs and can be reached.',
+      why: 'The agent does not answer: check that it is running and reachable.',
       fenced: false,
     };
   }

@@ -183,7 +183,7 @@ describe('the status of a cluster', () => {
       name: 'demo-2',
       role: 'replica',
       state: 'unreachable',
-      why: 'Its agent does not answer: look whether it runs and can be reached.',
+      why: 'The agent does not answer: check that it is running and reachable.',
       fenced: false,
     });
   });
@@ -205,7 +205,7 @@ describe('the status of a cluster', () => {
     assert.equal(conditionsOf(status)['Available'], 'False/PrimaryNotServing');
     assert.match(
       messageOf(status, 'Available'),
-      /demo-0 takes no writes: super_read_only.*switchover/,
+      /demo-0 does not accept writes: super_read_only\.*switchover/,
     );
   });
 

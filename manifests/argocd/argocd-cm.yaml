@@ -26,14 +26,14 @@ data:
       return {status = "Progressing", message = "Being deleted"}
     end
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-      return {status = "Progressing", message = "Waiting for the operator to look at this generation"}
+      return {status = "Progressing", message = "Waiting for the operator to reconcile this generation"}
     end
     local stalled = condition("Stalled")
     if stalled ~= nil and stalled.status == "True" then
       return {status = "Degraded", message = stalled.message}
     end
     if obj.spec ~= nil and obj.spec.paused == true then
-      return {status = "Suspended", message = "spec.paused is true: the operator changes nothing"}
+      return {status = "Suspended", message = "spec.paused is true: reconciliation is paused"}
     end
     local ready = condition("Ready")
     if ready == nil then
@@ -64,20 +64,20 @@ data:
 
       local actions = {}
       actions["switchover"] = {
-        ["displayName"] = "Hand the primary over",
+        ["displayName"] = "Switch over",
         ["iconClass"] = "fa fa-fw fa-random",
         ["disabled"] = paused or replicas == 0,
         ["params"] = {{["name"] = "to", ["default"] = "any"}}
       }
       actions["restart"] = {
-        ["displayName"] = "Restart the members in turn",
+        ["displayName"] = "Rolling restart",
         ["iconClass"] = "fa fa-fw fa-recycle",
         ["disabled"] = paused or hibernated
       }
       if paused then
         actions["resume"] = {["displayName"] = "Resume", ["iconClass"] = "fa fa-fw fa-play"}
       else
-        actions["pause"] = {["displayName"] = "Pause: hands off", ["iconClass"] = "fa fa-fw fa-pause"}
+        actions["pause"] = {["displayName"] = "Pause reconciliation", ["iconClass"] = "fa fa-fw fa-pause"}
       end
       return actions
     definitions:
@@ -123,7 +123,7 @@ data:
               end
             end
             if not found then
-              error("There is no replica " .. to .. ": name a member that follows, or any")
+              error("There is no replica " .. to .. ": name a replica that is replicating, or any")
             end
             request = request .. " to=" .. to
           end
@@ -138,7 +138,7 @@ data:
       return {status = "Progressing", message = "Being deleted"}
     end
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-      return {status = "Progressing", message = "Waiting for the operator to look at this generation"}
+      return {status = "Progressing", message = "Waiting for the operator to reconcile this generation"}
     end
     local health = {status = "Progressing", message = "Waiting for the condition Ready"}
     for _, it in ipairs(obj.status.conditions or {}) do
@@ -159,7 +159,7 @@ data:
       return {status = "Progressing", message = "Being deleted"}
     end
     if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-      return {status = "Progressing", message = "Waiting for the operator to look at this generation"}
+      return {status = "Progressing", message = "Waiting for the operator to reconcile this generation"}
     end
     local health = {status = "Progressing", message = "Waiting for the condition Ready"}
     for _, it in ipairs(obj.status.conditions or {}) do

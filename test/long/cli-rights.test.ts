@@ -212,7 +212,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(primary.code, 1);
     assert.match(
       primary.stderr,
-      /refused, nothing was changed\. demo-\d is the primary, .*move it first/,
+      /refused, nothing was changed\. demo-\d is the primary, .*switch over first/,
     );
     assert.deepEqual(nodes.happened, [`${replica} rebuilt`]);
   });

@@ -22,7 +22,7 @@ test('a message longer than clients show is shortened', () => {
 test('a MySQL client reads the code and the message', async (t) => {
   const server = createServer((socket) => {
     socket.on('error', () => {});
-    socket.end(initialErrorPacket(ER_SERVER_SHUTDOWN, 'no primary is open (epoch 3): x'));
+    socket.end(initialErrorPacket(ER_SERVER_SHUTDOWN, 'no primary is available (epoch 3): x'));
   });
   t.after(() => server.close());
   server.listen(0, HOST);
@@ -32,6 +32,6 @@ test('a MySQL client reads the code and the message', async (t) => {
   const connection = createConnection({ host: HOST, port: address.port, user: 'u' });
   const [error] = await once(connection, 'error');
   assert.equal(error.errno, 1053);
-  assert.match(error.message, /no primary is open \(epoch 3\)/);
+  assert.match(error.message, /no primary is available \(epoch 3\)/);
   connection.destroy();
 });

@@ -149,7 +149,7 @@ test('after the deadline a client gets a MySQL error that names the epoch, then 
   assert.equal(await client.ended, 'end');
   const { code, message } = errorIn(client.bytes());
   assert.equal(code, 1053);
-  assert.match(message, /^no primary is open \(epoch 12\): /);
+  assert.match(message, /^no primary is available \(epoch 12\): /);
   client.socket.end();
   assert.equal(proxy.counters().refused, 1);
   assert.equal(proxy.counters().waiting, 0);

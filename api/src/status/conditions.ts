@@ -21,14 +21,14 @@ export function available(view: ClusterView): ConditionDraft {
   if (log === null) {
     return no(
       R.noMemberAnswers,
-      'No member answers. If this lasts, look at the agents: radondb status, radondb logs.',
+      'No member answers. If this persists, check the agents: radondb status, radondb logs.',
     );
   }
   if (view.open && view.members.get(log.primary ?? '')?.commitsHang === true) {
     const others = log.voters.filter((name) => name !== log.primary && !view.ready.includes(name));
     return no(
       R.commitsHang,
-      `Commits wait at ${log.primary} until ${log.w} of the other voters acknowledge them: ${describeMembers(view, others) || 'see radondb logs'}.`,
+      `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.`,
     );
   }
   if (view.open) {
@@ -45,13 +45,13 @@ export function available(view: ClusterView): ConditionDraft {
     const away = log.voters.filter((name) => !answering.includes(name));
     return no(
       R.noQuorum,
-      `${answering.length} of ${log.voters.length} voters answer and ${quorum} are needed: bring back ${away.join(' or ')}. Writes go on by themselves then.`,
+      `${answering.length} of ${log.voters.length} voters answer and ${quorum} are needed: bring back ${away.join(' or ')}. Writes then resume automatically.`,
     );
   }
   if (log.phase === 'none') {
     return no(
       R.starting,
-      `The first primary is not chosen yet. ${describeMembers(view, view.declared)}.`,
+      `The first primary has not been elected yet. ${describeMembers(view, view.declared)}.`,
     );
   }
   const obstacle = toldObstacle(view);
@@ -60,20 +60,21 @@ export function available(view: ClusterView): ConditionDraft {
     const step = log.phase === 'revoked' ? 'choosing a primary' : `promoting ${log.primary}`;
     return no(
       R.failoverInProgress,
-      `Epoch ${log.epoch}: ${step}. If this lasts: ${describeMembers(view, log.voters)}.`,
+      `Epoch ${log.epoch}: ${step}. Member states: ${describeMembers(view, log.voters)}.`,
     );
   }
   const primary = view.members.get(log.primary ?? '');
   const full = primary?.findings.find(({ reason }) => reason === R.diskFull);
-  if (full !== undefined) return no(R.diskFull, `${log.primary} takes no writes: ${full.message}.`);
+  if (full !== undefined)
+    return no(R.diskFull, `${log.primary} does not accept writes: ${full.message}.`);
   if (primary?.state === 'primary' && primary.mysql?.readOnly === true)
     return no(
       R.primaryNotServing,
-      `${log.primary} takes no writes: super_read_only was switched on there. Switch it off, or let another member take over: radondb switchover.`,
+      `${log.primary} does not accept writes because super_read_only was enabled on it. Disable it, or move the primary: radondb switchover.`,
     );
   return no(
     R.primaryNotServing,
-    `${describeMembers(view, [log.primary ?? 'nobody'])}. Another member takes over by itself where spec.ha.failover.enabled is true.`,
+    `${describeMembers(view, [log.primary ?? 'nobody'])}. A failover follows automatically if spec.ha.failover.enabled is true.`,
   );
 }
 
@@ -145,7 +146,7 @@ export function redundant(view: ClusterView): ConditionDraft {
     R.votersMissing,
     missing.length === 0
       ? 'Writes are not accepted now: see the condition Available.'
-      : `The next loss stops writes: bring back ${missing.join(', ')} (${describeMembers(view, missing)}).`,
+      : `Losing another member would stop writes: bring back ${missing.join(', ')} (${describeMembers(view, missing)}).`,
   );
 }
 
@@ -167,7 +168,7 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
     return draft(
       'False',
       R.errantTransactions,
-      `Transactions that the cluster does not have: ${list}. The member rebuilds itself; the transactions are saved first.`,
+      `Errant transactions: ${list}. The member is rebuilt automatically, and the transactions are saved first.`,
     );
   }
   const primary = view.log?.primary ?? null;
@@ -227,7 +228,7 @@ export function ready(view: ClusterView): ConditionDraft {
     return draft(
       'False',
       R.membershipChanging,
-      `Writes are accepted. Members are being changed: ${changing.join(', ')}.`,
+      `Writes are accepted. Membership is changing: ${changing.join(', ')}.`,
     );
   }
   return draft(
@@ -244,7 +245,7 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
       type: T.stalled,
       status: 'True',
       reason: R.invalidSpec,
-      message: `The spec is not good, so the last good one stays in force: ${list}`,
+      message: `Invalid spec; the last valid spec remains in effect: ${list}`,
     };
   }
   const failed = [...view.members].filter(([, report]) => report?.state === 'failed');
@@ -265,7 +266,7 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
     type: T.stalled,
     status: 'False',
     reason: R.progressing,
-    message: 'Nothing needs a person.',
+    message: 'No manual action is required.',
   };
 }
 
@@ -278,7 +279,7 @@ export function reconciling(isReady: ConditionDraft, isStalled: ConditionDraft):
       reason: isStalled.status === 'True' ? isStalled.reason : R.upToDate,
       message:
         isStalled.status === 'True'
-          ? 'Waits for a person: see the condition Stalled.'
+          ? 'Manual action is required: see the condition Stalled.'
           : 'Nothing to do.',
     };
   }
@@ -292,7 +293,7 @@ function membershipDifference({ declared, declaredVoters, log }: ClusterView): r
     (name) => !(declaredVoters.includes(name) ? voters : all).includes(name),
   );
   return [
-    ...joiners.map((name) => `${name} joins`),
-    ...all.filter((name) => !declared.includes(name)).map((name) => `${name} leaves`),
+    ...joiners.map((name) => `${name} is joining`),
+    ...all.filter((name) => !declared.includes(name)).map((name) => `${name} is leaving`),
   ];
 }

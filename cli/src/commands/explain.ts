@@ -16,9 +16,9 @@ interface Options extends KubeOptions {
 export function explainCommand(context: Context): Command {
   return withKubeOptions(
     new Command('explain')
-      .description('what the last changes of primary and planned operations were made of')
-      .argument('<name>', 'the cluster')
-      .option('--last <count>', 'so many of them, newest first', parseCount, 3)
+      .description('Show the steps and timing of recent failovers, switchovers and operations')
+      .argument('<name>', 'name of the cluster')
+      .option('--last <count>', 'number of entries to show, newest first', parseCount, 3)
       .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table'),
   ).action(async (name: string, options: Options) => {
     const { failovers, operations } = await withAccess(context, options, async (access) => {
@@ -47,8 +47,7 @@ function render(
     case 'yaml':
       return stringify(failovers);
     case 'table':
-      if (failovers.length === 0)
-        return `${name}: the members have told of no change of primary yet\n`;
+      if (failovers.length === 0) return `${name}: no change of primary has been reported yet\n`;
       return `${failovers.map((it, index) => timelineLines(it, terminal, index === 0).join('\n')).join('\n\n')}\n`;
   }
 }

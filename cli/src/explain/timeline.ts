@@ -5,23 +5,22 @@ import type { Terminal } from '../terminal.ts';
 
 /** What each step means, in the order in which they come. */
 const MEANING: Readonly<Record<string, string>> = Object.freeze({
-  clientsLeft:
-    'proxies begin nothing new on the old primary; what was under way has ended, or had its time',
-  shut: 'the old primary has shut out whoever had not left',
-  quiet: 'none of its commits waits for an acknowledgement',
-  readOnly: 'it takes no writes from anybody',
-  targetHasAll: 'the next primary has applied all that it wrote',
+  clientsLeft: 'proxies stopped sending new statements to the old primary and drained running ones',
+  shut: 'the old primary disconnected its remaining clients',
+  quiet: 'no commit on the old primary is waiting for an acknowledgement',
+  readOnly: 'the old primary is read-only',
+  targetHasAll: 'the target has applied all transactions of the old primary',
   earlierEpochs: 'earlier epochs of this outage ended before their primary accepted writes',
-  revoked: 'the old primaryship is over in the log: every member promises not to write for it',
-  elected: 'a quorum has promised; a member that holds every acknowledged write is elected',
-  drained: 'it has applied everything that it had received',
-  applierStopped: 'its applier has stopped: nothing comes from the old primary any more',
-  recorded: 'its disk says that it is primary, whatever happens now',
-  semiSync: 'its commits wait for acknowledgements',
-  binlogBegun: 'its binlog goes on in a new file, where replicas find their place at once',
-  prepared: 'it is writable behind the fence',
-  barrier: 'its first transaction is acknowledged: the replicas follow it',
-  opened: 'clients are let in',
+  revoked: 'the old epoch is revoked: members stop acknowledging its writes',
+  elected: 'a quorum has promised, and a member with every acknowledged write is elected',
+  drained: 'the new primary has applied its relay log',
+  applierStopped: 'its replication applier has stopped',
+  recorded: 'its primary role is recorded on disk',
+  semiSync: 'semi-synchronous replication is enabled',
+  binlogBegun: 'it has rotated its binlog, so that replicas find their position quickly',
+  prepared: 'it is writable, with clients still blocked',
+  barrier: 'replicas have acknowledged its first transaction',
+  opened: 'it accepts clients',
 });
 const BAR_WIDTH = 24;
 
@@ -58,7 +57,7 @@ export function timelineLines(
     `${terminal.paint('bold', `epoch ${epoch}`)}  ${kind}  ${who}  ${terminal.paint(kind === 'failover' ? 'yellow' : 'green', away)}`,
     `  ${noticedAt}  ${cause}`,
     ...(rows.length === 0
-      ? ['  The members have reported no steps of it.']
+      ? ['  No steps were reported.']
       : renderTable(['  AFTER', 'TOOK', '', 'REACHED', ''], rows)),
   ];
 }

@@ -247,14 +247,14 @@ function readme(
 namespace ${namespace}, clusters: ${names}, operator in ${operatorNamespace}
 
 status/    as "kubectl radondb status" shows it
-objects/   what the API server has of them; Secrets only with the names of their keys
-events.txt what happened
-logs/      of the members; operator/ of controller and webhook
+objects/   Kubernetes objects; Secrets list only the names of their keys
+events.txt Kubernetes events
+logs/      member logs; operator/ has the controller and webhook logs
 
 Secrets were taken out: ${
     knowsSecrets
       ? 'the values of the Secrets of these namespaces wherever they stand, and whatever looks like a password, key or token'
       : 'whatever looks like a password, key or token. Secrets could not be read, so values that look like nothing of the kind were not known: look before you send it'
   }
-${missing.length === 0 ? '' : `\nNot in here, for want of a right or because it is not there:\n${missing.map((it) => `- ${it}\n`).join('')}`}`;
+${missing.length === 0 ? '' : `\nOmitted, because it is missing or permission was denied:\n${missing.map((it) => `- ${it}\n`).join('')}`}`;
 }

@@ -28,7 +28,7 @@ describe('why a cluster is not ready', () => {
   it('is nothing when all is well', () => {
     const conditions = [
       condition('Ready', 'True', 'AllMembersReady', 'Fine.'),
-      condition('Stalled', 'False', 'Progressing', 'Nothing needs a person.'),
+      condition('Stalled', 'False', 'Progressing', 'No manual action is required.'),
       condition('Reconciling', 'True', 'RollingRestart', 'Members are restarted.'),
     ];
     assert.equal(say(aCluster({ conditions, observedGeneration: 2 })), '');

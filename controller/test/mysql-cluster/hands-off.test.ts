@@ -28,7 +28,10 @@ suite('an object of somebody else that has a name of ours', () => {
       await assert.rejects(reconcileAll(), new RegExp(`${resource.kind} ${name} exists`));
       assert.deepEqual(world.get(resource, name), theirs);
       const told = world.events.find(({ reason }) => reason === 'NameTaken');
-      assert.match(told?.note ?? '', new RegExp(`${resource.kind} ${name} .*Rename one of both`));
+      assert.match(
+        told?.note ?? '',
+        new RegExp(`${resource.kind} ${name} .*Rename one of the two`),
+      );
     });
 
   test('is not what has lost its label and is owned by the cluster: that is put back', async () => {

@@ -16,7 +16,7 @@ suite('a restart that is asked for by annotation', () => {
     await converge(world);
     assert.deepEqual(moves(world), ['delete Pod demo-1']);
     assert.equal(operations(world)[0]?.state, 'Done');
-    assert.ok(world.events.some(({ note }) => note === 'demo-1 is restarted, as somebody asked'));
+    assert.ok(world.events.some(({ note }) => note === 'Restarting demo-1 on request'));
     await converge(world);
     assert.equal(moves(world).length, 1);
   });
@@ -36,7 +36,7 @@ suite('a restart that is asked for by annotation', () => {
     for (let turn = 0; turn < 3; turn += 1) await reconcileOnce(world);
     const [waiting] = operations(world);
     assert.equal(waiting?.state, 'Running');
-    assert.match(waiting?.message ?? '', /waits: demo-2 does not work yet/);
+    assert.match(waiting?.message ?? '', /demo-2 is not ready yet/);
     ask(world, 'restart-member', null);
     await reconcileOnce(world);
     assert.equal(operations(world)[0]?.state, 'Refused');
@@ -62,7 +62,7 @@ suite('a restart that is asked for by annotation', () => {
     const world = await aRunningCluster();
     ask(world, 'restart-member', 'a member=other-0');
     await reconcileOnce(world);
-    assert.match(operations(world)[0]?.message ?? '', /other-0 is no member/);
+    assert.match(operations(world)[0]?.message ?? '', /other-0 is not a member/);
     world.remove(PODS, 'demo-2');
     ask(world, 'restart-member', 'b member=demo-2');
     await reconcileOnce(world);

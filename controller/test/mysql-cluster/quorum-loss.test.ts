@@ -99,7 +99,7 @@ suite('quorumLossPolicy: degrade', () => {
   test('never gives up members that are only silent, and counts from when they are known to be gone', async () => {
     const world = await withoutMajority('silent');
     await world.wait(100 * TIMEOUT_MS);
-    assert.match(world.whyNoWrites, /demo-0, demo-1 may still run/);
+    assert.match(world.whyNoWrites, /demo-0, demo-1 may still be running/);
     for (const name of world.silent) world.remove(PODS, name);
     await world.wait(TIMEOUT_MS - 1);
     assert.equal(world.status.operations, undefined);
@@ -147,7 +147,7 @@ suite('quorumLossPolicy: degrade', () => {
     const world = await withoutMajority();
     world.edit(PODS, 'demo-0', { spec: { nodeName: 'node-1' } });
     await world.wait(TIMEOUT_MS);
-    assert.match(world.whyNoWrites, /demo-0 may still run, or start/);
+    assert.match(world.whyNoWrites, /demo-0 may still be running or starting/);
     assert.equal(world.status.operations, undefined);
   });
 

@@ -96,7 +96,7 @@ suite('readers', () => {
     world.onDelete = (pod) => deleted.push(pod);
     world.broken.add('demo-reader-0');
     world.spec({ mysql: { config: { table_open_cache: 9 } } });
-    await assert.rejects(converge(world), /rollout waits: demo-reader-0 does not work yet/);
+    await assert.rejects(converge(world), /rollout waits: demo-reader-0 is not ready yet/);
     for (const voter of ['demo-0', 'demo-1', 'demo-2']) assert.ok(deleted.includes(voter), voter);
   });
 

@@ -26,7 +26,7 @@ suite('a rebuild that is asked for by annotation', () => {
     assert.equal(done?.state, 'Done');
     assert.match(
       done?.message ?? '',
-      /demo-1 has a new copy of the data, follows demo-0 and votes/,
+      /demo-1 has a new copy of the data, follows demo-0 and is a full voter/,
     );
     const event = world.events.find(({ reason }) => reason === 'OperationDone');
     assert.deepEqual([event?.action, event?.type], ['Rebuild', 'Normal']);
@@ -44,8 +44,8 @@ suite('a rebuild that is asked for by annotation', () => {
       'a',
       /radondb\.com\/rebuild does not name a member.*It must be ID member=MEMBER/,
     ],
-    ['names nobody', 'a member=demo-7', /demo-7 is no member/],
-    ['names the primary', 'a member=demo-0', /demo-0 is the primary.*move it first/],
+    ['names nobody', 'a member=demo-7', /demo-7 is not a member/],
+    ['names the primary', 'a member=demo-0', /demo-0 is the primary.*switch over first/],
     [
       'names a member while another one is away',
       'a member=demo-1',
@@ -61,7 +61,7 @@ suite('a rebuild that is asked for by annotation', () => {
     [
       'names a member with an older agent',
       'a member=demo-1',
-      /of an earlier version.*restart the member first/,
+      /an earlier version.*restart the member first/,
       (world: World) => {
         world.oldAgents = true;
       },
@@ -69,7 +69,7 @@ suite('a rebuild that is asked for by annotation', () => {
     [
       'is refused by the member',
       'a member=demo-1',
-      /demo-2 has not yet received all that the primary has; then ask again with another ID/,
+      /demo-2 has not yet received all that the primary has; then retry with another ID/,
       (world: World) => {
         world.rebuildRefused = 'demo-2 has not yet received all that the primary has';
       },
@@ -77,7 +77,7 @@ suite('a rebuild that is asked for by annotation', () => {
     [
       'comes while nobody is primary',
       'a member=demo-1',
-      /No primary is open/,
+      /no available primary/,
       (world: World) => {
         world.primary = null;
       },
@@ -130,11 +130,11 @@ suite('a rebuild that is asked for by annotation', () => {
     ask(world, 'rebuild', 'a member=demo-1');
     await reconcileOnce(world);
     world.rebuilds.clear();
-    world.rebuildRefused = 'no primary is open that it could be cloned from';
+    world.rebuildRefused = 'no primary is available that it could be cloned from';
     await reconcileOnce(world);
     const [waiting] = operations(world);
     assert.equal(waiting?.state, 'Running');
-    assert.match(waiting?.message ?? '', /Waits: no primary is open/);
+    assert.match(waiting?.message ?? '', /Waiting: no primary is available/);
     world.rebuildRefused = null;
     await converge(world);
     assert.equal(operations(world)[0]?.state, 'Done');
@@ -162,7 +162,7 @@ suite('a rebuild that is asked for by annotation', () => {
     world.nowMs += 61_000;
     await reconcileOnce(world);
     assert.equal(operations(world)[0]?.state, 'Failed');
-    assert.match(operations(world)[0]?.message ?? '', /demo-1 does not answer; then ask again/);
+    assert.match(operations(world)[0]?.message ?? '', /demo-1 does not answer; then retry/);
   });
 
   test('does not hold up a switchover, and another rebuild waits for it', async () => {

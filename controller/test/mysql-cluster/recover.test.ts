@@ -80,7 +80,10 @@ suite('radondb.com/recover', () => {
     world.epoch = 8;
     await converge(world);
     assert.equal(recovery(world)?.state, 'Done');
-    assert.match(recovery(world)?.message ?? '', /data of demo-1.*only demo-0, demo-2 had is lost/);
+    assert.match(
+      recovery(world)?.message ?? '',
+      /data of demo-1.*only demo-0, demo-2 had are lost/,
+    );
     assert.equal(config(world).clusterId, `${clusterId}.1`, 'once');
     assert.equal(world.running().length, 3);
   });
@@ -97,7 +100,7 @@ suite('radondb.com/recover', () => {
     world.nowMs += 3_600_000;
     await converge(world);
     assert.equal(recovery(world)?.state, 'Failed');
-    assert.match(recovery(world)?.message ?? '', /demo-0 has become primary by itself/);
+    assert.match(recovery(world)?.message ?? '', /demo-0 was elected primary/);
     assert.equal(config(world).clusterId, clusterId);
     assert.equal(world.running().length, 3);
   });
@@ -129,7 +132,7 @@ suite('radondb.com/recover', () => {
     assert.equal(recovery(world)?.state, 'Running');
     assert.match(
       recovery(world)?.message ?? '',
-      /Still there: demo-0, demo-1, demo-2\..*out-of-service/,
+      /Still present: demo-0, demo-1, demo-2\..*out-of-service/,
     );
     ask(world, null);
     await reconcileOnce(world);
@@ -143,7 +146,7 @@ suite('radondb.com/recover', () => {
     [
       'a primary is open',
       'a member=demo-1',
-      /is the primary and takes writes/,
+      /is the primary and accepts writes/,
       (world: World) => {
         world.primary = 'demo-0';
       },
@@ -151,7 +154,7 @@ suite('radondb.com/recover', () => {
     [
       'an election may still come',
       'a member=demo-1',
-      /elect one by themselves\. Wait/,
+      /may still elect one\. Wait/,
       (world: World) => {
         world.nowMs -= 20_000;
       },
@@ -172,7 +175,7 @@ suite('radondb.com/recover', () => {
         world.findings = [];
       },
     ],
-    ['it names nobody', 'a member=demo-8', /demo-8 is no member/],
+    ['it names nobody', 'a member=demo-8', /demo-8 is not a member/],
   ] as const) {
     test(`is refused when ${why}`, async () => {
       const world = await aClusterWithoutMajority();

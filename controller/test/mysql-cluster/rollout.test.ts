@@ -132,7 +132,7 @@ suite('the next restart', () => {
       { pods: 'ooo', behind: { 'demo-1': 'receives', 'demo-2': 'receives' } },
       'wait',
     ],
-    ['nobody while no primary is open', { pods: 'ooo', primary: null }, 'wait'],
+    ['nobody while no primary is available', { pods: 'ooo', primary: null }, 'wait'],
     ['one that does not run, at once', { pods: 'oxo', silent: ['demo-1'] }, 'delete demo-1'],
     ['not a primary that does not run but counts as open', { pods: 'xoo' }, 'delete demo-2'],
     [

@@ -42,8 +42,8 @@ suite('a switchover that is asked for by annotation', () => {
 
   for (const [why, value, expected, prepare] of [
     ['makes no sense', 'now! please', /radondb\.com\/switchover .*It must be ID/],
-    ['names no member', 'a to=demo-7', /demo-7 is no member.*demo-0, demo-1, demo-2/],
-    ['names the primary', 'a to=demo-0', /demo-0 is the primary already/],
+    ['names no member', 'a to=demo-7', /demo-7 is not a member.*demo-0, demo-1, demo-2/],
+    ['names the primary', 'a to=demo-0', /demo-0 is already the primary/],
     [
       'comes while the cluster is paused',
       'a',
@@ -59,7 +59,7 @@ suite('a switchover that is asked for by annotation', () => {
     [
       'comes while nobody is primary',
       'a',
-      /No primary is open.*Available/,
+      /no available primary.*Available/,
       (world: World) => {
         world.primary = null;
       },

@@ -41,9 +41,9 @@ suite('volumes', () => {
     world.growthRefused = null;
     await converge(world);
     assert.deepEqual(notes('VolumeResized'), [
-      'data-demo-0 is asked to grow from 10Gi to 20Gi',
-      'data-demo-1 is asked to grow from 10Gi to 20Gi',
-      'data-demo-2 is asked to grow from 10Gi to 20Gi',
+      'Requested expansion of data-demo-0 from 10Gi to 20Gi',
+      'Requested expansion of data-demo-1 from 10Gi to 20Gi',
+      'Requested expansion of data-demo-2 from 10Gi to 20Gi',
     ]);
   });
 
@@ -129,7 +129,7 @@ suite('a Secret that is gone', () => {
     world.remove(SECRETS, 'demo-internal');
     const { status } = await reconcileOnce(world);
     assert.deepEqual(world.writes, []);
-    assert.match(stalled(status), /Secret demo-internal is gone.*data-demo-0.*restore it/);
+    assert.match(stalled(status), /Secret demo-internal is missing.*data-demo-0.*restore it/);
     assert.equal(condition(status, 'Available'), 'True PrimaryOpen');
     world.put(SECRETS, secret);
     await converge(world);
@@ -156,7 +156,7 @@ suite('a Secret that is gone', () => {
       for (const name of gone) world.remove(SECRETS, name);
       const { status } = await reconcileOnce(world);
       assert.deepEqual(world.writes, []);
-      assert.match(stalled(status), /Secret demo-ca is gone.*spec\.replicas: 0/);
+      assert.match(stalled(status), /Secret demo-ca is missing.*spec\.replicas: 0/);
       world.spec({ replicas: 0 });
       await reconcileOnce(world);
       assert.equal(world.get(SECRETS, 'demo-ca'), undefined, 'members still run');

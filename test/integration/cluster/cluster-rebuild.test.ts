@@ -105,11 +105,11 @@ describe('radondb rebuild', { skip }, () => {
     assert.equal(onPrimary.code, 1);
     assert.match(
       onPrimary.err,
-      /refused, nothing was changed\. demo-\d is the primary, .*move it first/,
+      /refused, nothing was changed\. demo-\d is the primary, .*switch over first/,
     );
     const unknown = await demo.run('rebuild', 'demo', 'demo-9');
     assert.equal(unknown.code, 1);
-    assert.match(unknown.err, /demo-9 is no member of this cluster: it must be one of demo-0/);
+    assert.match(unknown.err, /demo-9 is not a member of this cluster: it must be one of demo-0/);
     const gone = await demo.member(other);
     process.kill(gone.local.agentPid, 'SIGSTOP');
     try {

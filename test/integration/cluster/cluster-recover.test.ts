@@ -27,7 +27,7 @@ describe('radondb recover', { skip }, () => {
     assert.match(plain.err, /bring back one of them with its volume.*--accept-data-loss/);
     const early = await demo.run('recover', 'demo', primary, '--accept-data-loss');
     assert.equal(early.code, 1);
-    assert.match(early.err, /is the primary and takes writes: there is nothing to recover/);
+    assert.match(early.err, /is the primary and accepts writes: there is nothing to recover/);
   });
 
   it('goes on with what the one that is left has, and gives it to the others', async () => {
@@ -49,7 +49,7 @@ describe('radondb recover', { skip }, () => {
       return is?.status === 'False' && Date.now() - Date.parse(is.lastTransitionTime) > 31_000;
     });
     const out = await demo.ok('recover', 'demo', left, '--accept-data-loss');
-    assert.match(out, new RegExp(`goes on with the data of ${left}`));
+    assert.match(out, new RegExp(`recovered from the data of ${left}`));
     await demo.whole(180_000);
     const after = await demo.status();
     assert.ok((after.epoch ?? 0) > epoch, `${epoch} → ${after.epoch}`);

@@ -40,7 +40,7 @@ describe('quorumLossPolicy: degrade', { skip }, () => {
       await demo.eventually('it is recovered', isDone, 180_000);
       const { operations = [] } = await demo.status();
       assert.equal(operations[0]?.member, left?.name);
-      assert.match(operations[0]?.message ?? '', /is lost, acknowledged writes too/);
+      assert.match(operations[0]?.message ?? '', /are lost, including acknowledged ones/);
       await demo.eventually(
         'all vote',
         async () => {

@@ -57,7 +57,10 @@ export async function callPrimary(
     if (reply.kind === 'failed') break;
   }
   const { namespace, name } = cluster.metadata;
-  return { kind: 'unreachable', why: why ?? `No member of ${namespace}/${name} takes writes now` };
+  return {
+    kind: 'unreachable',
+    why: why ?? `No member of ${namespace}/${name} currently accepts writes`,
+  };
 }
 
 type Reply =

@@ -22,7 +22,7 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   if (outcome.kind === 'unreachable') {
     return {
       ...{ state: 'waiting', reason: R.primaryNotReachable, keepsReady: true },
-      message: `${outcome.why}. It is tried again; kubectl get mysqlclusters shows how the cluster is.`,
+      message: `${outcome.why}. Retrying; check the cluster with kubectl get mysqlclusters.`,
     };
   }
   const { done, problems } = outcome.answer;
@@ -35,7 +35,7 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   if (worst === undefined || worst === 'WAITING') {
     return {
       ...{ state: 'waiting', reason: R.waitingForTable },
-      message: `${message} The rest is in force, and this is tried again until it is there.`,
+      message: `${message} The other grants are in effect, and this one is retried until the object exists.`,
     };
   }
   return { state: 'stalled', reason: STALLING[worst], message };

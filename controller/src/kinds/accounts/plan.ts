@@ -35,12 +35,12 @@ export function planDeletion(
   if (cluster === null || cluster.object === null || cluster.isBeingDeleted)
     return { do: 'let-go', leaves: null };
   if (annotations[ABANDON_ANNOTATION] === 'true')
-    return { do: 'let-go', leaves: `annotation ${ABANDON_ANNOTATION} asks for it` };
+    return { do: 'let-go', leaves: `the annotation ${ABANDON_ANNOTATION} is set` };
   const sinceMs = nowMs - Date.parse(deletionTimestamp ?? '');
   if (sinceMs > ABANDON_AFTER_MS)
     return {
       do: 'let-go',
-      leaves: `the cluster could not be asked for ${ABANDON_AFTER_MS / 60_000} minutes`,
+      leaves: `the cluster was unreachable for ${ABANDON_AFTER_MS / 60_000} minutes`,
     };
   return { do: 'release', cluster: cluster.object, request: release };
 }
@@ -54,12 +54,12 @@ export function clusterVerdict(cluster: ObservedCluster, namespace: string): Ver
   if (cluster.object === null)
     return waiting(
       R.clusterNotFound,
-      `Waits for MysqlCluster ${name}: create it, or mend spec.clusterRef.`,
+      `Waiting for MysqlCluster ${name}: create it, or correct spec.clusterRef.`,
     );
   if (!cluster.allows)
     return {
       ...{ state: 'stalled', reason: R.namespaceNotAllowed },
-      message: `MysqlCluster ${name} does not allow namespace ${namespace}: its spec.accounts.namespaces says which it allows.`,
+      message: `MysqlCluster ${name} does not allow namespace ${namespace}: see its spec.accounts.namespaces.`,
     };
   if (cluster.isBeingDeleted)
     return waiting(

@@ -46,9 +46,9 @@ export function conditionsOf(verdict: Verdict, context: ConditionContext): Condi
       : one(ready, state === 'ready', reason, message),
     state === 'waiting'
       ? one(reconciling, true, reason, message)
-      : one(reconciling, false, ACCOUNT_REASONS.upToDate, 'Nothing is under way.'),
+      : one(reconciling, false, ACCOUNT_REASONS.upToDate, 'No change is in progress.'),
     state === 'stalled'
       ? one(stalled, true, reason, message)
-      : one(stalled, false, ACCOUNT_REASONS.progressing, 'Nothing needs a person.'),
+      : one(stalled, false, ACCOUNT_REASONS.progressing, 'No manual action is required.'),
   ];
 }

@@ -100,7 +100,7 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       );
       return deps.record({
         ...{ type: 'Normal', reason: EVENT_REASONS.statefulSetRecreated, action: 'Recreate' },
-        note: 'What cannot be changed in a StatefulSet has changed: it is made anew around its running pods',
+        note: 'An immutable field of the StatefulSet has changed: recreating it without restarting its pods',
       });
     case 'delete-pod':
       return await deletePod(step, { namespace, name: action.name }, action.uid);
@@ -256,10 +256,10 @@ async function switchover({ deps, observation, signal }: Step, from: string): Pr
     return tell(
       'Warning',
       EVENT_REASONS.switchoverFailed,
-      `${from} does not hand over, so it is not restarted yet: ${why}`,
+      `Switchover from ${from} failed, so it is not restarted yet: ${why}`,
     );
   }
-  tell('Normal', EVENT_REASONS.switchover, `${from} has handed over: it is restarted next`);
+  tell('Normal', EVENT_REASONS.switchover, `Switched over from ${from}, which is restarted next`);
 }
 
 /** A member that does not take them is told of, asked again with the next plan, and holds up nothing else. */
@@ -275,7 +275,7 @@ async function configure(
     signal.throwIfAborted();
     deps.record({
       ...{ type: 'Warning', reason: EVENT_REASONS.settingsFailed, action: 'Configure' },
-      note: `Settings without a restart: ${error instanceof Error ? error.message : String(error)}`,
+      note: `Could not apply dynamic settings: ${error instanceof Error ? error.message : String(error)}`,
     });
   }
 }
@@ -293,7 +293,7 @@ async function setMembers(
     signal.throwIfAborted();
     deps.record({
       ...{ type: 'Warning', reason: EVENT_REASONS.scalingFailed, action: 'Scale' },
-      note: `It is asked again: ${error instanceof Error ? error.message : String(error)}`,
+      note: `Retrying: ${error instanceof Error ? error.message : String(error)}`,
     });
   }
 }
@@ -313,11 +313,17 @@ async function fence(
   } catch (error) {
     signal.throwIfAborted();
     const why = error instanceof Error ? error.message : String(error);
-    const what = fenced ? 'is not fenced yet' : 'is fenced still';
+    const what = fenced ? 'is not fenced yet' : 'is still fenced';
     return tell('Warning', EVENT_REASONS.fenceFailed, `${member} ${what}: ${why}`);
   }
-  if (fenced) tell('Normal', EVENT_REASONS.memberFenced, `Clients are kept out of ${member}`);
-  else tell('Normal', EVENT_REASONS.memberUnfenced, `Clients are let in to ${member} again`);
+  if (fenced)
+    tell('Normal', EVENT_REASONS.memberFenced, `Client connections to ${member} are blocked`);
+  else
+    tell(
+      'Normal',
+      EVENT_REASONS.memberUnfenced,
+      `Client connections to ${member} are allowed again`,
+    );
 }
 
 function secretOf({ objects }: Observation, name: string): KubeObject | undefined {

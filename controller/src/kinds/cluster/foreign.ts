@@ -31,7 +31,7 @@ export async function findForeign(
     .join(', ');
   return {
     ...{ type: 'Warning', reason: EVENT_REASONS.nameTaken, action: 'Apply' },
-    note: `${resource.kind} ${name} exists and does not belong to this MysqlCluster (no labels ${lacking}): it is left alone. Rename one of both`,
+    note: `${resource.kind} ${name} exists and does not belong to this MysqlCluster (missing labels ${lacking}), so it is not modified. Rename one of the two`,
   };
 }
 

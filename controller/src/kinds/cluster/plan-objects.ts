@@ -108,14 +108,14 @@ export function planClaims({ objects }: Observation, model: ClusterModel): reado
     if (!covers(found.metadata, claim.metadata) || (isRetained && isOwned))
       return [{ do: 'apply-claim', claim: volumeClaim(model, member, before), event: null }];
     if (covers(found, claim)) return [];
-    const note = `${name} is asked to grow from ${before} to ${model.storage.size}`;
+    const note = `Requested expansion of ${name} from ${before} to ${model.storage.size}`;
     const resized = { type: 'Normal', reason: EVENT_REASONS.volumeResized } as const;
     return [{ do: 'apply-claim', claim, event: { ...resized, action: 'Resize', note } }];
   });
 }
 
 function created(model: ClusterModel): Action {
-  const note = `Objects of ${model.name} are made; ${model.members.length} members start`;
+  const note = `Created the resources of ${model.name}; starting ${model.members.length} members`;
   return {
     do: 'event',
     event: { type: 'Normal', reason: EVENT_REASONS.created, action: 'Create', note },

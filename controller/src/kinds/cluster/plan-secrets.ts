@@ -109,10 +109,16 @@ function told(actions: readonly Action[]): readonly Action[] {
   return actions.flatMap((action): readonly Action[] => {
     if (action.do === 'generate-credentials') {
       const secret = credentialsSecretName(action.owner.name);
-      return [event('credentialsGenerated', 'Generate', `Log in with what is in Secret ${secret}`)];
+      return [
+        event(
+          'credentialsGenerated',
+          'Generate',
+          `The application credentials are in Secret ${secret}`,
+        ),
+      ];
     }
     if (action.do === 'rotate-credentials') {
-      const note = 'The new password holds when the members were restarted in turn';
+      const note = 'The new password takes effect after a rolling restart';
       return [event('credentialsRotated', 'Rotate', note)];
     }
     if (action.do === 'renew-certificates') {

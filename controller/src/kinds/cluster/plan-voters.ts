@@ -37,7 +37,7 @@ export function planVoters(
     members: members.map(addressOf),
     readers,
   };
-  const note = `Members are to be ${asked.join(', ')}; now they are ${told.join(', ')}`;
+  const note = `Changing the members from ${told.join(', ')} to ${asked.join(', ')}`;
   return [
     { do: 'set-members', member: primary.member, request },
     {

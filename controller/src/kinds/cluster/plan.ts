@@ -213,8 +213,8 @@ function rolloutActions(step: RolloutStep, asked: ReadonlySet<string>): readonly
           EVENT_REASONS.memberRestarting,
           'Restart',
           asked.has(step.pod.uid)
-            ? `${step.pod.name} is restarted, as somebody asked`
-            : `${step.pod.name} is restarted: its configuration or image has changed`,
+            ? `Restarting ${step.pod.name} on request`
+            : `Restarting ${step.pod.name}: its configuration or image has changed`,
         ),
       ];
     case 'switchover':
@@ -242,7 +242,7 @@ function changes(
     before?.primary !== undefined &&
     latest.primary !== before.primary
   ) {
-    const note = `${latest.primary} is primary now (epoch ${latest.epoch}); before it was ${before.primary}`;
+    const note = `${latest.primary} is now the primary (epoch ${latest.epoch}); the previous primary was ${before.primary}`;
     events.push({ type: 'Normal', reason: EVENT_REASONS.failover, action: 'ElectPrimary', note });
   }
   return events;

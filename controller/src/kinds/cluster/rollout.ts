@@ -41,7 +41,7 @@ export function nextRolloutStep(input: RolloutInput): RolloutStep {
   const idle = outdated.find((pod) => isIdle(pod, { ...input, primary }));
   if (idle !== undefined) return { kind: 'delete', pod: idle };
   if (isNew) return firstOf(outdated);
-  if (!view.open) return wait('no primary is open');
+  if (!view.open) return wait('no primary is available');
   const replicas = outdated.filter((pod) => pod.name !== primary);
   const down = members.filter((name) => !view.ready.includes(name));
   const behind = members.filter((name) => isCatchingUp(view, name));
@@ -118,7 +118,7 @@ function whatLacks(down: readonly string[], behind: readonly string[]): string {
   const say = (names: readonly string[], one: string, many: string): readonly string[] =>
     names.length === 0 ? [] : [`${names.join(', ')} ${names.length === 1 ? one : many}`];
   return [
-    ...say(down, 'does not work yet', 'do not work yet'),
+    ...say(down, 'is not ready yet', 'are not ready yet'),
     ...say(
       behind,
       'has still to catch up with the primary',

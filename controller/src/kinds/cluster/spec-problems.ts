@@ -30,7 +30,7 @@ function checkPasswords(observation: Observation): readonly FieldProblem[] {
     {
       field: `Secret ${secret}`,
       reason: 'FieldValueRequired',
-      message: `is gone, and the data in ${claims.join(', ')} know no other passwords: restore it with its labels, from a backup or from /etc/radondb/internal in a running member. If nobody needs these data, delete the MysqlCluster and the claims, and make it anew`,
+      message: `is missing, and the data in ${claims.join(', ')} accepts no other passwords: restore it with its labels, from a backup or from /etc/radondb/internal in a running member. If the data is not needed, delete the MysqlCluster and the claims, and recreate it`,
     },
   ];
 }
@@ -45,7 +45,7 @@ function checkAuthority(observation: Observation, replicas: number): readonly Fi
       field: `Secret ${secret}`,
       reason: 'FieldValueRequired',
       message:
-        'is gone, and running members trust no other authority: restore it from a backup, with its labels, or stop all members with spec.replicas: 0; then new certificates are made, and they can be started again',
+        'is missing, and running members trust no other CA: restore it from a backup, with its labels, or stop all members with spec.replicas: 0; new certificates are then issued, and the members can be started again',
     },
   ];
 }
@@ -65,7 +65,7 @@ function checkSize(
     {
       field: 'spec.storage.size',
       reason: 'FieldValueForbidden',
-      message: `is ${size}, and the volumes have ${larger} already: volumes cannot shrink; set it to ${larger} or more`,
+      message: `is ${size}, but the volumes are already ${larger}: volumes cannot shrink; set it to ${larger} or more`,
     },
   ];
 }

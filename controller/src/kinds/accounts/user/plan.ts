@@ -117,20 +117,20 @@ function passwordVerdict(
     case 'no-secret':
       return {
         ...{ state: 'waiting', reason: R.secretNotFound, keepsReady: true },
-        message: `Waits for ${secret}, which holds the password: kubectl -n ${metadata.namespace ?? 'default'} create secret generic ${name} --from-literal=${key}=…`,
+        message: `Waiting for ${secret}, which holds the password: kubectl -n ${metadata.namespace ?? 'default'} create secret generic ${name} --from-literal=${key}=…`,
       };
     case 'no-key': {
       const keys =
         password.keys.length === 0 ? 'it is empty' : `it has ${password.keys.join(', ')}`;
       return {
         ...{ state: 'waiting', reason: R.secretKeyNotFound, keepsReady: true },
-        message: `Waits for key ${key} in ${secret}; ${keys}. Add it, or mend spec.passwordSecretRef.key.`,
+        message: `Waiting for key ${key} in ${secret}; ${keys}. Add it, or correct spec.passwordSecretRef.key.`,
       };
     }
     case 'of-a-cluster':
       return {
         ...{ state: 'stalled', reason: R.passwordNotUsable, keepsReady: true },
-        message: `${secret} holds what a cluster itself needs, and nobody else's password: put this one into a Secret of its own.`,
+        message: `${secret} belongs to a cluster and cannot be used for an account: put the password in a separate Secret.`,
       };
     case 'not-text':
       return {

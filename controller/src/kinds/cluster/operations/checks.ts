@@ -3,26 +3,26 @@ import type { OperationStatus } from '@radondb/api';
 import type { OperationsInput } from './operation.ts';
 import { saying } from './record.ts';
 
-export const again = 'then ask again with another ID';
+export const again = 'then retry with another ID';
 
 /** Refuses a request for a paused or invalid cluster, or for a member that does not exist. */
 export function commonRefusal(member: string | null, input: OperationsInput): string | null {
   const { members, isPaused, isValid } = input;
   if (!isValid)
-    return `The stored spec is not valid, and nothing is done until it is: see the condition Stalled, ${again}.`;
+    return `The stored spec is invalid, and operations are refused until it is fixed: see the condition Stalled, ${again}.`;
   if (isPaused)
     return `The cluster is paused: set spec.paused to false (kubectl radondb resume), ${again}.`;
   if (member !== null && !members.includes(member))
-    return `${member} is no member of this cluster: it must be one of ${members.join(', ')}.`;
+    return `${member} is not a member of this cluster: it must be one of ${members.join(', ')}.`;
   return null;
 }
 
 /** The record of a running operation while the cluster is paused or invalid; otherwise null. */
 export function suspended(record: OperationStatus, input: OperationsInput): OperationStatus | null {
   if (!input.isValid)
-    return saying(record, 'Waits: the stored spec is not valid (condition Stalled).');
+    return saying(record, 'Waiting: the stored spec is invalid (condition Stalled).');
   return input.isPaused
-    ? saying(record, 'Waits: spec.paused is true (kubectl radondb resume).')
+    ? saying(record, 'Waiting: spec.paused is true (kubectl radondb resume).')
     : null;
 }
 

@@ -36,13 +36,13 @@ export function planQuorumLoss(
     .map(({ name }) => name);
   if (silent.length > 0)
     return {
-      message: `quorumLossPolicy waits: ${silent.join(', ')} may still run, or start. Taint a lost node with node.kubernetes.io/out-of-service, after you have made sure that it is off.`,
+      message: `quorumLossPolicy is waiting: ${silent.join(', ')} may still be running or starting. Make sure that a lost node is powered off, then taint it with node.kubernetes.io/out-of-service.`,
     };
   const reports = voters.flatMap((name) => view.members.get(name) ?? []);
   const survivor = chooseSurvivor(reports, lastEpoch(input));
   if ('obstacle' in survivor)
     return {
-      message: `quorumLossPolicy leaves the choice to a person (kubectl radondb recover): ${survivor.obstacle}.`,
+      message: `quorumLossPolicy cannot choose a member; recover manually (kubectl radondb recover): ${survivor.obstacle}.`,
     };
   const term = Math.max(...reports.map(({ raft }) => raft.term));
   return countDown({ member: survivor.member, term, timeout: spec.ha.quorumLossTimeout }, input);
@@ -62,7 +62,7 @@ function countDown(
   const since = before?.term === term ? before.since : input.now;
   const waiting = {
     countdown: { since, term },
-    message: `Unless the majority is back within ${timeout} of ${since}, the cluster goes on with the data of ${member}, and acknowledged writes may be lost (quorumLossPolicy: degrade).`,
+    message: `Unless the majority is back within ${timeout} of ${since}, the cluster recovers from the data of ${member}, and acknowledged writes may be lost (quorumLossPolicy: degrade).`,
   };
   const isDue = input.nowMs - Date.parse(since) >= parseDurationMs(timeout);
   if (!isDue) return waiting;
@@ -71,7 +71,7 @@ function countDown(
     recovery: {
       ...{ operation: 'recover', id: `${BY_POLICY}${since}`, state: 'Running', member },
       ...{ epoch: lastEpoch(input), startedAt: input.now },
-      message: `The majority has been lost for ${timeout}: the cluster begins anew from ${member}. Acknowledged writes may be lost.`,
+      message: `The majority has been lost for ${timeout}: the cluster recovers from ${member}. Acknowledged writes may be lost.`,
     },
   };
 }

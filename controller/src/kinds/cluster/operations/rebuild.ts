@@ -25,7 +25,7 @@ export const rebuild: Operation<Request> = {
   conflictsWith: (running) => running.operation === 'rebuild' || mayChangePrimary(running),
   validate: ({ member }, input) => commonRefusal(member, input) ?? refusal(member, input),
   start: ({ member }, { view }) => ({
-    message: `${member} is asked to take a clone of ${view.log?.primary}.`,
+    message: `Requested that ${member} clone ${view.log?.primary}.`,
   }),
   poll,
   call: { changesPrimary: false, recipient, send },
@@ -35,16 +35,16 @@ export const rebuild: Operation<Request> = {
 function refusal(member: string, { view, members }: OperationsInput): string | null {
   const { log, open } = view;
   if (!open || log === null || log.primary === null)
-    return `No primary is open that ${member} could be cloned from: see the condition Available, wait, ${again}.`;
+    return `Cannot rebuild ${member}: the cluster has no available primary to clone. See the condition Available, wait, ${again}.`;
   if (log.primary === member)
     return members.length === 1
-      ? `${member} is the only member: there is nobody to clone it from. Restore a backup, or scale up first.`
-      : `${member} is the primary, whose data is what the others are cloned from: move it first (kubectl radondb switchover), ${again}.`;
+      ? `${member} is the only member, so there is no source to clone. Restore a backup, or scale up first.`
+      : `${member} is the primary, which is the source of every clone: switch over first (kubectl radondb switchover), ${again}.`;
   const report = view.members.get(member) ?? null;
   if (report === null)
-    return `${member} does not answer: its agent has to run (kubectl describe pod ${member}), ${again}.`;
+    return `${member} does not answer: its agent must be running (kubectl describe pod ${member}), ${again}.`;
   if (report.rebuild === undefined)
-    return `The agent of ${member} is of an earlier version, which takes no ID: restart the member first (kubectl radondb restart), ${again}.`;
+    return `The agent of ${member} is an earlier version that does not support this request: restart the member first (kubectl radondb restart), ${again}.`;
   if (!log.voters.includes(member)) return null;
   const others = log.voters.filter((name) => name !== member && name !== log.primary);
   const away = others.filter((name) => !view.readyVoters.includes(name));
@@ -78,7 +78,7 @@ async function send(
     signal.throwIfAborted();
     if (!(error instanceof MemberError && IS_NO.includes(error.code))) return record;
     // It was begun once, and a newer epoch has ended it: what stands in its way now may go away.
-    if (record.acceptedAt !== undefined) return saying(record, `Waits: ${error.message}.`);
+    if (record.acceptedAt !== undefined) return saying(record, `Waiting: ${error.message}.`);
     return ended(record, 'Refused', `${error.message}; ${again}.`, { now: now() });
   }
 }
@@ -92,12 +92,12 @@ function poll(
   const { member = '', id, acceptedAt } = record;
   const over = (state: 'Done' | 'Refused' | 'Failed', message: string): OperationStatus =>
     ended(record, state, message, input);
-  if (!members.includes(member)) return over('Failed', `${member} is no member any more.`);
+  if (!members.includes(member)) return over('Failed', `${member} is no longer a member.`);
   const report = view.members.get(member) ?? null;
   const known = report?.rebuild?.id === id ? report.rebuild.state : null;
   const isWhole = view.ready.includes(member) && report?.amnesiac === false;
   if (known === 'done' && isWhole) {
-    const role = report.voter ? ' and votes with all rights' : '';
+    const role = report.voter ? ' and is a full voter' : '';
     return over(
       'Done',
       `${member} has a new copy of the data, follows ${view.log?.primary}${role}.`,
@@ -105,14 +105,23 @@ function poll(
   }
   if (request === null && known !== 'done') {
     return acceptedAt === undefined
-      ? over('Refused', 'It was withdrawn before it began.')
-      : over('Failed', `It was withdrawn: it is not begun again. ${progressOf(member, view)}.`);
+      ? over('Refused', 'The request was withdrawn before it started.')
+      : over(
+          'Failed',
+          `The request was withdrawn and will not be retried. ${progressOf(member, view)}.`,
+        );
   }
   const passedMs = nowMs - Date.parse(record.startedAt);
   if (passedMs > LONGEST_MS)
-    return over('Failed', `It has not ended within a day. ${progressOf(member, view)}; ${again}.`);
+    return over(
+      'Failed',
+      `The rebuild did not finish within a day. ${progressOf(member, view)}; ${again}.`,
+    );
   if (acceptedAt === undefined && known === null && passedMs > TAKEN_UP_WITHIN_MS)
-    return over('Failed', `Nobody has heard of it. ${progressOf(member, view)}; ${again}.`);
+    return over(
+      'Failed',
+      `The member has no record of the request. ${progressOf(member, view)}; ${again}.`,
+    );
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
   if (known === null && acceptedAt === undefined) return record;

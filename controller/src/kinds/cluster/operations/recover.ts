@@ -28,7 +28,7 @@ export const recover: Operation<RequestOf<'recover'>> = {
   // Without a majority, an operation that is already running would never end.
   conflictsWith: () => false,
   validate: ({ member }, input) => commonRefusal(member, input) ?? refusal(member, input),
-  start: (_request, input) => ({ message: 'All members stop first.', epoch: lastEpoch(input) }),
+  start: (_request, input) => ({ message: 'Stopping all members.', epoch: lastEpoch(input) }),
   // quorumLossPolicy starts recoveries that have no annotation, so isStillAsked() decides.
   poll: (record, _request, input) => poll(record, input),
 };
@@ -37,18 +37,18 @@ function refusal(member: string, input: OperationsInput): string | null {
   const { view, cluster, nowMs, voters } = input;
   const status = cluster['status'] as MysqlClusterStatus | undefined;
   if (view.open)
-    return `${view.log?.primary} is the primary and takes writes: there is nothing to recover.`;
+    return `${view.log?.primary} is the primary and accepts writes: there is nothing to recover.`;
   if (lastEpoch(input) === 0)
-    return 'The cluster has never taken writes: there is nothing to recover. Delete it and make it anew, or see the condition Available.';
+    return 'The cluster has never accepted writes: there is nothing to recover. Delete and recreate it, or see the condition Available.';
   if (cluster.spec !== undefined && isHibernated(cluster.spec))
-    return `spec.replicas is 0: set it to what it was first, ${again} if no primary opens.`;
+    return `spec.replicas is 0: restore its previous value first, ${again} if no primary is elected.`;
   if (!voters.includes(member))
-    return `${member} is a reader, which may lack what was acknowledged: it must be one of ${voters.join(', ')}.`;
+    return `${member} is a reader, which may lack acknowledged writes: it must be one of ${voters.join(', ')}.`;
   const available = status?.conditions?.find(({ type }) => type === 'Available');
   const awayMs =
     available?.status === 'False' ? nowMs - Date.parse(available.lastTransitionTime) : 0;
   if (awayMs < MAY_STILL_ELECT_MS)
-    return `There has been no primary for ${Math.round(awayMs / 1_000)} s only: members that are there elect one by themselves. Wait until ${MAY_STILL_ELECT_MS / 1_000} s have passed, ${again}.`;
+    return `There has been no primary for only ${Math.round(awayMs / 1_000)} s, and the remaining members may still elect one. Wait until ${MAY_STILL_ELECT_MS / 1_000} s have passed, ${again}.`;
   const electing = awayMs < GIVEN_UP_MS ? whoMayElect(input) : [];
   if (electing.length > 0)
     return `${electing.join(', ')} answer, which is a majority: they elect a primary as soon as their servers have started, and nothing is lost. ${describeMembers(view, electing)}. If there is none ${GIVEN_UP_MS / 60_000} minutes after the last one, ${again}.`;
@@ -114,7 +114,7 @@ function poll(record: OperationStatus, input: OperationsInput): OperationStatus 
     return ended(
       record,
       'Done',
-      `The cluster goes on with the data of ${member}. What only ${others.join(', ') || 'others'} had is lost, acknowledged writes too; whoever of them comes back is given a copy.`,
+      `The cluster recovered from the data of ${member}. Writes that only ${others.join(', ') || 'others'} had are lost, including acknowledged ones; members that return are rebuilt.`,
       input,
     );
   }
@@ -122,19 +122,19 @@ function poll(record: OperationStatus, input: OperationsInput): OperationStatus 
     return ended(
       record,
       'Failed',
-      `${view.log?.primary} has become primary by itself before anything was changed: nothing is lost.`,
+      `${view.log?.primary} was elected primary before anything was changed: nothing is lost.`,
       input,
     );
   const takenBack = isBegun ? null : whyTakenBack(record, { ...input, reports: view.members });
   if (takenBack !== null)
-    return ended(record, 'Failed', `${takenBack}: no data were given up.`, input);
+    return ended(record, 'Failed', `${takenBack}: no data was discarded.`, input);
   if (!isStillAsked(record, input.cluster))
     return ended(
       record,
       'Failed',
       isBegun
-        ? `Another request has taken its place, or it was withdrawn. It had begun: the data are those of ${member}.`
-        : 'Another request has taken its place, or it was withdrawn before anything was changed: the members start again as they were.',
+        ? `The request was replaced or withdrawn after the recovery had started: the cluster has the data of ${member}.`
+        : 'The request was replaced or withdrawn before anything was changed: the members restart with their own data.',
       input,
     );
   const waiting = suspended(record, input);
@@ -142,13 +142,13 @@ function poll(record: OperationStatus, input: OperationsInput): OperationStatus 
   if (isBegun)
     return saying(
       record,
-      `${member} begins anew. ${describeMembers(view, [member])}. If it cannot start, recover from another member.`,
+      `Recovering from ${member}. ${describeMembers(view, [member])}. If it cannot start, recover from another member.`,
     );
   const left = pods.map(({ name }) => name).join(', ');
   return saying(
     record,
     left === ''
       ? 'All members have stopped.'
-      : `All members stop first: one that went on could serve clients beside the recovered cluster. Still there: ${left}. The pod of a node that is lost goes when you taint the node with node.kubernetes.io/out-of-service, after you have made sure that it is off.`,
+      : `Stopping all members, because one that kept running could serve clients beside the recovered cluster. Still present: ${left}. To remove the pod of a lost node, make sure that the node is powered off, then taint it with node.kubernetes.io/out-of-service.`,
   );
 }

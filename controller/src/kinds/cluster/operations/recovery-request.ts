@@ -35,7 +35,7 @@ export function whyTakenBack(
   seen: { readonly cluster: KubeObject; readonly reports: Reports; readonly nowMs: number },
 ): string | null {
   if (!id.startsWith(BY_POLICY)) return null;
-  if (!mayDegrade(seen.cluster)) return 'The spec no longer asks for it';
+  if (!mayDegrade(seen.cluster)) return 'The spec no longer requests it';
   if (hasMajority(seen.reports)) return 'The majority is back';
   const isLate = seen.nowMs - Date.parse(startedAt) > STOPPED_WITHIN_MS;
   return isLate ? 'The members have not all stopped in time' : null;

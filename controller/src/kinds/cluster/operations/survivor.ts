@@ -42,8 +42,8 @@ function holdsAll(report: MemberReport, holders: readonly MemberReport[]): boole
 
 function whyUnfit(report: MemberReport, epoch: number): string | null {
   const { member, log, errant, findings, fencedByHand, state, why } = report;
-  if (log.epoch < epoch) return `${member} knows epoch ${log.epoch} only, of ${epoch}`;
-  if (errant !== null) return `${member} has transactions that the cluster does not have`;
+  if (log.epoch < epoch) return `${member} has reached only epoch ${log.epoch} of ${epoch}`;
+  if (errant !== null) return `${member} has errant transactions`;
   if (findings.some(({ type }) => type === 'DataSound')) return `${member} may lack rows`;
   if (fencedByHand === true) return `${member} is fenced`;
   return state === 'failed' ? `${member} has failed: ${why}` : null;

@@ -19,7 +19,7 @@ export const switchover: Operation<Request> = {
   conflictsWith: mayChangePrimary,
   validate: ({ to }, input) => commonRefusal(to, input) ?? refusal(to, input),
   start: (_request, { view: { log } }) => ({
-    message: `${log?.primary} hands over.`,
+    message: `Switching over from ${log?.primary}.`,
     from: log?.primary ?? '',
     epoch: log?.epoch ?? 0,
   }),
@@ -33,12 +33,12 @@ export const switchover: Operation<Request> = {
 
 function refusal(member: string | null, { view, voters }: OperationsInput): string | null {
   if (member !== null && !voters.includes(member))
-    return `${member} is a reader and never primary: it must be one of ${voters.join(', ')}.`;
+    return `${member} is a reader and cannot become primary: it must be one of ${voters.join(', ')}.`;
   const { log, open } = view;
   if (!open || log === null || log.primary === null)
-    return `No primary is open that could hand over: see the condition Available, wait, ${again}.`;
-  if (log.primary === member) return `${member} is the primary already.`;
-  if (voters.length === 1) return 'There is no other member to hand over to.';
+    return `Cannot switch over: the cluster has no available primary. See the condition Available, wait, ${again}.`;
+  if (log.primary === member) return `${member} is already the primary.`;
+  if (voters.length === 1) return 'There is no other member to switch over to.';
   return null;
 }
 
@@ -78,7 +78,7 @@ function poll(
     if (log.primary === record.from)
       return ended(record, 'Failed', `${record.from} is primary again: ${retry}`, input);
     if (change !== null && change.kind !== 'switchover') {
-      const message = `${record.from} failed before it handed over, and ${log.primary} took over: ${change.cause}`;
+      const message = `${record.from} failed before the switchover, and ${log.primary} took over: ${change.cause}`;
       return ended({ ...record, to: log.primary, epoch: log.epoch }, 'Failed', message, input);
     }
     const shutMs = change?.openedAtMs == null ? null : change.openedAtMs - change.noticedAtMs;
@@ -90,12 +90,12 @@ function poll(
     SWITCHOVER_GRACE_MS;
   if (nowMs < untilMs) return record;
   const message = open
-    ? `${record.from} has not handed over in time and is primary still: ${retry}`
-    : 'No primary has opened since: see the condition Available.';
+    ? `The switchover timed out and ${record.from} is still the primary: ${retry}`
+    : 'No primary has become available since: see the condition Available.';
   return ended(record, 'Failed', message, input);
 }
 
-const retry = 'see its log (kubectl radondb logs), then ask again with another ID.';
+const retry = 'see its log (kubectl radondb logs), then retry with another ID.';
 
 /** The change of primary that followed the epoch. */
 function changeAfter({ view }: OperationsInput, epoch: number): FailoverRecord | null {
@@ -110,7 +110,7 @@ function switchedOver(
 ): OperationStatus {
   const { to, epoch, shutMs } = done;
   const ms = shutMs === null ? null : Math.max(0, Math.round(shutMs));
-  const shut = ms === null ? '' : `, writes were shut for ${ms} ms`;
+  const shut = ms === null ? '' : `, writes were paused for ${ms} ms`;
   return {
     ...{ ...record, state: 'Done', to, epoch, finishedAt: now },
     message: `${record.from} → ${to}, epoch ${epoch}${shut}`,

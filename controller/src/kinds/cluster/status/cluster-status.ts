@@ -121,7 +121,7 @@ function unlabelled(
   return [
     {
       ...{ type: 'Ready', status: 'False', reason: R.primaryNotLabelled },
-      message: `${primary} accepts writes, but its pod does not have the label ${ROLE_LABEL}=primary, by which the Service ${primaryServiceName(observation.cluster.metadata.name)} finds it: its agent's log says why it cannot write that.`,
+      message: `${primary} accepts writes, but its pod lacks the label ${ROLE_LABEL}=primary, which the Service ${primaryServiceName(observation.cluster.metadata.name)} selects: see the log of its agent for the cause.`,
     },
   ];
 }
@@ -152,14 +152,14 @@ function changedOf(
   return [
     {
       ...{ type: 'Reconciling', status: 'True', reason: R.rollingRestart },
-      message: `Members are restarted in turn. ${saying(rollout)}`,
+      message: `Restarting members one at a time. ${saying(rollout)}`,
     },
   ];
 }
 
 function hibernated(): readonly Draft[] {
   const message =
-    'spec.replicas is 0: all members are stopped and their volumes are kept. Set spec.replicas to what it was to start them.';
+    'spec.replicas is 0: all members are stopped and their volumes are kept. Restore spec.replicas to start them.';
   const off = ['Ready', 'Available', 'Redundant', 'ReplicationHealthy'].map((type) => ({
     ...{ type, status: 'False' as const, reason: R.hibernated, message },
   }));
@@ -177,19 +177,18 @@ function ownOf(input: ClusterStatusInput): readonly Draft[] {
   const paused: Draft = isPaused
     ? {
         ...{ type: T.paused, status: 'True', reason: R.asked },
-        message:
-          'spec.paused is true: the operator changes nothing. Members fail over all the same.',
+        message: 'spec.paused is true: reconciliation is paused. Automatic failover stays active.',
       }
     : {
         ...{ type: T.paused, status: 'False', reason: R.notPaused },
-        message: 'The operator keeps the cluster as the spec says.',
+        message: 'The operator is reconciling the cluster.',
       };
   if (isPaused || problems.length > 0 || rollout === null) {
     const message = isPaused
-      ? 'It cannot be said while the cluster is paused.'
+      ? 'Unknown while the cluster is paused.'
       : problems.length > 0
-        ? 'The spec is not valid: what was applied last stays in force.'
-        : 'Certificates or passwords are made first.';
+        ? 'Invalid spec; the last valid spec remains in effect.'
+        : 'Waiting for certificates or passwords to be created.';
     return [
       paused,
       { type: T.configApplied, status: 'Unknown', reason: R.notReconciled, message },
@@ -207,13 +206,13 @@ function notApplied({ observation }: ClusterStatusInput): readonly Draft[] {
 }
 
 function settling(type: string, status: Draft['status'], unset: readonly string[]): Draft {
-  const message = `Settings that need no restart are given to ${unset.join(', ')}. If this lasts, look at the events: kubectl describe.`;
+  const message = `Applying dynamic settings to ${unset.join(', ')}. If this persists, check the events: kubectl describe.`;
   return { type, status, reason: R.applyingSettings, message };
 }
 
 function restarts(rollout: RolloutStep, unset: readonly string[]): readonly Draft[] {
   if (rollout.kind === 'done') {
-    const message = 'Every member runs with what the spec says.';
+    const message = 'Every member runs the current spec.';
     return [
       unset.length > 0
         ? settling(T.configApplied, 'False', unset)
@@ -221,7 +220,7 @@ function restarts(rollout: RolloutStep, unset: readonly string[]): readonly Draf
       { type: T.pendingRestart, status: 'False', reason: R.allCurrent, message },
     ];
   }
-  const message = `Some members have still to be restarted. ${saying(rollout)}`;
+  const message = `Some members still need a restart. ${saying(rollout)}`;
   const reason = rollout.kind === 'wait' ? R.restartWaits : R.rollingRestart;
   return [
     { type: T.configApplied, status: 'False', reason: R.rollingRestart, message },
@@ -234,10 +233,10 @@ function saying(rollout: RolloutStep): string {
     case 'done':
       return '';
     case 'wait':
-      return `The next restart waits: ${rollout.why}.`;
+      return `The next restart is waiting: ${rollout.why}.`;
     case 'delete':
       return `Now: ${rollout.pod.name}.`;
     case 'switchover':
-      return `${rollout.from} hands over first.`;
+      return `Switching over from ${rollout.from} first.`;
   }
 }

@@ -15,14 +15,14 @@ if obj.metadata.deletionTimestamp ~= nil then
   return {status = "Progressing", message = "Being deleted"}
 end
 if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-  return {status = "Progressing", message = "Waiting for the operator to look at this generation"}
+  return {status = "Progressing", message = "Waiting for the operator to reconcile this generation"}
 end
 local stalled = condition("Stalled")
 if stalled ~= nil and stalled.status == "True" then
   return {status = "Degraded", message = stalled.message}
 end
 if obj.spec ~= nil and obj.spec.paused == true then
-  return {status = "Suspended", message = "spec.paused is true: the operator changes nothing"}
+  return {status = "Suspended", message = "spec.paused is true: reconciliation is paused"}
 end
 local ready = condition("Ready")
 if ready == nil then

@@ -5,11 +5,11 @@ tests:
     inputPath: testdata/healthy.yaml
   - healthStatus:
       status: Progressing
-      message: "Waiting for the operator to look at this generation"
+      message: "Waiting for the operator to reconcile this generation"
     inputPath: testdata/no_status.yaml
   - healthStatus:
       status: Progressing
-      message: "Waiting for the operator to look at this generation"
+      message: "Waiting for the operator to reconcile this generation"
     inputPath: testdata/older_generation.yaml
   - healthStatus:
       status: Progressing
@@ -17,7 +17,7 @@ tests:
     inputPath: testdata/no_conditions.yaml
   - healthStatus:
       status: Progressing
-      message: "The first primary is not chosen yet."
+      message: "The first primary has not been elected yet."
     inputPath: testdata/starting.yaml
   - healthStatus:
       status: Progressing
@@ -29,7 +29,7 @@ tests:
     inputPath: testdata/rolling_restart.yaml
   - healthStatus:
       status: Degraded
-      message: "The spec is not good, so the last good one stays in force: spec.replicas must be 1 to 7 members"
+      message: "Invalid spec; the last valid spec remains in effect: spec.replicas must be 1 to 7 members"
     inputPath: testdata/invalid_spec.yaml
   - healthStatus:
       status: Degraded
@@ -37,7 +37,7 @@ tests:
     inputPath: testdata/member_failed.yaml
   - healthStatus:
       status: Suspended
-      message: "spec.paused is true: the operator changes nothing"
+      message: "spec.paused is true: reconciliation is paused"
     inputPath: testdata/paused.yaml
   - healthStatus:
       status: Suspended

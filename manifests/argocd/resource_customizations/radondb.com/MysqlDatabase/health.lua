@@ -3,7 +3,7 @@ if obj.metadata.deletionTimestamp ~= nil then
   return {status = "Progressing", message = "Being deleted"}
 end
 if obj.status == nil or obj.status.observedGeneration ~= obj.metadata.generation then
-  return {status = "Progressing", message = "Waiting for the operator to look at this generation"}
+  return {status = "Progressing", message = "Waiting for the operator to reconcile this generation"}
 end
 local health = {status = "Progressing", message = "Waiting for the condition Ready"}
 for _, it in ipairs(obj.status.conditions or {}) do

@@ -5,11 +5,11 @@ tests:
     inputPath: testdata/healthy.yaml
   - healthStatus:
       status: Progressing
-      message: "Waiting for the operator to look at this generation"
+      message: "Waiting for the operator to reconcile this generation"
     inputPath: testdata/no_status.yaml
   - healthStatus:
       status: Progressing
-      message: "Waiting for the operator to look at this generation"
+      message: "Waiting for the operator to reconcile this generation"
     inputPath: testdata/older_generation.yaml
   - healthStatus:
       status: Progressing

@@ -2,31 +2,31 @@ discoveryTests:
   - inputPath: testdata/healthy.yaml
     result:
       - name: switchover
-        displayName: Hand the primary over
+        displayName: Switch over
         iconClass: fa fa-fw fa-random
         disabled: false
         params:
           - name: to
             default: any
       - name: restart
-        displayName: Restart the members in turn
+        displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
         disabled: false
       - name: pause
-        displayName: "Pause: hands off"
+        displayName: "Pause reconciliation"
         iconClass: fa fa-fw fa-pause
         disabled: false
   - inputPath: testdata/paused.yaml
     result:
       - name: switchover
-        displayName: Hand the primary over
+        displayName: Switch over
         iconClass: fa fa-fw fa-random
         disabled: true
         params:
           - name: to
             default: any
       - name: restart
-        displayName: Restart the members in turn
+        displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
         disabled: true
       - name: resume
@@ -36,52 +36,52 @@ discoveryTests:
   - inputPath: testdata/hibernated.yaml
     result:
       - name: switchover
-        displayName: Hand the primary over
+        displayName: Switch over
         iconClass: fa fa-fw fa-random
         disabled: true
         params:
           - name: to
             default: any
       - name: restart
-        displayName: Restart the members in turn
+        displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
         disabled: true
       - name: pause
-        displayName: "Pause: hands off"
+        displayName: "Pause reconciliation"
         iconClass: fa fa-fw fa-pause
         disabled: false
   - inputPath: testdata/starting.yaml
     result:
       - name: switchover
-        displayName: Hand the primary over
+        displayName: Switch over
         iconClass: fa fa-fw fa-random
         disabled: true
         params:
           - name: to
             default: any
       - name: restart
-        displayName: Restart the members in turn
+        displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
         disabled: false
       - name: pause
-        displayName: "Pause: hands off"
+        displayName: "Pause reconciliation"
         iconClass: fa fa-fw fa-pause
         disabled: false
   - inputPath: testdata/no_status.yaml
     result:
       - name: switchover
-        displayName: Hand the primary over
+        displayName: Switch over
         iconClass: fa fa-fw fa-random
         disabled: true
         params:
           - name: to
             default: any
       - name: restart
-        displayName: Restart the members in turn
+        displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
         disabled: false
       - name: pause
-        displayName: "Pause: hands off"
+        displayName: "Pause reconciliation"
         iconClass: fa fa-fw fa-pause
         disabled: false
 actionTests:

@@ -11,19 +11,19 @@ end
 
 local actions = {}
 actions["switchover"] = {
-  ["displayName"] = "Hand the primary over",
+  ["displayName"] = "Switch over",
   ["iconClass"] = "fa fa-fw fa-random",
   ["disabled"] = paused or replicas == 0,
   ["params"] = {{["name"] = "to", ["default"] = "any"}}
 }
 actions["restart"] = {
-  ["displayName"] = "Restart the members in turn",
+  ["displayName"] = "Rolling restart",
   ["iconClass"] = "fa fa-fw fa-recycle",
   ["disabled"] = paused or hibernated
 }
 if paused then
   actions["resume"] = {["displayName"] = "Resume", ["iconClass"] = "fa fa-fw fa-play"}
 else
-  actions["pause"] = {["displayName"] = "Pause: hands off", ["iconClass"] = "fa fa-fw fa-pause"}
+  actions["pause"] = {["displayName"] = "Pause reconciliation", ["iconClass"] = "fa fa-fw fa-pause"}
 end
 return actions

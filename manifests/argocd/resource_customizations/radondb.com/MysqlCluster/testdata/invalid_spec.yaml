@@ -19,13 +19,13 @@ status:
     - type: Reconciling
       status: "False"
       reason: InvalidSpec
-      message: "Waits for a person: see the condition Stalled."
+      message: "Manual action is required: see the condition Stalled."
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled
       status: "True"
       reason: InvalidSpec
-      message: "The spec is not good, so the last good one stays in force: spec.replicas must be 1 to 7 members"
+      message: "Invalid spec; the last valid spec remains in effect: spec.replicas must be 1 to 7 members"
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
   members:

@@ -19,7 +19,7 @@ status:
     - type: Reconciling
       status: "False"
       reason: MemberFailed
-      message: "Waits for a person: see the condition Stalled."
+      message: "Manual action is required: see the condition Stalled."
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled

@@ -19,13 +19,13 @@ status:
     - type: Reconciling
       status: "True"
       reason: RollingRestart
-      message: "Members are restarted in turn. Now: demo-2."
+      message: "Restarting members one at a time. Now: demo-2."
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled
       status: "False"
       reason: Progressing
-      message: Nothing needs a person.
+      message: No manual action is required.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Available

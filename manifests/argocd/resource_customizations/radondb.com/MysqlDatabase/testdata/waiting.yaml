@@ -25,6 +25,6 @@ status:
     - type: Stalled
       status: "False"
       reason: Progressing
-      message: Nothing needs a person.
+      message: No manual action is required.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2

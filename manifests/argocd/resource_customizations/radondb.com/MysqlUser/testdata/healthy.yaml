@@ -21,12 +21,12 @@ status:
     - type: Reconciling
       status: "False"
       reason: UpToDate
-      message: Nothing is under way.
+      message: No change is in progress.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled
       status: "False"
       reason: Progressing
-      message: Nothing needs a person.
+      message: No manual action is required.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2

@@ -21,7 +21,7 @@ status:
     - type: Reconciling
       status: "False"
       reason: UpToDate
-      message: Nothing is under way.
+      message: No change is in progress.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled

@@ -15,7 +15,7 @@ if to ~= "any" then
     end
   end
   if not found then
-    error("There is no replica " .. to .. ": name a member that follows, or any")
+    error("There is no replica " .. to .. ": name a replica that is replicating, or any")
   end
   request = request .. " to=" .. to
 end

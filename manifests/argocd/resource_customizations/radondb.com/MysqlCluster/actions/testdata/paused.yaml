@@ -26,13 +26,13 @@ status:
     - type: Stalled
       status: "False"
       reason: Progressing
-      message: Nothing needs a person.
+      message: No manual action is required.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Paused
       status: "True"
       reason: Asked
-      message: "spec.paused is true: the operator changes nothing."
+      message: "spec.paused is true: reconciliation is paused."
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
   members:

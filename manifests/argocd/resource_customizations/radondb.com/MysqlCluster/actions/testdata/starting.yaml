@@ -13,24 +13,24 @@ status:
     - type: Ready
       status: "False"
       reason: Starting
-      message: The first primary is not chosen yet.
+      message: The first primary has not been elected yet.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Reconciling
       status: "True"
       reason: Starting
-      message: The first primary is not chosen yet.
+      message: The first primary has not been elected yet.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Stalled
       status: "False"
       reason: Progressing
-      message: Nothing needs a person.
+      message: No manual action is required.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
     - type: Available
       status: "False"
       reason: Starting
-      message: The first primary is not chosen yet.
+      message: The first primary has not been elected yet.
       lastTransitionTime: "2026-11-27T15:00:00Z"
       observedGeneration: 2
