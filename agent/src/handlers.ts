@@ -13,6 +13,7 @@ import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
+import { allowForceApply } from './member/force-apply.ts';
 import { type Member, SupersededError } from './member/member.ts';
 import { isSameMembership } from './member/membership.ts';
 import type { Monitor } from './member/monitor.ts';
@@ -50,6 +51,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     setMembers: (request) => setMembers(context, request),
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),
+    forceApply: async (request) => allowForceApply(context, request),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
     ...(settings && { configure: (request) => settings.apply(request, context.server) }),

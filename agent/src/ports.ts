@@ -163,6 +163,8 @@ export interface MysqldServer {
     readonly epoch: number;
     readonly signal: AbortSignal;
   }): Promise<string>;
+  /** The same for relay logs alone. The server may be up, with its receiver stopped. */
+  saveRelayLog(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
   /** The next start has a server_uuid that it never had (I11). Only while down. */
   renewServerUuid(): Promise<void>;
   /** Whether a start since the last one that came up has failed or died: it may have died inside recovery, which forbids a rewind (rewind.md, trap 1). */

@@ -1881,7 +1881,7 @@ spec:
                       operation:
                         type: string
                         maxLength: 63
-                        description: "Requested operation: switchover, restart, restart-member, rebuild or recover."
+                        description: "Requested operation: switchover, restart, restart-member, rebuild, recover or force-apply."
                       id:
                         type: string
                         maxLength: 63

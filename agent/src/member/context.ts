@@ -1,6 +1,7 @@
 /** What the steps of a member share: its ports, and the little that it remembers between two steps. */
 import { isIP } from 'node:net';
 import type { Finding, GtidSet } from '@radondb/api';
+import type { ForceApplyReport } from '@radondb/api/agent-protocol/force-apply';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
@@ -102,6 +103,12 @@ export class MemberMemory {
   uncertain = false;
   errant: string | null = null;
   stoppedApplier: StoppedApplier | null = null;
+  /** The user's permission to ignore row conflicts: until a later epoch opens, or `untilMs`. */
+  forceApply: {
+    readonly report: ForceApplyReport;
+    readonly afterEpoch: number;
+    readonly untilMs: number;
+  } | null = null;
   observation: MysqlObservation | null = null;
   /** Monotonic milliseconds of a moment whose whole content of the primary is here; null: none since the agent started. */
   upToDateAtMs: number | null = null;

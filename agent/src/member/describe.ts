@@ -23,6 +23,7 @@ import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
+import { forceApplyOf } from './force-apply.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
 import type { Member } from './member.ts';
 import { whyNoCandidate } from './promise.ts';
@@ -133,7 +134,7 @@ export function describeMember(
         ? null
         : mysqlReport(memory.observation, lagOf(context)),
     errant: memory.errant,
-    ...applierStopped(context),
+    ...applierReport(context),
     endpoints: {
       mysql: at(config.listen.mysql),
       primary: at(config.listen.primaryProxy),
@@ -152,10 +153,16 @@ export function describeMember(
   };
 }
 
-function applierStopped(context: MemberContext): { readonly applierStopped?: string } {
+function applierReport(
+  context: MemberContext,
+): Pick<MemberReport, 'applierStopped' | 'forceApply'> {
   const { stoppedApplier, serving } = context.memory;
-  const isPrimary = holdsNow(serving, context) !== null;
-  return stoppedApplier === null || isPrimary ? {} : { applierStopped: stoppedApplier.error };
+  const isStopped = stoppedApplier !== null && holdsNow(serving, context) === null;
+  const forceApply = forceApplyOf(context);
+  return {
+    ...(isStopped && { applierStopped: stoppedApplier.error }),
+    ...(forceApply !== null && { forceApply }),
+  };
 }
 
 const HANGS_MS = 10_000;

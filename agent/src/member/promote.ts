@@ -12,6 +12,7 @@ import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
 import { everyOne } from '../runtime/every-one.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
+import { withForceApply } from './force-apply.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
 import { stopThrottling } from './throttle.ts';
@@ -39,7 +40,10 @@ export async function prepareEpoch(
   await everyOne([first, server.sql.shut(1_000), stopThrottling(context)]);
   let held = await first;
   if (!containsGtids(held.executed, base)) {
-    await drain(context, { base, executed: held.executed }, signal);
+    const { executed } = held;
+    const applyAll = (): Promise<void> => drain(context, { base, executed }, signal);
+    const unapplied = subtractGtids(base, executed);
+    await withForceApply(context, { unapplied, drain: applyAll }, signal);
     held = await server.sql.content();
   }
   if (held.serverUuid !== primaryship.uuid) {

@@ -9,6 +9,7 @@ import {
 } from '../core/repair.ts';
 import type { MysqlObservation } from '../ports.ts';
 import type { MemberContext } from './context.ts';
+import { mayForceApply } from './force-apply.ts';
 import { otherReplicaOf } from './rebuild.ts';
 
 /** How long the applier is retried before a rebuild: at a conflict, and at any other error. */
@@ -74,8 +75,8 @@ export class ApplierWatch {
 }
 
 /** Why this member cannot be promoted; null when its applier runs, or may run when it is retried. */
-export function whyCannotApply({ memory }: MemberContext): string | null {
-  const error = memory.stoppedApplier?.error;
-  if (error === undefined || !isPermanent(error)) return null;
+export function whyCannotApply(context: MemberContext): string | null {
+  const error = context.memory.stoppedApplier?.error;
+  if (error === undefined || !isPermanent(error) || mayForceApply(context)) return null;
   return `its replication applier has stopped (${error})`;
 }

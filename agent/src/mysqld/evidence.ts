@@ -24,6 +24,7 @@ interface Evidence {
   readonly content: GtidSet;
   readonly reason: string;
   readonly epoch: number;
+  readonly only?: 'relay-log';
 }
 
 interface SavedFile {
@@ -47,6 +48,7 @@ export async function saveEvidence(
       ['binlog', BINLOG_INDEX],
       ['relay-log', RELAY_LOG_INDEX],
     ] as const) {
+      if (evidence.only !== undefined && evidence.only !== kind) continue;
       for (const file of await readLogIndex(layout.data, index)) {
         // All of them may take an hour, and a promise waits for this.
         signal?.throwIfAborted();

@@ -378,6 +378,10 @@ class MysqldServerAdapter implements MysqldServer {
     );
   }
 
+  async saveRelayLog(request: Parameters<MysqldServer['saveRelayLog']>[0]): Promise<string> {
+    return await saveEvidence(this.#layout, { ...request, only: 'relay-log' }, request.signal);
+  }
+
   async renewServerUuid(): Promise<void> {
     await this.#whileDown(
       'renew the server uuid',

@@ -7,6 +7,7 @@ import { parseConfigureRequest } from './configure.ts';
 import { parseMemberHealth, parsePromiseAnswer, parsePromiseRequest } from './election.ts';
 import type { Endpoint } from './endpoint.ts';
 import { parseFenceRequest } from './fence.ts';
+import { parseForceApplyRequest } from './force-apply.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
@@ -113,6 +114,13 @@ export const AGENT_ENDPOINTS = {
     path: '/v1/rebuild',
     callers: OPERATORS,
     request: parseRebuildRequest,
+  },
+  /** Allows a replica whose applier has stopped to ignore row conflicts if it is elected. */
+  forceApply: {
+    method: 'POST',
+    path: '/v1/force-apply',
+    callers: OPERATORS,
+    request: parseForceApplyRequest,
   },
   /** Applies the settings that need no restart. */
   configure: {

@@ -1,6 +1,7 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { type Backlog, backlogSchema } from './backlog.ts';
+import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
 import {
   amount,
   amountOrNull,
@@ -153,6 +154,8 @@ export interface MemberReport {
   readonly errant: string | null;
   /** The error at which its applier has stopped. It still receives and acknowledges. */
   readonly applierStopped?: string;
+  /** The latest request to apply the relay log in spite of row conflicts. */
+  readonly forceApply?: ForceApplyReport;
   /** `host:port` each: its mysqld, and its proxy's ways to the primary and to the replicas. */
   readonly endpoints: {
     readonly mysql: string;
@@ -287,6 +290,7 @@ const memberReportSchema = Type.Object({
   mysql: orNull(mysqlSchema),
   errant: textOrNull,
   applierStopped: Type.Optional(text),
+  forceApply: Type.Optional(forceApplyReportSchema),
   endpoints: Type.Object({ mysql: text, primary: text, replicas: text }),
   findings: Type.Array(findingSchema),
   failovers: Type.Array(failoverRecordSchema),

@@ -49,6 +49,7 @@ const SYNTAX = {
   'restart-member': ONE_MEMBER,
   rebuild: ONE_MEMBER,
   recover: ONE_MEMBER,
+  'force-apply': NO_ARGUMENTS,
 } as const;
 
 export type OperationName = keyof typeof SYNTAX;

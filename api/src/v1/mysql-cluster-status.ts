@@ -111,7 +111,8 @@ const operationSchema = Type.Object(
   {
     operation: Type.String({
       maxLength: 63,
-      description: 'Requested operation: switchover, restart, restart-member, rebuild or recover.',
+      description:
+        'Requested operation: switchover, restart, restart-member, rebuild, recover or force-apply.',
     }),
     id: Type.String({
       maxLength: 63,

@@ -65,7 +65,11 @@ function answer(world: World, member: Node): Promised {
     uuid: mysql.hasData ? mysql.uuid : '',
     whole: (record.amnesiaSinceEpoch === null || !rules.amnesiacsAreTold) && mysql.hasData,
     lastPrimaryEpoch: emptied ? null : record.lastPrimaryEpoch,
-    candidate: mysql.hasData && memory.reseed === null && memory.refused !== member.state.epoch,
+    candidate:
+      mysql.hasData &&
+      memory.reseed === null &&
+      memory.refused !== member.state.epoch &&
+      !(mysql.up && mysql.isStopped),
     live: mysql.up,
     priority: 0,
     // Arbitrary, and often longer than a restart: safety must not depend on the estimate.

@@ -1,5 +1,6 @@
 /** The implementation of each operation that `@radondb/api` names. */
 import { OPERATIONS, type OperationName } from '@radondb/api';
+import { forceApply } from './force-apply.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { rebuild } from './rebuild.ts';
 import { recover } from './recover.ts';
@@ -12,6 +13,7 @@ const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = 
   'restart-member': restartMember,
   rebuild,
   recover,
+  'force-apply': forceApply,
 };
 
 export function operationNamed(name: OperationName): Operation {
