@@ -11,6 +11,7 @@ import {
 } from './status/conditions.ts';
 import { recentFailovers } from './status/failovers.ts';
 import { conditionsOfFindings } from './status/findings.ts';
+import { estimatedFailover, throttling } from './status/flow-control.ts';
 import { lastFailover } from './status/last-failover.ts';
 import { type ClusterView, type ConditionDraft, viewCluster } from './status/view.ts';
 import type {
@@ -48,6 +49,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
   const generation = cluster.metadata.generation;
   const failover = lastFailover(view, previous?.lastFailover);
   const failovers = recentFailovers(view, previous?.failovers);
+  const estimate = estimatedFailover(view, cluster);
   const endpoints = input.endpoints ?? endpointsOf(view) ?? previous?.endpoints;
   const secret = input.credentialsSecret ?? previous?.credentialsSecret;
   const primary = view.open ? view.log?.primary : undefined;
@@ -65,6 +67,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
       }),
     ),
     ...(failover === undefined ? {} : { lastFailover: failover }),
+    ...(estimate === undefined ? {} : { estimatedFailover: estimate }),
     ...(failovers === undefined ? {} : { failovers }),
     ...(endpoints === undefined ? {} : { endpoints }),
     ...(secret === undefined ? {} : { credentialsSecret: secret }),
@@ -84,6 +87,7 @@ function conditions(
     available(view),
     redundant(view),
     replicationHealthy(view),
+    ...throttling(view),
     ...conditionsOfFindings(view),
   ];
   const generation = cluster.metadata.generation;

@@ -74,11 +74,15 @@ export class Settings {
   #isPartlyApplied = false;
 
   constructor(deps: SettingsDeps) {
-    const { mysql, dynamicRevision, failover, maxLagMs } = deps.cluster;
+    const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
     this.#deps = deps;
     this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
-    this.#ha = { failover, ...(maxLagMs === undefined ? {} : { maxLagMs }) };
+    this.#ha = {
+      failover,
+      ...(maxLagMs === undefined ? {} : { maxLagMs }),
+      ...(flowControl && { flowControl }),
+    };
   }
 
   /** To be called whenever mysqld is seen to be up. */
@@ -182,5 +186,6 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
   return Object.defineProperties(config, {
     failover: { enumerable: true, get: () => settings.ha.failover },
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
+    flowControl: { enumerable: true, get: () => settings.ha.flowControl },
   });
 }

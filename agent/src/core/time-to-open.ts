@@ -13,9 +13,8 @@ export const RESTART_MS = 10_000;
 /** A smaller difference between two estimates is noise, and less than another election takes. */
 export const SIGNIFICANT_MS = 1_000;
 
-/** Adds the estimate from the member's health report to a promise that has a backlog. */
+/** Adds the estimate from the member's health report to its promise. */
 export function withCatchUp(promise: Promised, health: MemberHealth | null): Promised {
-  if (containsGtids(promise.executed, promise.content)) return promise;
   const catchUpMs = health?.backlog?.catchUpMs;
   return catchUpMs === undefined ? promise : { ...promise, catchUpMs };
 }
@@ -32,8 +31,9 @@ export function timeToOpenMs(promise: Promised): number | null {
  * zero for all if a running member has no estimate, because that one cannot be compared.
  */
 export function slownessAmong(promises: readonly Promised[]): (promise: Promised) => number {
-  if (promises.some((it) => it.live && timeToOpenMs(it) === null)) return () => 0;
-  const timeMs = (promise: Promised): number => timeToOpenMs(promise) ?? Number.MAX_SAFE_INTEGER;
+  const times = new Map(promises.map((it) => [it, timeToOpenMs(it)]));
+  if (promises.some((it) => it.live && times.get(it) === null)) return () => 0;
+  const timeMs = (promise: Promised): number => times.get(promise) ?? Number.MAX_SAFE_INTEGER;
   const fastestMs = Math.min(...promises.map(timeMs));
   return (promise) => (timeMs(promise) - fastestMs < SIGNIFICANT_MS / 4 ? 0 : timeMs(promise));
 }
