@@ -55,6 +55,12 @@ export function available(view: ClusterView): ConditionDraft {
     );
   }
   const obstacle = toldObstacle(view);
+  const stopped = stoppedAppliers(view, log.voters);
+  if (obstacle?.reason === 'NoCandidate' && stopped.length > 0)
+    return no(
+      obstacle.reason,
+      `No replica can be promoted: ${describeMembers(view, stopped)}. Restart the former primary. If it is lost, run kubectl radondb force-apply, which keeps the writes in the relay logs.`,
+    );
   if (obstacle !== null) return no(obstacle.reason, `Epoch ${log.epoch}: ${obstacle.message}`);
   if (log.phase !== 'open') {
     const step = log.phase === 'revoked' ? 'choosing a primary' : `promoting ${log.primary}`;

@@ -47,7 +47,7 @@ function refusal(member: string, { view, members }: OperationsInput): string | n
     return `The agent of ${member} is an earlier version that does not support this request: restart the member first (kubectl radondb restart), ${again}.`;
   if (!log.voters.includes(member)) return null;
   const others = log.voters.filter((name) => name !== member && name !== log.primary);
-  const away = others.filter((name) => !view.readyVoters.includes(name));
+  const away = others.filter((name) => !view.receivingVoters.includes(name));
   if (others.length < log.w)
     return `${log.primary} and ${member} are the only voters: acknowledged writes would depend on ${member} while it has no data. Add a member first (kubectl radondb scale), ${again}.`;
   if (others.length - away.length < log.w)
