@@ -12,6 +12,7 @@ import type {
 import type { Clock, Logger } from '../ports.ts';
 import { Turn } from '../runtime/turn.ts';
 import { requestProblems } from './check-request.ts';
+import { keepDefiners } from './definers.ts';
 import { desiredAccounts, inServersCase } from './desired.ts';
 import {
   AccountsTimeoutError,
@@ -20,11 +21,12 @@ import {
   NotPrimaryError,
   READ_ONLY,
 } from './errors.ts';
+import { KILL_SESSION, planKillProcedures } from './kill-procedures.ts';
 import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';
 import { planSchema, planSchemaRelease } from './plan-schema.ts';
-import { StatementRun } from './statement-run.ts';
+import { requireAcknowledgers, StatementRun } from './statement-run.ts';
 import type { ObservedAccount, Plan } from './types.ts';
 
 /** What one look needs at most: the first does it, the second notes how the server stored a password, the third finds nothing. */
@@ -88,6 +90,7 @@ export class Accounts {
     if (Number(settings?.['partial_revokes']) !== 1)
       return { ...NOTHING, problems: [NO_RESTRICTIONS] };
     const request = inServersCase(asked, Number(settings?.['lower_case']) !== 0);
+    await this.#installKillProcedures(session, request);
     const run = new StatementRun(session, request);
     const passwords = new PasswordCheck();
     for (let round = 0; round < MAX_ROUNDS; round += 1) {
@@ -97,12 +100,24 @@ export class Accounts {
       if (run.isOver(plan.statements)) {
         this.#log(request, run);
         const done = run.problems.length === 0;
-        return { done, changes: run.changes, problems: run.problems, oldPasswordUntilMs };
+        const answer = { done, changes: run.changes, problems: run.problems, oldPasswordUntilMs };
+        const { warnings = [] } = plan;
+        return warnings.length === 0 ? answer : { ...answer, warnings };
       }
       await run.execute(plan.statements);
     }
     this.#log(request, run);
     return { ...NOTHING, changes: run.changes, problems: [...run.problems, NOT_SETTLED] };
+  }
+
+  /** A cluster gets the procedures with the first account that may call them. */
+  async #installKillProcedures(session: WriteSession, request: AccountsRequest): Promise<void> {
+    if (request.kind !== 'ensureAccount') return;
+    if (!request.grants.some(({ privileges }) => privileges.includes(KILL_SESSION))) return;
+    for (const statement of await planKillProcedures(session, this.#options.ownUsers)) {
+      await requireAcknowledgers(session);
+      await session.execute(statement);
+    }
   }
 
   async #look(
@@ -115,11 +130,13 @@ export class Accounts {
       case 'ensureAccount': {
         const { user } = request;
         const observed = await observeAccounts(session, { user, uid: owner.uid });
-        return await this.#planEnsure(request, observed, passwords);
+        const look = await this.#planEnsure(request, observed, passwords);
+        return { ...look, plan: await keepDefiners(session, look.plan, observed) };
       }
       case 'releaseAccount': {
         const observed = await observeAccounts(session, { user: null, uid: owner.uid });
-        return { plan: planRelease(owner, request.policy, observed), oldPasswordUntilMs: null };
+        const plan = planRelease(owner, request.policy, observed);
+        return { plan: await keepDefiners(session, plan, observed), oldPasswordUntilMs: null };
       }
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);

@@ -9,6 +9,7 @@ import {
   TABLE_PRIVILEGES,
 } from '@radondb/api/v1/privileges';
 import { scopeKey, uniqueGrants } from './grant-set.ts';
+import { KILL_GRANTS, KILL_SESSION } from './kill-procedures.ts';
 import { identifierProblem } from './names.ts';
 import { isDynamic } from './privileges.ts';
 import type { Grant, Scope } from './types.ts';
@@ -54,6 +55,7 @@ function parseGrant(grant: AccountGrant, field: string): Parsed {
 }
 
 function grantsOf(grant: AccountGrant, privilege: string): readonly Grant[] {
+  if (privilege === KILL_SESSION) return KILL_GRANTS;
   const scope: Scope =
     grant.schema === '*' && isDynamic(privilege)
       ? { kind: 'dynamic', grantOption: grant.grantOption }

@@ -87,7 +87,7 @@ export class StatementRun {
  *
  * @throws NobodyAcknowledgesError
  */
-async function requireAcknowledgers(session: WriteSession): Promise<void> {
+export async function requireAcknowledgers(session: WriteSession): Promise<void> {
   const [row] = await session.rows(ACKNOWLEDGERS);
   const [wanted, connected] = [Number(row?.['wanted']), Number(row?.['connected'] ?? 0)];
   if (Number(row?.['enabled']) === 1 && connected < wanted)

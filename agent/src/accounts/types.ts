@@ -126,4 +126,5 @@ export type Statement =
 export interface Plan {
   readonly statements: readonly Statement[];
   readonly problems: readonly AccountProblem[];
+  readonly warnings?: readonly string[];
 }

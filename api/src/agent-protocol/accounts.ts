@@ -111,6 +111,8 @@ export interface AccountsAnswer {
   readonly problems: readonly AccountProblem[];
   /** Unix milliseconds until which the former password is valid: ask again then. Null: it is not valid. */
   readonly oldPasswordUntilMs: number | null;
+  /** One for each account that was locked instead of dropped, because it defines stored objects. */
+  readonly warnings?: readonly string[];
 }
 
 const owner = Type.Object({ name: text, uid: text });
@@ -189,6 +191,7 @@ const accountsAnswerSchema = Type.Object({
     }),
   ),
   oldPasswordUntilMs: amountOrNull,
+  warnings: Type.Optional(Type.Array(text)),
 });
 
 /** Complaints quote the value that they are about: not this one. */

@@ -46,6 +46,8 @@ export const ACCOUNT_EVENT_REASONS = Object.freeze({
   released: 'Released',
   /** The object was let go although nothing could be dropped. */
   leftBehind: 'LeftBehind',
+  /** An account was locked instead of dropped, because it defines stored objects. */
+  definerKept: 'DefinerKept',
   /** It does not get further without a person. */
   stalled: 'Stalled',
 });

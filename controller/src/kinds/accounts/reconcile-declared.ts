@@ -1,6 +1,6 @@
 /** The reconcile function of MysqlUser and MysqlDatabase: observe, plan, carry out, and the status whatever came of it. */
 import { isDeepStrictEqual } from 'node:util';
-import type { Condition } from '@radondb/api';
+import type { AccountsAnswer, Condition } from '@radondb/api';
 import type { MemberClient } from '../../agent-client/member-client.ts';
 import { isNotFound } from '../../runtime/kube/api-error.ts';
 import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
@@ -95,6 +95,7 @@ class Run {
     if (outcome.kind === 'answer' && outcome.answer.done) {
       const did = outcome.answer.changes.join('; ');
       this.#tell('Normal', E.released, did === '' ? 'Nothing was left of it' : did);
+      this.#tellWarnings(outcome.answer);
       await this.#removeFinalizer();
       return { outcome: 'released' };
     }
@@ -111,8 +112,10 @@ class Run {
     await this.#addFinalizer();
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
     const verdict = verdictOf(outcome, planned.inForce);
-    if (outcome.kind === 'answer' && outcome.answer.changes.length > 0)
+    if (outcome.kind === 'answer' && outcome.answer.changes.length > 0) {
       this.#tell('Normal', E.changed, outcome.answer.changes.join('; '));
+      this.#tellWarnings(outcome.answer);
+    }
     await this.#say(verdict, verdict.state === 'ready' ? planned.status : null);
     return waitFor(verdict.reason, outcome, this.#deps.now());
   }
@@ -169,6 +172,10 @@ class Run {
       ...{ signal: this.#signal, fieldManager: STATUS_MANAGER },
       ...{ force: true, subresource: 'status' },
     });
+  }
+
+  #tellWarnings({ warnings = [] }: AccountsAnswer): void {
+    for (const warning of warnings) this.#tell('Warning', E.definerKept, warning);
   }
 
   #tell(type: 'Normal' | 'Warning', reason: AccountEventReason, note: string): void {
