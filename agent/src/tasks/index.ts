@@ -1,4 +1,5 @@
+import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
 
 /** Every member runs these, each in the role that it names. */
-export const BACKGROUND_TASKS: readonly BackgroundTask[] = [];
+export const BACKGROUND_TASKS: readonly BackgroundTask[] = [primaryKeys];

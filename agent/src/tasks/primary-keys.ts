@@ -1,0 +1,66 @@
+/** Reports tables without a primary key: a replica scans such a table to apply each change. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Finding } from '@radondb/api';
+import { only, type Session } from '../mysqld/sessions.ts';
+import { nameList } from '../runtime/name-list.ts';
+import type { BackgroundTask } from './task.ts';
+
+const INTERVAL_MS = 10_000;
+/** The counters miss DDL in prepared statements and stored routines. */
+const RECHECK_MS = 600_000;
+/** The pause after a check is at least this many times its duration. */
+const PAUSE_FACTOR = 100;
+const QUERY_MS = 120_000;
+
+/** Counts finished statements that can add or remove a table or its key. */
+const DDL_COUNT = `SELECT SUM(COUNT_STAR) AS count
+  FROM performance_schema.events_statements_summary_global_by_event_name
+  WHERE EVENT_NAME REGEXP '^statement/sql/((create|alter|drop|rename)_(table|index)|drop_db)$'`;
+
+/**
+ * Reads the data dictionary only and opens no table. COLUMN_KEY is also PRI for a unique key on NOT
+ * NULL columns, which serves as the primary key.
+ */
+const WITHOUT_KEY = `SELECT t.TABLE_SCHEMA AS db, t.TABLE_NAME AS name FROM information_schema.TABLES t
+  WHERE t.TABLE_TYPE = 'BASE TABLE'
+    AND t.TABLE_SCHEMA NOT IN ('mysql', 'sys', 'performance_schema', 'radondb')
+    AND NOT EXISTS (SELECT /*+ NO_SEMIJOIN() SUBQUERY(INTOEXISTS) */ 1 FROM information_schema.COLUMNS c
+      WHERE c.TABLE_SCHEMA = t.TABLE_SCHEMA AND c.TABLE_NAME = t.TABLE_NAME AND c.COLUMN_KEY = 'PRI')`;
+
+export const primaryKeys: BackgroundTask = {
+  name: 'primary-keys',
+  runsOn: 'primary',
+  async run(signal, { sql, clock, setFindings }) {
+    const use = { what: 'find tables without a primary key', deadlineMs: QUERY_MS, signal };
+    let checked = { ddlCount: '', atMs: Number.NEGATIVE_INFINITY };
+    while (!signal.aborted) {
+      const beganAtMs = clock.monotonicMs();
+      await sql.use(use, async (session) => {
+        const ddlCount = String(only(await session.rows(DDL_COUNT), use.what)['count']);
+        if (ddlCount === checked.ddlCount && beganAtMs < checked.atMs + RECHECK_MS) return;
+        setFindings(findingsOf(await tablesWithoutKey(session)));
+        checked = { ddlCount, atMs: beganAtMs };
+      });
+      const pauseMs = PAUSE_FACTOR * (clock.monotonicMs() - beganAtMs);
+      await delay(Math.min(RECHECK_MS, Math.max(INTERVAL_MS, pauseMs)), undefined, { signal });
+    }
+  },
+};
+
+export async function tablesWithoutKey(session: Session): Promise<readonly string[]> {
+  await session.execute('SET SESSION show_gipk_in_create_table_and_information_schema=ON');
+  const rows = await session.rows(WITHOUT_KEY);
+  return rows.map((row) => `${row['db']}.${row['name']}`).sort();
+}
+
+function findingsOf(tables: readonly string[]): readonly Finding[] {
+  if (tables.length === 0) return [];
+  return [
+    {
+      type: 'TablesWithoutPrimaryKey',
+      status: 'True',
+      reason: 'PrimaryKeyMissing',
+      message: `Tables without a primary key slow down replication and failover: ${nameList(tables)}. To add a key, copy the rows into a new table that has one (INSERT ... SELECT, then RENAME TABLE). Do not add an AUTO_INCREMENT column with ALTER TABLE: each member may number the rows differently.`,
+    },
+  ];
+}

@@ -1,0 +1,25 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { checkClusters } from '../src/doctor/check-clusters.ts';
+
+it('doctor warns of tables without a primary key in a cluster that is Ready', async () => {
+  const conditions = [
+    { type: 'Ready', status: 'True', reason: 'AllMembersReady', message: '' },
+    {
+      type: 'TablesWithoutPrimaryKey',
+      status: 'True',
+      reason: 'PrimaryKeyMissing',
+      message: 'shop.tag',
+    },
+  ];
+  const cluster = { metadata: { name: 'demo' }, status: { conditions, readyMembers: '3/3' } };
+  const findings = await checkClusters({ command: 'radondb', namespace: 'default', place: '' }, [
+    cluster,
+  ]);
+  assert.deepEqual(
+    findings.map(({ level }) => level),
+    ['ok', 'warning'],
+  );
+  assert.equal(findings[1].message, 'shop.tag');
+  assert.match(findings[1].todo, /Add a primary key/u);
+});
