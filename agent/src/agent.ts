@@ -104,7 +104,7 @@ export class Agent {
     const context = { ...parts, lease, peers, health, memory: new MemberMemory() };
     this.#health = health;
     this.#context = context;
-    cluster.attach(raft);
+    cluster.attach(raft, health);
     const member = new Member(context, () => this.#changed());
     this.#member = member;
     this.#peerWatch = new PeerWatch(context);

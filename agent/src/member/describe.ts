@@ -8,6 +8,7 @@ import {
   type MysqlReport,
   type Route,
 } from '@radondb/api';
+import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
 import type { RebuildReport } from '@radondb/api/agent-protocol/member-report';
 import { withWholeOutages } from '@radondb/api/status/outages';
 import {
@@ -49,6 +50,7 @@ export function describeHealth(
     candidate: unable === null,
     why: unable ?? member.why,
     sequence,
+    capabilities: CAPABILITIES,
     bootId: file.record.bootId,
     purged: seen === null ? '' : formatGtidSet(seen.purged),
     executed: seen === null ? '' : formatGtidSet(seen.executed),
@@ -148,6 +150,7 @@ export function describeMember(
     ...(memory.flow.isActive ? { throttleDelayMs: memory.flow.delayMs } : {}),
     findings: [...memory.findings.values(), ...unsoundness(context)],
     failovers: withWholeOutages(state.failovers).slice(-20),
+    capabilities: CAPABILITIES,
     rssBytes: extras.rssBytes,
     eventLoopDelayP99Ms: extras.eventLoopDelayP99Ms,
   };

@@ -181,6 +181,8 @@ export interface MemberReport {
   readonly backlog?: Backlog;
   /** What flow control adds to each group commit. Absent while it is not active. */
   readonly throttleDelayMs?: number;
+  /** See `capabilities.ts`. Absent: the base capabilities only. */
+  readonly capabilities?: readonly string[];
   readonly rssBytes: number;
   readonly eventLoopDelayP99Ms: number;
 }
@@ -306,6 +308,7 @@ const memberReportSchema = Type.Object({
   commitsHang: Type.Optional(flag),
   backlog: Type.Optional(backlogSchema),
   throttleDelayMs: Type.Optional(amount),
+  capabilities: Type.Optional(Type.Array(text)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,
 });
