@@ -6,8 +6,10 @@ import { convertCommand } from './commands/convert.ts';
 import { credentialsCommand } from './commands/credentials.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { downCommand } from './commands/down.ts';
+import { dumpCommand } from './commands/dump.ts';
 import { explainCommand } from './commands/explain.ts';
 import { fenceCommand, unfenceCommand } from './commands/fence.ts';
+import { importCommand } from './commands/import.ts';
 import { logsCommand } from './commands/logs.ts';
 import { mysqlCommand } from './commands/mysql.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
@@ -28,6 +30,8 @@ const COMMANDS = [
   statusCommand,
   credentialsCommand,
   mysqlCommand,
+  importCommand,
+  dumpCommand,
   logsCommand,
   switchoverCommand,
   restartCommand,

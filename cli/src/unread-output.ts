@@ -5,9 +5,13 @@
 export function endWhenUnread(args: readonly string[]): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on('error', (error: NodeJS.ErrnoException) => {
-      if (args[0] === 'up') return;
-      const isUnread = error.code === 'EPIPE';
-      if (!isUnread && stream === process.stdout) process.stderr.write(`error: ${error.message}\n`);
+      // An import must not stop halfway, and a dump does not need its progress to be read.
+      if (args[0] === 'up' || args[0] === 'import') return;
+      if (args[0] === 'dump' && stream === process.stderr) return;
+      // A dump that was cut short is a failure, also when its reader has gone.
+      const isUnread = error.code === 'EPIPE' && args[0] !== 'dump';
+      if (!isUnread && stream === process.stdout)
+        process.stderr.write(`error: Cannot write to standard output: ${error.message}\n`);
       process.exit(isUnread ? 0 : 1);
     });
 }

@@ -21,6 +21,10 @@ export function clientCnf(login: Login): string {
     ...(login.caFile === null ? [] : [`ssl-ca=${quoted(login.caFile)}`]),
     // Other vendors' clients do not know it.
     `loose-ssl-mode=${login.caFile === null ? 'REQUIRED' : 'VERIFY_CA'}`,
+    // By default mysqldump flushes tables and reads tablespaces, which needs RELOAD and PROCESS.
+    '[mysqldump]',
+    'loose-set-gtid-purged=OFF',
+    'no-tablespaces',
   ];
   if (login.database !== null) lines.push('[mysql]', `database=${quoted(login.database)}`);
   return `${lines.join('\n')}\n`;

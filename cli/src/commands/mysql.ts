@@ -2,19 +2,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { clientCnf, type Login, MachineError } from '@radondb/box';
 import { findMysqld, findOnPath, ToolMissingError } from '@radondb/scripts';
 import { Command } from 'commander';
-import { type Context, layoutOf } from '../context.ts';
-import { ExitError, NotDoneError } from '../exit-codes.ts';
-import { getCluster } from '../kube/clusters.ts';
-import type { KubeAccess } from '../kube/connect.ts';
-import { assertForwarded, type ForwardTarget, forwardPort } from '../kube/forward.ts';
-import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { kubeLogin } from '../kube/login.ts';
-import { withAccess } from '../kube/with-access.ts';
-import { readLogin } from '../login.ts';
+import type { Context } from '../context.ts';
+import { ExitError } from '../exit-codes.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { withEndpoint } from '../with-endpoint.ts';
 
 interface Options extends KubeOptions {
   readonly replica?: boolean;
@@ -29,59 +23,11 @@ export function mysqlCommand(context: Context): Command {
       .option('--replica', 'connect to a replica'),
   ).action(async (name: string, args: readonly string[], options: Options) => {
     const endpoint = options.replica === true ? 'replicas' : 'primary';
-    if (isKube(context, options))
-      return await withAccess(context, options, (access) =>
-        throughApiServer(context, access, { name, endpoint, args }),
-      );
-    const login = await readLogin(layoutOf(context, options), name, endpoint);
-    throw new ExitError(await runClient(context, login, args));
+    await withEndpoint(context, options, { name, endpoint }, async (login) => {
+      const code = await runClient(context, login, args);
+      if (code !== 0) throw new ExitError(code);
+    });
   });
-}
-
-/** To a member's proxy, which knows where clients belong. The way leads through the API server, which knows the pod. */
-async function throughApiServer(
-  context: Context,
-  access: KubeAccess,
-  options: {
-    readonly name: string;
-    readonly endpoint: 'primary' | 'replicas';
-    readonly args: readonly string[];
-  },
-): Promise<never> {
-  const { name, endpoint, args } = options;
-  const target = await proxyOf(access, name, endpoint);
-  const login = await kubeLogin(access, name, endpoint);
-  const forwarding = await forwardPort(access, target);
-  try {
-    const { host, port } = forwarding;
-    const code = await runClient(context, { ...login, host, port }, args);
-    // The client only says that the connection was lost.
-    if (code !== 0) assertForwarded(forwarding);
-    throw new ExitError(code);
-  } finally {
-    await forwarding.close();
-  }
-}
-
-async function proxyOf(
-  access: KubeAccess,
-  name: string,
-  endpoint: 'primary' | 'replicas',
-): Promise<ForwardTarget> {
-  const { status } = await getCluster(access, name);
-  const able = (status?.members ?? []).filter(
-    ({ state }) => state === 'primary' || state === 'following',
-  );
-  const pod =
-    endpoint === 'primary' ? status?.primary : able.find(({ role }) => role === 'replica')?.name;
-  if (pod === undefined)
-    throw new NotDoneError(
-      `${name} has no ${endpoint === 'primary' ? 'primary that accepts writes' : 'readable replica'}: see ${access.command} status ${name}${access.place}`,
-    );
-  return {
-    pod,
-    port: endpoint === 'primary' ? MEMBER_PORTS.primaryProxy : MEMBER_PORTS.replicasProxy,
-  };
 }
 
 /** The one beside mysqld, or one on PATH: whoever only speaks with servers elsewhere has no mysqld. */

@@ -109,6 +109,8 @@ async function ofArgument(
       return answer(current, plain(await clusters(context, typed)));
     case 'member':
       return answer(current, plain(await members(context, typed)));
+    case 'file':
+      return FILES;
     case 'shell':
       return answer(current, plain(SHELLS));
     default:

@@ -66,9 +66,17 @@ async function connect(
   const forward = new PortForward(config);
   const made = await forward.portForward(namespace, pod, [port], socket, errors, input);
   if (typeof made === 'function') return;
+  // The library writes to the socket without back-pressure, so a slow client would fill our memory.
+  made.on('message', () => {
+    if (socket.writableNeedDrain) made.pause();
+  });
+  socket.on('drain', () => made.resume());
   made.onclose = () => socket.end();
   made.onerror = () => socket.destroy();
-  socket.once('close', () => made.close());
+  socket.once('close', () => {
+    made.resume();
+    made.close();
+  });
 }
 
 function explain(error: unknown, { pod, port }: ForwardTarget): string {

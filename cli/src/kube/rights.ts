@@ -27,6 +27,11 @@ const core = (resource: string, verbs: readonly string[], subresource?: string):
 });
 const optional = (right: Right): Right => ({ ...right, optional: true });
 const EVENTS: Right = { group: 'events.k8s.io', resource: 'events', verbs: ['list'] };
+const CONNECT: readonly Right[] = [
+  read(['get']),
+  core('secrets', ['get']),
+  core('pods', ['get', 'create'], 'portforward'),
+];
 
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
   status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
@@ -41,7 +46,9 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   resume: [read(['get', 'patch'])],
   scale: [read(['get']), { ...CLUSTERS, subresource: 'scale', verbs: ['patch'] }],
   credentials: [core('secrets', ['get'])],
-  mysql: [read(['get']), core('secrets', ['get']), core('pods', ['get', 'create'], 'portforward')],
+  mysql: CONNECT,
+  import: CONNECT,
+  dump: CONNECT,
   logs: [read(['get']), core('pods', ['get'], 'log')],
   doctor: [
     read(['list', 'create']),

@@ -1,0 +1,80 @@
+import type { Login } from '@radondb/box';
+import { Command } from 'commander';
+import type { Context } from '../context.ts';
+import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
+import type { Source } from '../import/importer.ts';
+import { findSource } from '../import/source.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { isSystemSchema } from '../transfer/names.ts';
+import { withProgress } from '../transfer/progress.ts';
+import { onStopSignals } from '../up/stop-signals.ts';
+import { withEndpoint } from '../with-endpoint.ts';
+
+interface LoadOptions {
+  readonly database?: string;
+  readonly overwrite?: boolean;
+}
+
+export function importCommand(context: Context): Command {
+  return withKubeOptions(
+    new Command('import')
+      .description('Load a dump written by mysqldump, mariadb-dump, phpMyAdmin or "dump"')
+      .argument('<name>', 'name of the cluster')
+      .argument('<file>', 'an SQL file, plain or gzip; "-" reads standard input')
+      .option('--database <db>', 'load into this database, and refuse statements for any other')
+      .option('--overwrite', 'replace existing tables, views and stored programs'),
+  ).action(async (name: string, file: string, options: KubeOptions & LoadOptions) => {
+    const { database } = options;
+    if (database !== undefined && (database === '' || isSystemSchema(database)))
+      throw new UsageError('--database must name a database other than the system schemas.');
+    const source = await findSource(file);
+    await withEndpoint(context, options, { name, endpoint: 'primary' }, (login) =>
+      runImport(context, login, source, options),
+    );
+  });
+}
+
+async function runImport(
+  { terminal }: Context,
+  login: Login,
+  source: Source,
+  { database, overwrite = false }: LoadOptions,
+): Promise<void> {
+  // Loaded on demand: the MySQL driver would slow the start of every other command.
+  const { ByteConnection } = await import('../transfer/connection.ts');
+  const { Importer } = await import('../import/importer.ts');
+  const { describeFailure, describeProgress } = await import('../import/explain.ts');
+  const connection = await ByteConnection.open(login);
+  const stop = new AbortController();
+  const importer = new Importer(connection, source, stop.signal);
+  const restoreSignals = onStopSignals(
+    () => {
+      terminal.err('\nStopping after the current statement. Press Ctrl-C again to disconnect.\n');
+      stop.abort();
+    },
+    () => connection.close(),
+  );
+  const defaultSchema = database ?? login.database;
+  const failure = await withProgress(
+    terminal,
+    () => describeProgress(importer, source.size),
+    () => importer.run({ defaultSchema, isConfined: database !== undefined, overwrite }),
+  ).catch((error: Error) => error);
+  const isInterrupted = stop.signal.aborted;
+  // Releases the input, whose writer may still be running.
+  stop.abort();
+  await connection.end();
+  restoreSignals();
+  const { report } = importer;
+  for (const line of report.warningLines())
+    terminal.err(`${terminal.paint('yellow', 'warning:')} ${line}\n`);
+  const changes = report.changeLines().map((line) => `  ${line}\n`);
+  if (failure === undefined)
+    return terminal.out(`Imported ${report.loaded()}.\n${changes.join('')}`);
+  if (!('code' in failure)) terminal.err(`${failure.stack}\n`);
+  const message = describeFailure(importer, failure, isInterrupted);
+  if (report.statements > 0 && changes.length > 0)
+    terminal.err(`Changes so far:\n${changes.join('')}`);
+  terminal.err(`${terminal.paint('red', 'error:')} ${message}\n`);
+  throw new ExitError(isInterrupted ? EXIT.interrupted : EXIT.failed);
+}

@@ -1,0 +1,105 @@
+/** Writes a snapshot as SQL that both `radondb import` and the mysql client can load. */
+import { once } from 'node:events';
+import type { Writable } from 'node:stream';
+import { DUMP_HEADER, DUMP_TRAILER, SINGLE_DATABASE } from '../import/origin.ts';
+import type { ByteConnection } from '../transfer/connection.ts';
+import { quoteName, textLiteral, toBytes } from '../transfer/names.ts';
+import { codecFor } from './literals.ts';
+import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
+
+/** An INSERT is longer than this only if a single row is. */
+const STATEMENT_BYTES = 512 * 1024;
+/** Not strict, so that zero and invalid dates load; 0 stays 0 in an AUTO_INCREMENT column. */
+const SETTINGS = `SET NAMES utf8mb4;
+SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;
+`;
+
+export class Dumper {
+  bytes = 0;
+  rows = 0;
+  /** The table that is being read. */
+  table: Table | null = null;
+  readonly #connection: ByteConnection;
+  readonly #output: Writable;
+  #schema: string | null = null;
+
+  constructor(connection: ByteConnection, output: Writable) {
+    this.#connection = connection;
+    this.#output = output;
+  }
+
+  /** The trailer is written only after everything else, so import recognises a partial dump. */
+  async run(names: readonly string[]): Promise<Snapshot> {
+    const snapshot = await openSnapshot(this.#connection, names);
+    const { version, schemas, tables, definitions } = snapshot;
+    const single = schemas.length === 1 ? `${SINGLE_DATABASE}\n` : '';
+    await this.#write(`${DUMP_HEADER}\n-- Server version\t${version}\n${single}\n${SETTINGS}`);
+    for (const { name, collation } of schemas)
+      await this.#write(
+        toBytes(`CREATE DATABASE IF NOT EXISTS ${quoteName(name)} COLLATE ${collation};\n`),
+      );
+    for (const table of tables) await this.#writeTable(table);
+    await this.#connection.run('COMMIT');
+    for (const { schema, sql } of definitions) await this.#write(`\n${this.#use(schema)}${sql}`);
+    await this.#write(`\n${DUMP_TRAILER}\n`);
+    return snapshot;
+  }
+
+  async #writeTable(table: Table): Promise<void> {
+    this.table = table;
+    const { schema, name, savepoint } = table;
+    const qualified = quoteName(schema, name);
+    const [[, create] = []] = await this.#connection.rows(
+      `SHOW CREATE TABLE ${qualified}`,
+      'latin1',
+    );
+    const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(name)};`);
+    await this.#write(`\n${this.#use(schema)}${drop}\n${create};\n`);
+    await this.#writeRows(table);
+    await this.#connection.run(`ROLLBACK TO SAVEPOINT ${savepoint}`);
+  }
+
+  /** Columns are named, which includes the invisible ones and leaves out the generated ones. */
+  async #writeRows({ schema, name }: Table): Promise<void> {
+    const columns = await this.#connection.rows(
+      `SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND GENERATION_EXPRESSION = '' ORDER BY ORDINAL_POSITION`,
+    );
+    const codecs = columns.map(([name = '', type = '', charset = '']) =>
+      codecFor({ name, type, charset }),
+    );
+    const list = columns.map(([column = '']) => quoteName(column)).join(', ');
+    const head = toBytes(`INSERT INTO ${quoteName(name)} (${list}) VALUES\n`);
+    const selected = codecs.map(({ select }) => select).join(', ') || '1';
+    let values = '';
+    const flush = (): Promise<void> | undefined => {
+      const statement = values === '' ? '' : `${head}${values};\n`;
+      values = '';
+      return this.#write(statement);
+    };
+    await this.#connection.run(
+      toBytes(`SELECT ${selected} FROM ${quoteName(schema, name)}`),
+      (row) => {
+        const literals = codecs.map((codec, at) => (row[at] ? codec.literal(row[at]) : 'NULL'));
+        const tuple = `(${literals.join(',')})`;
+        const drained = values.length + tuple.length > STATEMENT_BYTES ? flush() : undefined;
+        values += values === '' ? tuple : `,\n${tuple}`;
+        this.rows += 1;
+        return drained;
+      },
+    );
+    await flush();
+  }
+
+  #use(schema: string): string {
+    if (schema === this.#schema) return '';
+    this.#schema = schema;
+    return toBytes(`USE ${quoteName(schema)};\n`);
+  }
+
+  /** Returns a promise only when the reader is behind. */
+  #write(bytes: string): Promise<void> | undefined {
+    this.bytes += bytes.length;
+    if (this.#output.write(bytes, 'latin1')) return undefined;
+    return once(this.#output, 'drain').then(() => {});
+  }
+}

@@ -1,0 +1,51 @@
+/** Which schemas and tables the arguments of `dump` name, and the order of views. Pure. */
+import { NotFoundError } from '@radondb/box';
+import { UsageError } from '../exit-codes.ts';
+import { isSystemSchema, quoteName } from '../transfer/names.ts';
+
+/** By schema: the tables and views that were named, or null for the whole schema. */
+export type Selection = ReadonlyMap<string, ReadonlySet<string> | null>;
+
+const PART = '(`(?:[^`]|``)+`|[^.`][^.]*)';
+const ARGUMENT = new RegExp(`^${PART}(?:\\.${PART})?$`);
+
+/** @param schemas those that exist */
+export function select(names: readonly string[], schemas: readonly string[]): Selection {
+  const own = schemas.filter((schema) => !isSystemSchema(schema));
+  const selection = new Map<string, Set<string> | null>();
+  for (const name of names.length === 0 ? own : names) {
+    const [schema, table] = schemas.includes(name) ? [name] : parse(name);
+    if (isSystemSchema(schema))
+      throw new UsageError(`${quoteName(schema)} is a system schema and cannot be dumped.`);
+    if (!own.includes(schema))
+      throw new NotFoundError(
+        `The database ${quoteName(schema)} does not exist. The cluster has: ${own.join(', ') || 'none'}.`,
+      );
+    const tables = selection.get(schema);
+    if (table === undefined) selection.set(schema, null);
+    else if (tables !== null) selection.set(schema, new Set(tables).add(table));
+  }
+  return selection;
+}
+
+function parse(name: string): [string, string | undefined] {
+  const [, schema, table] = ARGUMENT.exec(name) ?? [];
+  if (schema === undefined)
+    throw new UsageError(
+      `"${name}" is neither DB nor DB.TABLE. Put a name that contains a dot in backticks.`,
+    );
+  const unquote = (part: string): string =>
+    part.startsWith('`') ? part.slice(1, -1).replaceAll('``', '`') : part;
+  return [unquote(schema), table === undefined ? undefined : unquote(table)];
+}
+
+/** Puts each item after the items that it uses. */
+export function inDependencyOrder<T>(items: readonly T[], uses: (item: T) => readonly T[]): T[] {
+  const seen = new Set<T>();
+  const visit = (item: T): T[] => {
+    if (seen.has(item)) return [];
+    seen.add(item);
+    return [...uses(item).flatMap(visit), item];
+  };
+  return items.flatMap(visit);
+}

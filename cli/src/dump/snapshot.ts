@@ -1,0 +1,90 @@
+/** Opens the transaction that a dump reads from, and reads the definitions that belong to it. */
+import { NotFoundError } from '@radondb/box';
+import { NotDoneError } from '../exit-codes.ts';
+import type { ByteConnection } from '../transfer/connection.ts';
+import { quoteName, textLiteral } from '../transfer/names.ts';
+import {
+  type Definition,
+  listPrograms,
+  listTriggers,
+  type Named,
+  readProgram,
+  readViews,
+  type Schema,
+} from './definitions.ts';
+import { type Selection, select } from './selection.ts';
+
+export interface Table extends Named {
+  /** Rolling back to it releases this table's metadata lock, once the tables before it are read. */
+  readonly savepoint: string;
+}
+
+export interface Snapshot {
+  readonly version: string;
+  readonly schemas: readonly Schema[];
+  readonly tables: readonly Table[];
+  /** In the order in which they must be created, after all rows are loaded. */
+  readonly definitions: readonly Definition[];
+}
+
+export async function openSnapshot(
+  connection: ByteConnection,
+  names: readonly string[],
+): Promise<Snapshot> {
+  await connection.run(
+    "SET sql_mode = '', time_zone = '+00:00', character_set_results = binary, sql_quote_show_create = 1, transaction_isolation = 'REPEATABLE-READ'",
+  );
+  await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
+  const existing = await connection.rows(
+    'SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA ORDER BY 1',
+  );
+  const all = existing.map(([name = '', collation = '']) => ({ name, collation }));
+  const selection = select(
+    names,
+    all.map(({ name }) => name),
+  );
+  const schemas = all.filter(({ name }) => selection.has(name));
+  const listed = await listTables(connection, selection);
+  const tables = listed.tables.map((table, at) => ({ ...table, savepoint: `table_${at}` }));
+  // A snapshot does not cover definitions. Metadata locks keep them until each table is read.
+  for (const { schema, name, savepoint } of tables.toReversed()) {
+    await connection.run(`SAVEPOINT ${savepoint}`);
+    await connection.rows(`SELECT 1 FROM ${quoteName(schema, name)} LIMIT 0`);
+  }
+  if (JSON.stringify(await listTables(connection, selection)) !== JSON.stringify(listed))
+    throw new NotDoneError('A table was created or renamed as the dump started. Run it again.');
+  await connection.run('SAVEPOINT definitions');
+  const programs: Definition[] = [];
+  for (const schema of schemas) {
+    const named = selection.get(schema.name);
+    const triggers = await listTriggers(connection, schema.name);
+    const found = named
+      ? triggers.filter(([, , table = '']) => named.has(table))
+      : [...(await listPrograms(connection, schema.name)), ...triggers];
+    for (const program of found) programs.push(await readProgram(connection, schema, program));
+  }
+  const views = await readViews(connection, listed.views);
+  await connection.run('ROLLBACK TO SAVEPOINT definitions');
+  const of = (kind: string): Definition[] => programs.filter((it) => it.kind === kind);
+  const [[version = ''] = []] = await connection.rows('SELECT @@version');
+  // Views call functions. Events come last, because they start to run at once.
+  const definitions = [of('FUNCTION'), of('PROCEDURE'), views, of('TRIGGER'), of('EVENT')].flat();
+  return { version, schemas, tables, definitions };
+}
+
+async function listTables(connection: ByteConnection, selection: Selection) {
+  const tables: Named[] = [];
+  const views: Named[] = [];
+  for (const [schema, named] of selection) {
+    const rows = await connection.rows(
+      `SELECT TABLE_NAME, TABLE_TYPE FROM information_schema.TABLES WHERE TABLE_SCHEMA = ${textLiteral(schema)} ORDER BY 1`,
+    );
+    const missing = [...(named ?? [])].find((name) => !rows.some(([it]) => it === name));
+    if (missing !== undefined)
+      throw new NotFoundError(`The table ${quoteName(schema, missing)} does not exist.`);
+    for (const [name = '', type] of rows)
+      if (named === null || named.has(name))
+        (type === 'VIEW' ? views : tables).push({ schema, name });
+  }
+  return { tables, views };
+}

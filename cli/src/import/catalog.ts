@@ -1,0 +1,77 @@
+/** The schemas on the server, and the objects that existed before the import and still do. */
+import { quoteName } from '../transfer/names.ts';
+import type { ObjectKind } from './statement.ts';
+
+export interface SchemaObject {
+  readonly kind: ObjectKind;
+  readonly schema: string;
+  readonly name: string;
+}
+
+export function describe({ kind, schema, name }: SchemaObject): string {
+  return `${kind.toLowerCase()} ${quoteName(schema, name)}`;
+}
+
+export interface ExistingObject extends SchemaObject {
+  readonly hasForeignKeys: boolean;
+}
+
+/** The server as the import finds it. */
+export interface Inventory {
+  readonly schemas: readonly string[];
+  readonly objects: readonly ExistingObject[];
+  /** `lower_case_table_names` is not 0. */
+  readonly ignoresCase: boolean;
+}
+
+export class Catalog {
+  readonly #ignoresCase: boolean;
+  readonly #schemas: Set<string>;
+  readonly #objects: Map<string, ExistingObject>;
+
+  constructor({ schemas, objects, ignoresCase }: Inventory) {
+    this.#ignoresCase = ignoresCase;
+    this.#schemas = new Set(schemas.map((name) => this.#fold(name)));
+    this.#objects = new Map(objects.map((object) => [this.key(object), object]));
+  }
+
+  /** Equal for two names of one object. Tables and views share a namespace. */
+  key({ kind, schema, name }: SchemaObject): string {
+    const isTable = kind === 'TABLE' || kind === 'VIEW';
+    const folded = isTable || kind === 'TRIGGER' ? this.#fold(name) : name.toLowerCase();
+    return `${isTable ? 'TABLE' : kind}\0${this.#fold(schema)}\0${folded}`;
+  }
+
+  isSameSchema(a: string, b: string): boolean {
+    return this.#fold(a) === this.#fold(b);
+  }
+
+  hasSchema(name: string): boolean {
+    return this.#schemas.has(this.#fold(name));
+  }
+
+  addSchema(name: string): void {
+    this.#schemas.add(this.#fold(name));
+  }
+
+  removeSchema(name: string): void {
+    this.#schemas.delete(this.#fold(name));
+    for (const object of this.objectsIn(name)) this.remove(object);
+  }
+
+  objectsIn(schema: string): ExistingObject[] {
+    return [...this.#objects.values()].filter((it) => this.isSameSchema(it.schema, schema));
+  }
+
+  find(object: SchemaObject): ExistingObject | undefined {
+    return this.#objects.get(this.key(object));
+  }
+
+  remove(object: SchemaObject): void {
+    this.#objects.delete(this.key(object));
+  }
+
+  #fold(name: string): string {
+    return this.#ignoresCase ? name.toLowerCase() : name;
+  }
+}

@@ -1,0 +1,33 @@
+/** The kinds of change that import makes to a dump, as they are reported. */
+import type { Edit } from './tokens.ts';
+
+export const CHANGES = Object.freeze({
+  replication: 'Skipped GTID, binary log and replication statements',
+  server: 'Skipped statements that administer the server',
+  accounts: 'Skipped account statements (declare each account as a MysqlUser)',
+  systemSchema: 'Skipped statements for system schemas',
+  locks: 'Skipped LOCK TABLES and DISABLE KEYS, which InnoDB does not need',
+  definer: 'Mapped definers to the application account',
+  engine: 'Converted storage engines to InnoDB',
+  tableOption: 'Removed table options that do not apply here',
+  sqlMode: 'Removed SQL modes that this MySQL version does not have',
+  keptCollation: "Named the source's default collation explicitly",
+  mappedCollation: 'Replaced MariaDB collations with the closest MySQL collation',
+  columnDefault: 'Rewrote MariaDB column defaults as expressions',
+  generated: 'Left the values of generated columns for MySQL to compute',
+  database: 'Redirected database statements',
+  existingDatabase: 'Used databases that already existed',
+  replaced: 'Replaced existing objects',
+  utf16: 'Converted the input from UTF-16 to UTF-8',
+});
+
+export interface Change {
+  readonly kind: keyof typeof CHANGES;
+  /** The engine, account or mode concerned. */
+  readonly detail?: string;
+}
+
+/** A change together with the edits that make it. */
+export interface Rewrite extends Change {
+  readonly edits: readonly Edit[];
+}

@@ -1,0 +1,82 @@
+/** Turns a file or standard input into SQL bytes: decompresses gzip and converts UTF-16. */
+import { pipeline, Readable } from 'node:stream';
+import { createGunzip } from 'node:zlib';
+import { InputError } from './input-error.ts';
+
+export interface Input {
+  /** Byte strings. */
+  readonly chunks: AsyncIterable<string>;
+  readonly isUtf16: boolean;
+}
+
+const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
+  [/^504b0304/, 'a zip archive. Unpack it into the import: unzip -p FILE'],
+  [/^425a683[1-9]/, 'compressed with bzip2. Decompress it into the import: bzip2 -dc FILE'],
+  [/^fd377a58/, 'compressed with xz. Decompress it into the import: xz -dc FILE'],
+  [/^28b52ffd/, 'compressed with zstd. Decompress it into the import: zstd -dc FILE'],
+  [/^(fffe0000|0000feff)/, 'UTF-32. Convert it: iconv -f UTF-32 -t UTF-8 FILE'],
+  [/^.{514}7573746172/, 'a tar archive. Unpack it into the import: tar -xOf FILE'],
+];
+const HEAD_BYTES = 262;
+
+/** @throws InputError, also while the chunks are read */
+export async function openInput(source: AsyncIterable<Buffer>): Promise<Input> {
+  let { head, all } = await peek(source);
+  // A browser download can be compressed twice.
+  for (let layers = 0; layers < 2 && head.startsWith('1f8b'); layers += 1)
+    ({ head, all } = await peek(gunzip(all)));
+  for (const [magic, advice] of UNSUPPORTED)
+    if (magic.test(head)) throw new InputError(`The input is ${advice} | radondb import NAME -`);
+  if (/^(fffe|(?!00)..00..00)/.test(head))
+    return { chunks: fromUtf16(all, 'utf-16le'), isUtf16: true };
+  if (/^(feff|00(?!00)..00..)/.test(head))
+    return { chunks: fromUtf16(all, 'utf-16be'), isUtf16: true };
+  return { chunks: asByteStrings(all), isUtf16: false };
+}
+
+/** The first bytes in hexadecimal, and the whole stream. */
+async function peek(
+  source: AsyncIterable<Buffer>,
+): Promise<{ head: string; all: AsyncIterable<Buffer> }> {
+  const iterator = source[Symbol.asyncIterator]();
+  let first = Buffer.alloc(0);
+  while (first.length < HEAD_BYTES) {
+    const next = await iterator.next();
+    if (next.done === true) break;
+    first = Buffer.concat([first, next.value]);
+  }
+  async function* all(): AsyncGenerator<Buffer> {
+    yield first;
+    yield* { [Symbol.asyncIterator]: () => iterator };
+  }
+  return { head: first.toString('hex', 0, HEAD_BYTES), all: all() };
+}
+
+async function* gunzip(source: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  try {
+    // A failure of either stream surfaces in the iteration.
+    const compressed = Readable.from(source, { objectMode: false });
+    yield* pipeline(compressed, createGunzip({ chunkSize: 64 * 1024 }), () => {});
+  } catch (error) {
+    const { code, message } = error as NodeJS.ErrnoException;
+    if (code?.startsWith('Z_') !== true) throw error;
+    throw new InputError(`The gzip data is truncated or damaged (${message}).`);
+  }
+}
+
+async function* asByteStrings(source: AsyncIterable<Buffer>): AsyncGenerator<string> {
+  for await (const chunk of source) yield chunk.toString('latin1');
+}
+
+async function* fromUtf16(source: AsyncIterable<Buffer>, label: string): AsyncGenerator<string> {
+  const decoder = new TextDecoder(label, { fatal: true });
+  const convert = (chunk?: Buffer): string => {
+    try {
+      return Buffer.from(decoder.decode(chunk, { stream: chunk !== undefined })).toString('latin1');
+    } catch {
+      throw new InputError('The UTF-16 text is truncated or damaged.');
+    }
+  };
+  for await (const chunk of source) yield convert(chunk);
+  yield convert();
+}

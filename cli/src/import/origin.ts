@@ -1,0 +1,71 @@
+/** What a dump says about its source and about its own completeness. */
+import { InputError } from './input-error.ts';
+import type { Statement } from './statement.ts';
+
+/** The first and last lines of `radondb dump`. The last one is also mysqldump's. */
+export const DUMP_HEADER = '-- RadonDB MySQL dump';
+export const DUMP_TRAILER = '-- Dump completed';
+/** Marks a dump whose CREATE DATABASE and USE follow `import --database`. */
+export const SINGLE_DATABASE =
+  '-- This dump has one database. "radondb import --database" renames it.';
+
+export class Origin {
+  /** The database that the header names. */
+  database: string | null = null;
+  isSingleDatabase = false;
+  #isBeforeMysql8: boolean | null = null;
+  #awaitsTrailer = false;
+  #awaitsCommit = false;
+  #hasStatements = false;
+
+  /** Whether utf8mb4 without a collation meant utf8mb4_general_ci at the source. */
+  get hasOldDefaultCollation(): boolean {
+    return this.#isBeforeMysql8 === true;
+  }
+
+  readComment(bytes: string, line: number): void {
+    const text = Buffer.from(bytes.trimEnd(), 'latin1').toString();
+    if (/^(--|#).*\r(?!\r)/.test(text))
+      throw new InputError(
+        'Lines end with a carriage return alone, so this comment hides the statements after it. Convert the line endings to LF or CRLF.',
+        line,
+      );
+    if (/^-- (MySQL|MariaDB) dump \d/.test(text) || text.startsWith(DUMP_HEADER)) {
+      if (this.#awaitsTrailer) throw missingTrailer(line);
+      this.#awaitsTrailer = true;
+      this.isSingleDatabase = false;
+    }
+    if (text.startsWith(DUMP_TRAILER)) this.#awaitsTrailer = false;
+    if (text === SINGLE_DATABASE) this.isSingleDatabase = true;
+    this.database = /^-- Host: .* Database: (.+)$/.exec(text)?.[1] ?? this.database;
+    const major = /^-- Server version:?\s+(\d+)\./.exec(text)?.[1];
+    if (major !== undefined) this.#isBeforeMysql8 = Number(major) < 8 || /MariaDB/i.test(text);
+  }
+
+  readStatement({ sql, verb, tokens }: Statement): void {
+    this.#hasStatements = true;
+    // Without a header: mysqldump 8.0 and later write these statements with /*!50503.
+    if (/^\/\*!40101 SET (NAMES|character_set_client = utf8)/.test(sql))
+      this.#isBeforeMysql8 ??= true;
+    if (verb === 'BEGIN' || (verb === 'START' && tokens[1]?.key === 'TRANSACTION'))
+      this.#awaitsCommit = true;
+    if (verb === 'COMMIT' || verb === 'ROLLBACK') this.#awaitsCommit = false;
+  }
+
+  /** @throws InputError if the input has ended early */
+  assertComplete(): void {
+    if (this.#awaitsTrailer) throw missingTrailer(null);
+    if (!this.#hasStatements) throw new InputError('The input contains no SQL statements.');
+    if (this.#awaitsCommit)
+      throw new InputError(
+        'The input starts a transaction and ends without COMMIT, so it is probably truncated.',
+      );
+  }
+}
+
+function missingTrailer(line: number | null): InputError {
+  return new InputError(
+    `The dump is truncated: it ends without the line "${DUMP_TRAILER}". Dump again, or append that line if you shortened the file on purpose.`,
+    line,
+  );
+}

@@ -1,0 +1,85 @@
+/** Protects the objects that existed before the import, or replaces them with `--overwrite`. */
+import { quoteName } from '../transfer/names.ts';
+import { type Catalog, describe, type ExistingObject, type SchemaObject } from './catalog.ts';
+import type { Rewrite } from './changes.ts';
+import { InputError } from './input-error.ts';
+import type { Statement } from './statement.ts';
+import { matches } from './tokens.ts';
+
+export interface Verdict {
+  /** Statements that remove what is in the way. */
+  readonly drops: readonly string[];
+  readonly rewrites: readonly Rewrite[];
+  /** The statement is a DROP that has nothing left to do. */
+  readonly isRedundant: boolean;
+}
+
+const REPLACING_VERBS = /^(CREATE|DROP|RENAME|TRUNCATE|DELETE|REPLACE)$/;
+const HARMLESS: Verdict = { drops: [], rewrites: [], isRedundant: false };
+
+export class OverwriteGuard {
+  /** The existing objects that the statements so far drop. */
+  readonly dropped: ExistingObject[] = [];
+  readonly #catalog: Catalog;
+  readonly #overwrite: boolean;
+  readonly #doomed: readonly ExistingObject[];
+  /** What the dump has created; null once it has run something that could create anything. */
+  #created: Set<string> | null = new Set();
+
+  /** @param doomed the `dropped` of a dry run */
+  constructor(catalog: Catalog, overwrite: boolean, doomed: readonly ExistingObject[]) {
+    this.#catalog = catalog;
+    this.#overwrite = overwrite;
+    this.#doomed = doomed;
+  }
+
+  notice({ verb, tokens }: Statement): void {
+    if (verb === 'CALL' || verb === 'EXECUTE' || tokens.some(({ key }) => key === 'RENAME'))
+      this.#created = null;
+  }
+
+  /** @throws InputError if the statement would replace one of the objects without `--overwrite` */
+  check(statement: Statement, objects: readonly SchemaObject[]): Verdict {
+    const { verb, kind, isTemporary } = statement;
+    if (verb === 'CREATE') for (const it of objects) this.#created?.add(this.#catalog.key(it));
+    if (!REPLACING_VERBS.test(verb) || isTemporary) return HARMLESS;
+    const existing = objects
+      .flatMap((object) => this.#catalog.find(object) ?? [])
+      .filter((object) => verb !== 'DROP' || object.kind === kind);
+    if (existing.length === 0)
+      return { ...HARMLESS, isRedundant: this.#dropsNothingOfOurs(statement, objects) };
+    const rewrites = this.claim(existing);
+    if (verb === 'RENAME') for (const object of existing) this.#catalog.remove(object);
+    if (verb !== 'CREATE' && (verb !== 'DROP' || objects.length > 1))
+      return { ...HARMLESS, rewrites };
+    // An old child table would constrain the definition of its new parent, so it goes first.
+    const children = this.#doomed.filter(
+      (it) => it.hasForeignKeys && !existing.includes(it) && this.#catalog.find(it) !== undefined,
+    );
+    const dropped = [...children, ...existing];
+    for (const object of dropped) this.#catalog.remove(object);
+    this.dropped.push(...dropped);
+    return {
+      drops: dropped.map((it) => `DROP ${it.kind} IF EXISTS ${quoteName(it.schema, it.name)}`),
+      rewrites: [...this.claim(children), ...rewrites],
+      isRedundant: verb === 'DROP',
+    };
+  }
+
+  /** Reports the objects as replaced. @throws InputError without `--overwrite` */
+  claim(existing: readonly SchemaObject[]): Rewrite[] {
+    const [first] = existing;
+    if (first !== undefined && !this.#overwrite)
+      throw new InputError(
+        `The ${describe(first)} already exists. Use --overwrite to replace it, or import into another database.`,
+      );
+    return existing.map(({ name }) => ({ kind: 'replaced', detail: name, edits: [] }));
+  }
+
+  /** Such a DROP could only hit a table that another client has created during the import. */
+  #dropsNothingOfOurs(statement: Statement, objects: readonly SchemaObject[]): boolean {
+    const { verb, tokens, kindAt } = statement;
+    if (this.#overwrite || verb !== 'DROP' || !matches(tokens, kindAt + 1, 'IF')) return false;
+    return objects.every((object) => this.#created?.has(this.#catalog.key(object)) === false);
+  }
+}

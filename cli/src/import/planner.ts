@@ -1,0 +1,269 @@
+/** Decides what to do with each statement of a dump. It does no I/O, so a dry run can use it too. */
+import { isSystemSchema, quoteName, toBytes } from '../transfer/names.ts';
+import {
+  Catalog,
+  describe,
+  type ExistingObject,
+  type Inventory,
+  type SchemaObject,
+} from './catalog.ts';
+import type { Change, Rewrite } from './changes.ts';
+import { mapMariadbCollations, nameDefaultCollation } from './collation-rules.ts';
+import { convertTables, parenthesizeDefaults, removeDefiner } from './definition-rules.ts';
+import { type Column, columnsOf, defaultGeneratedValues } from './generated-columns.ts';
+import { InputError } from './input-error.ts';
+import { Origin } from './origin.ts';
+import { OverwriteGuard } from './overwrite-guard.ts';
+import { screen } from './screening.ts';
+import { rewriteSet, SessionSettings, type SessionValues } from './settings.ts';
+import { isInsert, qualifiers, type Statement } from './statement.ts';
+import { applyEdits, matches, remove, replace } from './tokens.ts';
+
+export interface PlannerOptions {
+  readonly inventory: Inventory;
+  readonly session: SessionValues;
+  readonly serverVersion: number;
+  /** The schema of statements that name none, until the dump selects one. */
+  readonly defaultSchema: string | null;
+  /** `--database`: the default schema is the only one that may be changed. */
+  readonly isConfined: boolean;
+  readonly overwrite: boolean;
+  /** The existing objects that a dry run has found the dump to drop. */
+  readonly doomed?: readonly ExistingObject[];
+}
+
+export interface Plan {
+  /** Statements of our own, as text, to run first and without foreign key checks. */
+  readonly before: readonly string[];
+  /** The bytes to send, or null to skip the statement. */
+  readonly sql: string | null;
+  readonly changes: readonly Change[];
+  /** The object that the statement is aimed at. */
+  readonly object?: SchemaObject;
+  readonly warning?: string;
+}
+
+const SESSION_VERBS = /^(COMMIT|ROLLBACK|START|BEGIN|SAVEPOINT|RELEASE|DEALLOCATE)$/;
+
+export class Planner {
+  readonly origin = new Origin();
+  readonly settings: SessionSettings;
+  readonly guard: OverwriteGuard;
+  readonly #options: PlannerOptions;
+  readonly #catalog: Catalog;
+  readonly #generatedColumns = new Map<string, readonly Column[]>();
+  /** The current schema according to the dump, and the one that is selected on the server. */
+  #schema: string | null;
+  #selected: string | null = null;
+  #hasSeenUse = false;
+  #isInRocksdbProbe = false;
+
+  constructor(options: PlannerOptions) {
+    this.#options = options;
+    this.#catalog = new Catalog(options.inventory);
+    this.guard = new OverwriteGuard(this.#catalog, options.overwrite, options.doomed ?? []);
+    this.#schema = options.defaultSchema;
+    this.settings = new SessionSettings(options.session, options.serverVersion);
+  }
+
+  /** @throws InputError if the statement is refused */
+  plan(statement: Statement): Plan {
+    const { verb, kind, sql } = statement;
+    this.origin.readStatement(statement);
+    const skipped = screen(statement) ?? this.#screenDynamicSql(statement);
+    if (skipped !== null) return skip(skipped);
+    // UNLOCK TABLES commits, and a dump that has turned autocommit off may rely on that.
+    if (verb === 'UNLOCK') return { before: [], sql: 'COMMIT', changes: [] };
+    if (SESSION_VERBS.test(verb)) return { before: [], sql, changes: [] };
+    if (verb === 'SET') return this.#planSet(statement);
+    if (verb === 'USE' || kind === 'DATABASE') return this.#planDatabase(statement);
+    return this.#planObject(statement);
+  }
+
+  /** Percona's mysqldump switches on RocksDB's bulk loading with PREPARE, EXECUTE and DEALLOCATE. */
+  #screenDynamicSql({ verb, tokens }: Statement): Change | null {
+    if (!['PREPARE', 'EXECUTE', 'DEALLOCATE'].includes(verb)) return null;
+    if (verb === 'PREPARE') this.#isInRocksdbProbe = /ROCKSDB_/.test(tokens.at(-1)?.key ?? '');
+    if (this.#isInRocksdbProbe) return { kind: 'server', detail: 'RocksDB bulk loading' };
+    if (this.#options.isConfined)
+      throw new InputError(
+        `${verb} is refused with --database, because the schema that a prepared statement changes cannot be checked.`,
+      );
+    return null;
+  }
+
+  #planSet(statement: Statement): Plan {
+    const { rewrites, isEmpty } = rewriteSet(statement);
+    if (isEmpty) return skip(...rewrites);
+    this.settings.apply(statement);
+    const all = [...rewrites, ...mapMariadbCollations(statement)];
+    // A value may come from a query or a stored function, which needs the current schema.
+    const before = statement.sql.includes('(') ? this.#select() : [];
+    return { ...rewritten(statement, all), before };
+  }
+
+  #planDatabase(statement: Statement): Plan {
+    const { verb, tokens, targets } = statement;
+    const [target] = targets;
+    const named = target?.name ?? this.#requireSchema();
+    const schema = this.#redirect(named, verb);
+    if (verb === 'USE') {
+      if (tokens.length !== 2) throw new InputError('USE must be followed by a name and ";".');
+      this.#schema = schema;
+      this.#hasSeenUse = true;
+    }
+    if (isSystemSchema(schema)) return skip({ kind: 'systemSchema', detail: schema });
+    this.#assertAllowed(schema);
+    if (verb === 'USE') return skip();
+    const rewrites = this.#collationRewrites(statement);
+    const nameToken = target === undefined ? undefined : tokens[target.at];
+    if (schema !== named && nameToken !== undefined) {
+      const edits = [replace(nameToken, toBytes(quoteName(schema)))];
+      rewrites.push({ kind: 'database', detail: `${named} to ${schema}`, edits });
+    }
+    if (verb === 'CREATE') return this.#planCreateDatabase(statement, schema, rewrites);
+    if (verb !== 'DROP') return { ...rewritten(statement, rewrites), before: this.#select() };
+    const replaced = this.guard.claim(this.#catalog.objectsIn(schema));
+    this.#catalog.removeSchema(schema);
+    this.#selected = null;
+    return rewritten(statement, [...rewrites, ...replaced]);
+  }
+
+  /** An existing schema takes the dump's character set if it is empty or is being overwritten. */
+  #planCreateDatabase(statement: Statement, schema: string, rewrites: Rewrite[]): Plan {
+    if (!this.#catalog.hasSchema(schema)) {
+      this.#catalog.addSchema(schema);
+      return rewritten(statement, rewrites);
+    }
+    const { tokens, kindAt, targets } = statement;
+    const nameAt = targets[0]?.at ?? tokens.length;
+    const change = { kind: 'existingDatabase', detail: schema } as const;
+    const mayAlter = this.#options.overwrite || this.#catalog.objectsIn(schema).length === 0;
+    if (!mayAlter || nameAt >= tokens.length - 1) return skip(change);
+    const edits = [
+      ...tokens.slice(0, 1).map((token) => replace(token, 'ALTER')),
+      ...remove(tokens.slice(kindAt + 1, nameAt)),
+    ];
+    return rewritten(statement, [...rewrites, { ...change, edits }]);
+  }
+
+  /**
+   * A dump of one database follows the destination. mysqldump writes no USE then, but it does name
+   * the source database in the ALTER DATABASE statements around stored programs.
+   */
+  #redirect(named: string, verb: string): string {
+    const { defaultSchema, isConfined } = this.#options;
+    if (isConfined && this.origin.isSingleDatabase) this.origin.database ??= named;
+    const follows =
+      (isConfined && this.origin.isSingleDatabase) || (verb === 'ALTER' && !this.#hasSeenUse);
+    return follows && named === this.origin.database ? (defaultSchema ?? named) : named;
+  }
+
+  #planObject(statement: Statement): Plan {
+    const { verb, kind, targets } = statement;
+    const schemas = targets.map((target) => target.schema ?? this.#requireSchema());
+    const aimedAt = schemas.length > 0 ? schemas : [this.#schema ?? ''];
+    const [first = ''] = aimedAt;
+    if (aimedAt.every(isSystemSchema)) return skip({ kind: 'systemSchema', detail: first });
+    for (const schema of [...schemas, ...this.#otherSchemasChanged(statement)])
+      this.#assertAllowed(schema);
+    const before = this.#select();
+    this.guard.notice(statement);
+    if (kind === null || kind === 'DATABASE' || kind === 'INDEX' || targets[0] === undefined)
+      return { before, sql: statement.sql, changes: [] };
+    const object = { kind, schema: first, name: targets[0].name };
+    const named = targets.map(({ name }, at) => ({ kind, schema: schemas[at] ?? first, name }));
+    const replaced = this.guard.check(statement, verb === 'CREATE' ? [object] : named);
+    const rewrites = [...this.#objectRewrites(statement, object), ...replaced.rewrites];
+    const warning = verb === 'CREATE' ? this.#strayReference(statement, object) : undefined;
+
+    return {
+      ...(replaced.isRedundant ? skip(...rewrites) : rewritten(statement, rewrites)),
+      before: [...before, ...replaced.drops],
+      object,
+      ...(warning === undefined ? {} : { warning }),
+    };
+  }
+
+  #objectRewrites(statement: Statement, object: SchemaObject): Rewrite[] {
+    const { verb, kind } = statement;
+    const key = this.#catalog.key(object);
+    if (isInsert(verb)) {
+      const columns = this.#generatedColumns.get(key);
+      return columns === undefined ? [] : defaultGeneratedValues(statement, columns);
+    }
+    if (verb !== 'CREATE' && verb !== 'ALTER') return [];
+    if (kind === 'TABLE') {
+      const columns = verb === 'CREATE' ? columnsOf(statement) : [];
+      if (columns.some((it) => it.isGenerated)) this.#generatedColumns.set(key, columns);
+      // A key leaves the columns as they are; any other clause may move them.
+      else if (!matches(statement.tokens, (statement.targets[0]?.at ?? 0) + 1, 'ADD', 'PRIMARY'))
+        this.#generatedColumns.delete(key);
+    }
+    return [
+      ...removeDefiner(statement),
+      ...convertTables(statement),
+      ...this.#collationRewrites(statement),
+      ...(kind === 'TABLE' ? parenthesizeDefaults(statement) : []),
+    ];
+  }
+
+  #collationRewrites(statement: Statement): Rewrite[] {
+    const kept = this.origin.hasOldDefaultCollation ? nameDefaultCollation(statement) : [];
+    return [...kept, ...mapMariadbCollations(statement)];
+  }
+
+  /** Schemas in statements that can change several tables. A definition only refers to others. */
+  #otherSchemasChanged(statement: Statement): string[] {
+    const { verb, kind, tokens } = statement;
+    if (!this.#options.isConfined || isInsert(verb) || verb === 'CREATE' || verb === 'SELECT')
+      return [];
+    if (verb === 'ALTER') {
+      const moves = tokens.some(({ key }) => key === 'RENAME' || key === 'EXCHANGE');
+      if (!moves || kind === 'VIEW') return [];
+    }
+    return qualifiers(statement).filter((name) => this.#catalog.hasSchema(name));
+  }
+
+  #strayReference(statement: Statement, object: SchemaObject): string | undefined {
+    const source = this.origin.database;
+    const isMoved = !this.#hasSeenUse || this.origin.isSingleDatabase;
+    if (source === null || source === object.schema || !isMoved) return undefined;
+    if (!qualifiers(statement).includes(source)) return undefined;
+    return `The ${describe(object)} still refers to the source database ${quoteName(source)}.`;
+  }
+
+  #assertAllowed(schema: string): void {
+    const { isConfined, defaultSchema } = this.#options;
+    if (!isConfined || this.#catalog.isSameSchema(schema, defaultSchema ?? '')) return;
+    throw new InputError(
+      `The statement is aimed at the database ${quoteName(schema)}, but --database allows only ${quoteName(defaultSchema ?? '')}. Omit --database to keep the dump's names, or dump one database without mysqldump's --databases option.`,
+    );
+  }
+
+  #requireSchema(): string {
+    if (this.#schema !== null) return this.#schema;
+    throw new InputError('The dump does not select a database. Name one with --database.');
+  }
+
+  /** Selects the current schema when it is first needed, so the dump has its turn to create it. */
+  #select(): string[] {
+    const schema = this.#schema;
+    if (schema === null || schema === this.#selected || isSystemSchema(schema)) return [];
+    const create = this.#catalog.hasSchema(schema)
+      ? []
+      : [`CREATE DATABASE IF NOT EXISTS ${quoteName(schema)}`];
+    this.#catalog.addSchema(schema);
+    this.#selected = schema;
+    return [...create, `USE ${quoteName(schema)}`];
+  }
+}
+
+function skip(...changes: Change[]): Plan {
+  return { before: [], sql: null, changes };
+}
+
+function rewritten({ sql }: Statement, rewrites: readonly Rewrite[]): Plan {
+  const edits = rewrites.flatMap((rewrite) => rewrite.edits);
+  return { before: [], sql: applyEdits(sql, edits), changes: rewrites };
+}

@@ -1,0 +1,109 @@
+/** What the import asks of the server besides the dump's own statements. */
+import type { ByteConnection } from '../transfer/connection.ts';
+import { printable, textLiteral, toBytes } from '../transfer/names.ts';
+import type { Inventory, SchemaObject } from './catalog.ts';
+import type { SessionValues } from './settings.ts';
+import type { ObjectKind } from './statement.ts';
+
+export interface ServerFacts {
+  readonly inventory: Inventory;
+  readonly session: SessionValues;
+  readonly serverVersion: number;
+  readonly maxStatementBytes: number;
+}
+
+/** The command byte and the query attributes count toward max_allowed_packet. */
+const PACKET_OVERHEAD = 4;
+
+export async function readServerFacts(connection: ByteConnection): Promise<ServerFacts> {
+  const [[version = '', packet, lowerCase] = []] = await connection.rows(
+    'SELECT @@version, @@max_allowed_packet, @@lower_case_table_names',
+  );
+  const [major = 0, minor = 0, patch = 0] = version.split(/\D/).map(Number);
+  const rows = async (columns: string, view: string): Promise<string[][]> =>
+    await connection.rows(`SELECT ${columns} FROM information_schema.${view}`);
+  const schemas = await rows('SCHEMA_NAME', 'SCHEMATA');
+  const children = await rows('CONSTRAINT_SCHEMA, TABLE_NAME', 'REFERENTIAL_CONSTRAINTS');
+  const childKeys = new Set(children.map((row) => row.join('\0')));
+  const objects = [
+    ...(await rows(`IF(TABLE_TYPE = 'VIEW', 'VIEW', 'TABLE'), TABLE_SCHEMA, TABLE_NAME`, 'TABLES')),
+    ...(await rows('ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME', 'ROUTINES')),
+    ...(await rows(`'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME`, 'TRIGGERS')),
+    ...(await rows(`'EVENT', EVENT_SCHEMA, EVENT_NAME`, 'EVENTS')),
+  ].map(([kind, schema = '', name = '']) => ({
+    kind: kind as ObjectKind,
+    schema,
+    name,
+    hasForeignKeys: kind === 'TABLE' && childKeys.has(`${schema}\0${name}`),
+  }));
+  return {
+    inventory: { schemas: schemas.flat(), objects, ignoresCase: lowerCase !== '0' },
+    session: await readSessionValues(connection),
+    serverVersion: major * 10_000 + minor * 100 + patch,
+    maxStatementBytes: Number(packet) - PACKET_OVERHEAD,
+  };
+}
+
+export async function readSessionValues(connection: ByteConnection): Promise<SessionValues> {
+  const [[sqlMode = '', charset = ''] = []] = await connection.rows(
+    'SELECT @@sql_mode, @@character_set_client',
+  );
+  return { sqlMode, charset };
+}
+
+/** Runs statements of our own, and leaves the dump's session settings as they were. */
+export async function runOwn(connection: ByteConnection, statements: readonly string[]) {
+  await connection.run(
+    'SET @radondb_charset = @@character_set_client, @radondb_checks = @@foreign_key_checks, character_set_client = utf8mb4, foreign_key_checks = 0',
+  );
+  for (const statement of statements) await connection.run(toBytes(statement));
+  await connection.run(
+    'SET character_set_client = @radondb_charset, foreign_key_checks = @radondb_checks',
+  );
+}
+
+export interface ServerWarning {
+  readonly text: string;
+  /** MySQL has stored another value than the statement gave. */
+  readonly hasChangedData: boolean;
+}
+
+/** Deprecations, and the complaint about binary data in a statement, which is stored correctly. */
+const HARMLESS = new Set([1287, 1300, 1681, 3090, 3135, 3719, 3720, 3778, 3962]);
+/** NULL in a NOT NULL column, out of range, truncated, incorrect value, too long. */
+const CHANGED_VALUE = new Set([1048, 1264, 1265, 1292, 1366, 1406]);
+
+/**
+ * The warnings of the last statement. Dumps turn strict mode off, so a warning is the only sign
+ * that a value did not fit.
+ */
+export async function readWarnings(
+  connection: ByteConnection,
+  insertedInto: SchemaObject | undefined,
+): Promise<ServerWarning[]> {
+  const warnings = (await connection.rows('SHOW WARNINGS'))
+    .filter(([level, code]) => level !== 'Note' && !HARMLESS.has(Number(code)))
+    .map(([, code, message = '']) => ({
+      text: printable(`MySQL warning ${code}: ${message}`),
+      column: CHANGED_VALUE.has(Number(code))
+        ? /column '(.*)' (?:at row \d+|cannot be null)$/i.exec(message)?.[1]
+        : undefined,
+    }));
+  const isSuspect = insertedInto !== undefined && warnings.some((it) => it.column !== undefined);
+  const exempt = isSuspect ? await columnsThatWarnOnReload(connection, insertedInto) : [];
+  return warnings.map(({ text, column }) => ({
+    text,
+    hasChangedData: isSuspect && column !== undefined && !exempt.includes(column),
+  }));
+}
+
+/** An ENUM's error value, a FLOAT(M,D) at its limit and a generated value warn but are unchanged. */
+async function columnsThatWarnOnReload(
+  connection: ByteConnection,
+  { schema, name }: SchemaObject,
+): Promise<string[]> {
+  const rows = await connection.rows(
+    `SELECT COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND (DATA_TYPE = 'enum' OR DATA_TYPE IN ('float', 'double') AND NUMERIC_SCALE IS NOT NULL OR GENERATION_EXPRESSION <> '')`,
+  );
+  return rows.flat();
+}

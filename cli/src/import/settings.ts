@@ -1,0 +1,153 @@
+/** Rewrites SET statements, and follows the settings that decide how later statements are read. */
+import type { Rewrite } from './changes.ts';
+import type { Dialect } from './lexis.ts';
+import type { Statement } from './statement.ts';
+import { matches, remove, replace, splitAt, type Token, unquote } from './tokens.ts';
+
+interface Assignment {
+  readonly tokens: readonly Token[];
+  /** In upper case; user variables keep their `@`. */
+  readonly name: string;
+  readonly isGlobal: boolean;
+  readonly value: readonly Token[];
+}
+
+const SCOPE = /^(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)$/;
+const REPLICATION_VARIABLE = /^(SQL_LOG_BIN|GTID_\w+|BINLOG_\w+|PSEUDO_\w+|WSREP_\w+)$/;
+const PRIVILEGED_VARIABLE = /^(SQL_REQUIRE_PRIMARY_KEY|SQL_LOG_OFF|MAX_ALLOWED_PACKET)$/;
+const OBSOLETE_MODES = new Set(
+  `NO_AUTO_CREATE_USER NO_FIELD_OPTIONS NO_KEY_OPTIONS NO_TABLE_OPTIONS DB2 MAXDB MSSQL MYSQL323
+  MYSQL40 ORACLE POSTGRESQL EMPTY_STRING_IS_NULL IGNORE_BAD_TABLE_OPTIONS SIMULTANEOUS_ASSIGNMENT
+  TIME_ROUND_FRACTIONAL`.split(/\s+/),
+);
+
+function assignmentsOf({ tokens }: Statement): Assignment[] {
+  // A scope keyword also applies to the following assignments that name no scope.
+  let keyword = 'SESSION';
+  return splitAt(tokens.slice(1), ',', 0).map((group) => {
+    const first = group[0]?.key ?? '';
+    if (SCOPE.test(first)) keyword = first;
+    if (first === 'NAMES' || first === 'CHARSET' || first === 'CHARACTER') {
+      const at = first === 'CHARACTER' ? 2 : 1;
+      const value = group.slice(at, at + 1);
+      return { tokens: group, name: 'CHARACTER_SET_CLIENT', isGlobal: false, value };
+    }
+    const equals = group.findIndex(({ key }) => key === '=');
+    const left = group.slice(0, Math.max(equals, 0)).filter(({ key }) => key !== ':');
+    const scope = first === '@' ? (matches(left, 3, '.') ? left[2]?.key : 'SESSION') : keyword;
+    const isGlobal = scope !== 'SESSION' && scope !== 'LOCAL';
+    return { tokens: group, name: variableName(left), isGlobal, value: group.slice(equals + 1) };
+  });
+}
+
+function variableName(tokens: readonly Token[]): string {
+  const name = (tokens.at(-1)?.text ?? '').replaceAll(/['"`]/g, '').toUpperCase();
+  return matches(tokens, 0, '@') && !matches(tokens, 1, '@') ? `@${name}` : name;
+}
+
+function whyDropped({ name, isGlobal }: Assignment): 'replication' | 'server' | null {
+  if (REPLICATION_VARIABLE.test(name)) return 'replication';
+  return isGlobal || PRIVILEGED_VARIABLE.test(name) ? 'server' : null;
+}
+
+/** Drops assignments that need administrative privileges, and SQL modes that no longer exist. */
+export function rewriteSet(statement: Statement): { rewrites: Rewrite[]; isEmpty: boolean } {
+  const rewrites: Rewrite[] = [];
+  let at = 0;
+  let isEmpty = true;
+  for (const assignment of assignmentsOf(statement)) {
+    const comma = at === 0 ? [] : statement.tokens.slice(at, at + 1);
+    at += assignment.tokens.length + 1;
+    const kind = whyDropped(assignment);
+    if (kind !== null) {
+      const edits = remove([...comma, ...assignment.tokens]);
+      rewrites.push({ kind, detail: `SET ${assignment.name.toLowerCase()}`, edits });
+      continue;
+    }
+    const previous = isEmpty ? rewrites.pop() : undefined;
+    if (previous) rewrites.push({ ...previous, edits: [...previous.edits, ...remove(comma)] });
+    isEmpty = false;
+    if (assignment.name === 'SQL_MODE')
+      rewrites.push(...assignment.value.flatMap((it) => removeModes(it, statement.dialect)));
+  }
+  return { rewrites, isEmpty };
+}
+
+function removeModes(token: Token, dialect: Dialect): Rewrite[] {
+  if (token.kind === 'symbol') return [];
+  const modes = unquote(token, dialect).toUpperCase().split(',');
+  const obsolete = modes.filter((mode) => OBSOLETE_MODES.has(mode));
+  if (obsolete.length === 0 || !modes.every((mode) => /^\w*$/.test(mode))) return [];
+  const kept = modes.filter((mode) => !OBSOLETE_MODES.has(mode));
+  const edits = [replace(token, `'${kept.join(',')}'`)];
+  return [{ kind: 'sqlMode', detail: obsolete.join(', '), edits }];
+}
+
+/** The values of the session that affect parsing. */
+export interface SessionValues {
+  readonly sqlMode: string;
+  readonly charset: string;
+}
+
+/** Follows `sql_mode` and `character_set_client`, also through the variables that save them. */
+export class SessionSettings {
+  readonly #values = new Map<string, string | undefined>();
+  readonly #defaults: ReadonlyMap<string, string>;
+  #dialect: Dialect;
+
+  constructor(initial: SessionValues, serverVersion: number) {
+    this.#dialect = { backslashEscapes: true, ansiQuotes: false, charset: '', serverVersion };
+    this.#defaults = new Map([
+      ['SQL_MODE', initial.sqlMode],
+      ['CHARACTER_SET_CLIENT', initial.charset],
+    ]);
+    this.correct(initial);
+  }
+
+  get dialect(): Dialect {
+    return this.#dialect;
+  }
+
+  /** True after an assignment that only the server can evaluate. Call `correct` then. */
+  get isUncertain(): boolean {
+    return [...this.#defaults.keys()].some((name) => this.#values.get(name) === undefined);
+  }
+
+  correct({ sqlMode, charset }: SessionValues): void {
+    this.#values.set('SQL_MODE', sqlMode).set('CHARACTER_SET_CLIENT', charset);
+    this.#update();
+  }
+
+  apply(statement: Statement): void {
+    // The server evaluates every value before it assigns any.
+    const evaluated = assignmentsOf(statement)
+      .filter((assignment) => !assignment.isGlobal)
+      .map((it) => [it.name, this.#evaluate(it, statement.dialect)] as const);
+    for (const [name, value] of evaluated) this.#values.set(name, value);
+    this.#update();
+  }
+
+  #evaluate({ name, value }: Assignment, dialect: Dialect): string | undefined {
+    const [first] = value;
+    if (first === undefined) return undefined;
+    if (first.key === 'DEFAULT') return this.#defaults.get(name);
+    if (value.length === 1)
+      return /^\d/.test(first.key) || first.text.length > 1024
+        ? undefined
+        : unquote(first, dialect);
+    const isVariable = /^@(@((SESSION|LOCAL)\.)?)?\w+$/.test(value.map((it) => it.key).join(''));
+    return isVariable ? this.#values.get(variableName(value)) : undefined;
+  }
+
+  #update(): void {
+    const mode = this.#values.get('SQL_MODE');
+    const known = this.#dialect;
+    this.#dialect = {
+      serverVersion: known.serverVersion,
+      charset: this.#values.get('CHARACTER_SET_CLIENT')?.toLowerCase() ?? known.charset,
+      backslashEscapes:
+        mode === undefined ? known.backslashEscapes : !/NO_BACKSLASH_ESCAPES/i.test(mode),
+      ansiQuotes: mode === undefined ? known.ansiQuotes : /\bANSI(_QUOTES)?\b/i.test(mode),
+    };
+  }
+}

@@ -1,0 +1,28 @@
+/** Names in SQL and in messages. */
+
+const SYSTEM_SCHEMAS = ['mysql', 'sys', 'information_schema', 'performance_schema', 'radondb'];
+
+/** The server's own schemas and the operator's. They are neither dumped nor imported. */
+export function isSystemSchema(name: string): boolean {
+  return SYSTEM_SCHEMAS.includes(name) || name.toLowerCase() === 'information_schema';
+}
+
+/** `a`.`b` */
+export function quoteName(...parts: string[]): string {
+  return parts.map((part) => `\`${part.replaceAll('`', '``')}\``).join('.');
+}
+
+/** A string literal that means the same in every SQL mode and character set. */
+export function textLiteral(text: string): string {
+  return `_utf8mb4 X'${Buffer.from(text).toString('hex')}'`;
+}
+
+/** Text as a byte string in UTF-8. */
+export function toBytes(text: string): string {
+  return Buffer.from(text).toString('latin1');
+}
+
+/** Text from a dump or a server, without the control characters that a terminal would obey. */
+export function printable(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, ' ');
+}

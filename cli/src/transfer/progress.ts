@@ -1,0 +1,39 @@
+/** Progress of a long transfer, on standard error. */
+import type { Terminal } from '../terminal.ts';
+import { printable } from './names.ts';
+
+const REDRAW_MS = 500;
+const LOG_LINE_MS = 5000;
+
+/** One line that is redrawn on a terminal, or a new line every few seconds in a log. */
+export async function withProgress<T>(
+  terminal: Terminal,
+  describe: () => string,
+  work: () => Promise<T>,
+): Promise<T> {
+  const redraws = process.stderr.isTTY === true;
+  const startedMs = performance.now();
+  const show = (): void => {
+    const line = printable(
+      `[${Math.round((performance.now() - startedMs) / 1000)} s] ${describe()}`,
+    );
+    const width = (process.stderr.columns || 80) - 1;
+    terminal.err(redraws ? `\r${line.slice(0, width)}\x1b[K` : `${line}\n`);
+  };
+  const timer = setInterval(show, redraws ? REDRAW_MS : LOG_LINE_MS);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+    if (redraws) terminal.err('\r\x1b[K');
+  }
+}
+
+export function megabytes(bytes: number): string {
+  return `${(bytes / 1e6).toFixed(1)} MB`;
+}
+
+/** `1 table`, `1,200 rows` */
+export function count(amount: number, noun: string): string {
+  return `${amount.toLocaleString('en-US')} ${noun}${amount === 1 ? '' : 's'}`;
+}

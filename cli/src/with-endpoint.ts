@@ -1,0 +1,60 @@
+/** Reaches a cluster's primary or replicas as the application account, locally or in Kubernetes. */
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import type { Login } from '@radondb/box';
+import { type Context, layoutOf } from './context.ts';
+import { NotDoneError } from './exit-codes.ts';
+import { getCluster } from './kube/clusters.ts';
+import type { KubeAccess } from './kube/connect.ts';
+import { assertForwarded, type ForwardTarget, forwardPort } from './kube/forward.ts';
+import { isKube, type KubeOptions } from './kube/kube-options.ts';
+import { kubeLogin } from './kube/login.ts';
+import { withAccess } from './kube/with-access.ts';
+import { readLogin } from './login.ts';
+
+type Endpoint = 'primary' | 'replicas';
+
+/** In Kubernetes, the login leads through the API server to a member's proxy while `work` runs. */
+export async function withEndpoint(
+  context: Context,
+  options: KubeOptions,
+  { name, endpoint }: { readonly name: string; readonly endpoint: Endpoint },
+  work: (login: Login) => Promise<void>,
+): Promise<void> {
+  if (!isKube(context, options))
+    return await work(await readLogin(layoutOf(context, options), name, endpoint));
+  await withAccess(context, options, async (access) => {
+    const target = await proxyOf(access, name, endpoint);
+    const login = await kubeLogin(access, name, endpoint);
+    const forwarding = await forwardPort(access, target);
+    try {
+      await work({ ...login, host: forwarding.host, port: forwarding.port });
+    } catch (error) {
+      // A client only knows that its connection was lost.
+      assertForwarded(forwarding);
+      throw error;
+    } finally {
+      await forwarding.close();
+    }
+  });
+}
+
+async function proxyOf(
+  access: KubeAccess,
+  name: string,
+  endpoint: Endpoint,
+): Promise<ForwardTarget> {
+  const { status } = await getCluster(access, name);
+  const able = (status?.members ?? []).filter(
+    ({ state }) => state === 'primary' || state === 'following',
+  );
+  const pod =
+    endpoint === 'primary' ? status?.primary : able.find(({ role }) => role === 'replica')?.name;
+  if (pod === undefined)
+    throw new NotDoneError(
+      `${name} has no ${endpoint === 'primary' ? 'primary that accepts writes' : 'readable replica'}: see ${access.command} status ${name}${access.place}`,
+    );
+  return {
+    pod,
+    port: endpoint === 'primary' ? MEMBER_PORTS.primaryProxy : MEMBER_PORTS.replicasProxy,
+  };
+}
