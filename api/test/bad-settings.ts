@@ -8,7 +8,6 @@ export const BAD_SETTINGS: readonly BadCluster[] = [
   ['a value that is a list', config({ sql_mode: ['ANSI'] }), at('sql_mode')],
   ['a value that is null', config({ sql_mode: null }), at('sql_mode')],
   ['sync_binlog', config({ sync_binlog: 0 }), at('sync_binlog')],
-  ['sync_binlog even at our value', config({ sync_binlog: 1 }), at('sync_binlog')],
   ['sync_binlog with a dash', config({ 'sync-binlog': '0' }), at('sync-binlog')],
   ['sync_binlog in capitals', config({ SYNC_BINLOG: '0' }), at('SYNC_BINLOG')],
   ['sync_binlog, loose', config({ loose_sync_binlog: '0' }), at('loose_sync_binlog')],
@@ -124,7 +123,7 @@ export const BAD_SETTINGS: readonly BadCluster[] = [
   [
     'network',
     config({
-      port: 3306,
+      port: 3307,
       bind_address: '*',
       admin_address: '::',
       skip_networking: 1,
@@ -271,7 +270,7 @@ export const BAD_SETTINGS: readonly BadCluster[] = [
   ['an empty number', config({ max_connections: '' }), at('max_connections')],
   [
     'two spellings of one setting',
-    config({ max_connections: 1, 'max-connections': 2 }),
+    config({ max_connections: 100, 'max-connections': 200 }),
     at('max-connections'),
   ],
   [

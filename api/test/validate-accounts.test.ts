@@ -35,8 +35,6 @@ describe('an account', () => {
       findings(grants({ privileges: [privilege], schema: '*' })).join();
     assert.match(tell('SELCT'), /did you mean SELECT\?/);
     assert.match(tell('GRANT OPTION'), /withGrantOption: true/);
-    assert.match(tell('ALL PRIVILEGES'), /write ALL$/);
-    assert.match(tell('USAGE'), /grants nothing/);
     assert.match(tell('XYZZY'), /remove it/);
   });
 

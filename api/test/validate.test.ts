@@ -45,7 +45,8 @@ describe('the messages', () => {
   it('say why a setting is not allowed', () => {
     assert.deepEqual(only(config({ 'sync-binlog': 0 })), {
       reason: 'FieldValueForbidden',
-      message: 'is set by the operator, because an acknowledged write could be lost: remove it',
+      message:
+        'is set by the operator, because an acknowledged write could be lost: remove it, or write sync_binlog: "1"',
     });
   });
 

@@ -97,7 +97,7 @@ spec:
                 - clusterRef
               description: Desired state of the schema.
               x-kubernetes-validations:
-                - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')"
+                - rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_') || self.characterSet.startsWith('utf8') && self.characterSet != 'utf8mb4' && self.collation.matches('^utf8(mb3)?_')"
                   message: "must be a collation of the character set: its name begins with it"
                   reason: FieldValueInvalid
                   fieldPath: .collation
@@ -143,6 +143,7 @@ spec:
                   enum:
                     - utf8mb4
                     - utf8mb3
+                    - utf8
                     - ascii
                     - binary
                     - latin1

@@ -170,15 +170,15 @@ spec:
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: .columns
-                      - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name in ['SELECT', 'EXECUTE', 'SHOW VIEW', 'ALL'])
+                      - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name.lowerAscii() in ['select', 'execute', 'show view', 'all', 'all privileges', 'usage'])
                         message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
                         fieldPath: .privileges
-                      - rule: self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name in ['SELECT', 'ALL'])
+                      - rule: self.schema.lowerAscii() != 'performance_schema' || self.privileges.all(name, name.lowerAscii() in ['select', 'all', 'all privileges', 'usage'])
                         message: must be among SELECT on the system schema performance_schema
                         reason: FieldValueForbidden
                         fieldPath: .privileges
-                      - rule: "!has(self.columns) || self.privileges.all(name, name in ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES', 'ALL'])"
+                      - rule: "!has(self.columns) || self.privileges.all(name, name.lowerAscii() in ['select', 'insert', 'update', 'references', 'all', 'all privileges', 'usage'])"
                         message: must be among SELECT, INSERT, UPDATE, REFERENCES for columns
                         reason: FieldValueInvalid
                         fieldPath: .privileges
@@ -188,31 +188,31 @@ spec:
                         minItems: 1
                         maxItems: 64
                         x-kubernetes-list-type: set
-                        description: Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected.
+                        description: Privileges to grant, such as SELECT or CREATE VIEW. Case does not matter. ALL or ALL PRIVILEGES means all schema-level privileges, and USAGE means none. Privileges that could endanger acknowledged writes are rejected.
                         items:
                           type: string
                           minLength: 1
                           maxLength: 32
                           x-kubernetes-validations:
-                            - rule: self.matches("^[A-Z]+([ _][A-Z]+)*$")
-                              message: must be a privilege in capitals, as SELECT or SHOW VIEW
+                            - rule: self.matches("^[A-Za-z]+([ _][A-Za-z]+)*$")
+                              message: must be one privilege, such as SELECT or SHOW VIEW
                               reason: FieldValueInvalid
-                            - rule: "!(self in ['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN', 'PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN', 'BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN', 'TRANSACTION_GTID_TAG'])"
+                            - rule: "!(self.lowerAscii() in ['super', 'connection_admin', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self in ['RELOAD'])"
+                            - rule: "!(self.lowerAscii() in ['reload'])"
                               message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self in ['BACKUP_ADMIN'])"
+                            - rule: "!(self.lowerAscii() in ['backup_admin'])"
                               message: "is never granted, because it lets another server clone all data, including accounts and password hashes: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self in ['REPLICATION SLAVE', 'REPLICATION_SLAVE_ADMIN', 'REPLICATION_APPLIER', 'GROUP_REPLICATION_ADMIN', 'GROUP_REPLICATION_STREAM'])"
+                            - rule: "!(self.lowerAscii() in ['replication slave', 'replication_slave_admin', 'replication_applier', 'group_replication_admin', 'group_replication_stream'])"
                               message: "is never granted, because it lets an account acknowledge or replay transactions as if it were a member: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self in ['CREATE USER', 'CREATE ROLE', 'DROP ROLE', 'ROLE_ADMIN', 'SYSTEM_USER', 'PROXY', 'SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER', 'AUTHENTICATION_POLICY_ADMIN', 'PASSWORDLESS_USER_ADMIN', 'FLUSH_PRIVILEGES'])"
+                            - rule: "!(self.lowerAscii() in ['create user', 'create role', 'drop role', 'role_admin', 'system_user', 'proxy', 'set_any_definer', 'allow_nonexistent_definer', 'authentication_policy_admin', 'passwordless_user_admin', 'flush_privileges'])"
                               message: "is never granted, because it gives access to other accounts, including those of the operator: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self in ['FILE', 'CREATE TABLESPACE', 'ENCRYPTION_KEY_ADMIN', 'TABLE_ENCRYPTION_ADMIN', 'INNODB_REDO_LOG_ARCHIVE', 'INNODB_REDO_LOG_ENABLE', 'RESOURCE_GROUP_ADMIN', 'SENSITIVE_VARIABLES_OBSERVER', 'AUDIT_ADMIN', 'AUDIT_ABORT_EXEMPT', 'FIREWALL_EXEMPT', 'TELEMETRY_LOG_ADMIN'])"
+                            - rule: "!(self.lowerAscii() in ['file', 'create tablespace', 'encryption_key_admin', 'table_encryption_admin', 'innodb_redo_log_archive', 'innodb_redo_log_enable', 'resource_group_admin', 'sensitive_variables_observer', 'audit_admin', 'audit_abort_exempt', 'firewall_exempt', 'telemetry_log_admin'])"
                               message: "is never granted, because it gives access to the server process and its files: remove it"
                               reason: FieldValueForbidden
                       schema:

@@ -38,7 +38,7 @@ describe('/validate', () => {
       reason: 'Invalid',
       message:
         'MysqlCluster.radondb.com "demo" is invalid: [spec.ha.durability: must be one of "standard", "strict", not "none", ' +
-        'spec.mysql.config.sync_binlog: is set by the operator, because an acknowledged write could be lost: remove it]',
+        'spec.mysql.config.sync_binlog: is set by the operator, because an acknowledged write could be lost: remove it, or write sync_binlog: "1"]',
       details: {
         name: 'demo',
         group: 'radondb.com',
@@ -53,7 +53,7 @@ describe('/validate', () => {
             field: 'spec.mysql.config.sync_binlog',
             reason: 'FieldValueForbidden',
             message:
-              'is set by the operator, because an acknowledged write could be lost: remove it',
+              'is set by the operator, because an acknowledged write could be lost: remove it, or write sync_binlog: "1"',
           },
         ],
       },

@@ -36,11 +36,7 @@ export const PRIVILEGE_COLUMNS: Readonly<Record<string, string>> = {
   'DROP ROLE': 'Drop_role_priv',
 };
 
-/** `select` and ` Show  view ` in MySQL's spelling. */
-export function privilegeName(text: string): string {
-  const name = text.trim().toUpperCase().replaceAll(/\s+/gu, ' ');
-  return name === 'ALL PRIVILEGES' ? 'ALL' : name;
-}
+export { privilegeName } from '@radondb/api/v1/privileges';
 
 /** Dynamic privileges are kept in a table of their own, each with a grant option of its own. */
 export function isDynamic(privilege: string): boolean {

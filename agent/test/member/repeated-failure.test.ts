@@ -11,7 +11,7 @@ for (const [verb, error, hasData] of [
     const { promise: released, resolve: release } = Promise.withResolvers();
     t.after(() => release());
     let attempts = 0;
-    const { member, rests } = await aMember(t, {
+    const { member } = await aMember(t, {
       server: (server) => {
         server.hasDataNow = hasData;
         server.make(verb, async () => {
@@ -26,5 +26,5 @@ for (const [verb, error, hasData] of [
     release();
     assert.equal(state, 'failed');
     assert.ok(why.includes(error.message), why);
-    await rests('following');
+    await eventually('the member recovers', () => member.state !== 'failed');
   });

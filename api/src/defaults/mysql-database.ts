@@ -1,3 +1,4 @@
+import { canonicalCharsetName } from '../v1/character-sets.ts';
 import type { MysqlDatabase, MysqlDatabaseSpec } from '../v1/mysql-database.ts';
 
 /** A schema's spec in which nothing is absent but the collation: then it is the character set's own. */
@@ -13,7 +14,7 @@ export interface CompleteMysqlDatabase extends Omit<MysqlDatabase, 'spec'> {
   readonly spec: CompleteMysqlDatabaseSpec;
 }
 
-/** Fills in what is absent and changes nothing that is given: applied twice it gives the same. */
+/** Fills in what is absent and spells names as MySQL does. Applied twice it gives the same. */
 export function applyDatabaseDefaults(database: MysqlDatabase): CompleteMysqlDatabase {
   const { metadata, spec } = database;
   return {
@@ -22,7 +23,8 @@ export function applyDatabaseDefaults(database: MysqlDatabase): CompleteMysqlDat
       ...spec,
       clusterRef: { namespace: metadata.namespace ?? 'default', ...spec.clusterRef },
       name: spec.name ?? metadata.name,
-      characterSet: spec.characterSet ?? 'utf8mb4',
+      characterSet: spec.characterSet === 'utf8' ? 'utf8mb3' : (spec.characterSet ?? 'utf8mb4'),
+      ...(spec.collation !== undefined && { collation: canonicalCharsetName(spec.collation) }),
       reclaimPolicy: spec.reclaimPolicy ?? 'Retain',
     },
   };

@@ -1,4 +1,5 @@
 import type { Grant, MysqlUser, MysqlUserSpec } from '../v1/mysql-user.ts';
+import { privilegeName, USAGE } from '../v1/privileges.ts';
 
 /** An account's spec in which nothing is absent. */
 export interface CompleteMysqlUserSpec {
@@ -30,7 +31,7 @@ const NO_LIMITS = {
   maxUserConnections: 0,
 };
 
-/** Fills in what is absent and changes nothing that is given: applied twice it gives the same. */
+/** Fills in what is absent and spells privileges as MySQL does. Applied twice it gives the same. */
 export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
   const { metadata, spec } = user;
   const namesCertificate = spec.tls?.issuer !== undefined || spec.tls?.subject !== undefined;
@@ -40,7 +41,7 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
       clusterRef: { namespace: metadata.namespace ?? 'default', ...spec.clusterRef },
       user: spec.user ?? metadata.name,
       hosts: spec.hosts ?? ['%'],
-      grants: spec.grants ?? [],
+      grants: (spec.grants ?? []).flatMap(effectiveGrant),
       tls: { require: namesCertificate ? 'x509' : 'none', ...spec.tls },
       limits: { ...NO_LIMITS, ...spec.limits },
       passwordSecretRef: { key: 'password', ...spec.passwordSecretRef },
@@ -48,4 +49,9 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
       reclaimPolicy: spec.reclaimPolicy ?? 'Delete',
     },
   };
+}
+
+function effectiveGrant(grant: Grant): readonly Grant[] {
+  const privileges = [...new Set(grant.privileges.map(privilegeName))].filter((it) => it !== USAGE);
+  return privileges.length === 0 ? [] : [{ ...grant, privileges }];
 }

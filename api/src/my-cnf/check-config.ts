@@ -4,6 +4,7 @@ import type { ConfigValue } from '../v1/values.ts';
 import { unsafeValue } from './forbidden-values.ts';
 import { whyForbidden } from './forbidden-variables.ts';
 import { GONE_IN_9, KNOWN_VARIABLES, NEW_IN_9 } from './known-variables.ts';
+import { isOperatorValue, OPERATOR_VALUES } from './operator-values.ts';
 import { readVariableName, type VariableName } from './variable-name.ts';
 import { configText, textProblem, typeProblem } from './variable-value.ts';
 
@@ -45,6 +46,7 @@ export function checkConfig(
     }
     seen.set(name.modern, written);
     const mayGuess = problems.length < MAXIMUM_GUESSES;
+    if (isOperatorValue(written, value)) continue;
     const found =
       checkName(name, written, { version, mayGuess }) ??
       checkValue(name, written, configText(value));
@@ -72,11 +74,7 @@ function checkName(
   }
   const why = whyForbidden(name.modern) ?? whyForbidden(name.name);
   if (why !== undefined) {
-    return problem(
-      written,
-      'FieldValueForbidden',
-      `is set by the operator, because ${why}: remove it`,
-    );
+    return problem(written, 'FieldValueForbidden', forbiddenMessage(name, why));
   }
   const isOfOtherVersion =
     context.version === '8.4' ? NEW_IN_9.has(name.base) : GONE_IN_9.has(name.base);
@@ -88,6 +86,15 @@ function checkName(
     'FieldValueForbidden',
     `uses the prefix "${prefix}": write ${name.base} and its value instead`,
   );
+}
+
+function forbiddenMessage({ modern }: VariableName, why: string): string {
+  if (modern === 'require_secure_transport') {
+    return 'cannot be turned on yet: remove it. To require TLS for one account, set spec.tls.require: ssl in its MysqlUser';
+  }
+  const own = OPERATOR_VALUES.get(modern);
+  const advice = own === undefined ? 'remove it' : `remove it, or write ${modern}: "${own}"`;
+  return `is set by the operator, because ${why}: ${advice}`;
 }
 
 function checkValue(name: VariableName, written: string, text: string): FieldProblem | undefined {

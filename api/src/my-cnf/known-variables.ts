@@ -231,7 +231,23 @@ const TEXTS = `
 /** Known to 9.7 and not to 8.4: mysqld 8.4 would not start with them. */
 export const NEW_IN_9: ReadonlySet<string> = new Set([
   'activate_mandatory_roles',
+  'caching_sha2_password_enforce_storage_format',
+  'caching_sha2_password_proxy_users',
+  'caching_sha2_password_storage_format',
+  'connection_memory_status_limit',
   'container_aware',
+  'enable_cascade_triggers',
+  'enable_secondary_engine_statistics',
+  'external_table_secondary_storage_engine',
+  'external_table_storage_engine',
+  'global_connection_memory_status_limit',
+  'innodb_native_foreign_keys',
+  'performance_schema_logger',
+  'performance_schema_max_logger_classes',
+  'performance_schema_meter',
+  'replica_allow_higher_version_source',
+  'server_memory',
+  'table_open_cache_triggers',
 ]);
 
 /** Known to 8.4 and not to 9.7: mysqld 9.7 would not start with them. */

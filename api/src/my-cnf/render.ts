@@ -3,6 +3,7 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import type { ConfigValue } from '../v1/values.ts';
 import { checkConfig } from './check-config.ts';
 import { planMemory } from './memory.ts';
+import { withoutOperatorValues } from './operator-values.ts';
 import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
 
@@ -227,7 +228,7 @@ function ownWorkers(config: Readonly<Record<string, ConfigValue>>): number | nul
 }
 
 function userSection({ spec }: MyCnfInput): string[] {
-  const entries = Object.entries(spec.mysql.config);
+  const entries = Object.entries(withoutOperatorValues(spec.mysql.config));
   if (entries.length === 0) return [];
   const lines = entries
     .map(([written, value]) => `${renderedName(written)} = ${configText(value)}`)

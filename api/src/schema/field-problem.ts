@@ -104,7 +104,7 @@ function describe(error: ErrorObject, root: unknown): FieldProblem {
       return {
         field,
         reason: 'FieldValueTypeInvalid',
-        message: `must be ${typeWords(error.params['type'])}, not ${show(value)}`,
+        message: `must be ${typeWords(error.params['type'])}, not ${show(value)}${quotingHint(error, value)}`,
       };
     case 'uniqueItems':
       return {
@@ -123,6 +123,15 @@ function describe(error: ErrorObject, root: unknown): FieldProblem {
         message: `${descriptionOf(error) ?? error.message ?? error.keyword}, not ${show(value)}`,
       };
   }
+}
+
+/** YAML reads `0.5` as a number and `true` as a boolean, also where only a text is possible. */
+function quotingHint(error: ErrorObject, value: unknown): string {
+  if (typeof value !== 'number' && typeof value !== 'boolean') return '';
+  const pattern: unknown = error.parentSchema?.['pattern'];
+  const fits = typeof pattern !== 'string' || new RegExp(pattern).test(String(value));
+  const takesText = [error.params['type']].flat().includes('string');
+  return takesText && fits ? `: quote it, as in "${value}"` : '';
 }
 
 function unknownField(error: ErrorObject, segments: readonly string[]): FieldProblem {
@@ -147,7 +156,9 @@ function notAllowed(error: ErrorObject, field: string, value: unknown): FieldPro
   }
   const names = allowed.filter((item) => typeof item === 'string');
   const guess = typeof value === 'string' ? nearest(value, names) : undefined;
-  const hint = guess === undefined ? '' : `; did you mean ${show(guess)}?`;
+  const isUnquoted = typeof value === 'number' && names.includes(String(value));
+  const meant = guess === undefined ? '' : `; did you mean ${show(guess)}?`;
+  const hint = isUnquoted ? `: quote it, as in "${value}"` : meant;
   return {
     field,
     reason: 'FieldValueNotSupported',

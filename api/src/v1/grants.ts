@@ -1,10 +1,17 @@
 import { type Static, Type } from 'typebox';
 import { IDENTIFIER_LENGTH, IDENTIFIER_PATTERN, identifierMessage } from './identifiers.ts';
-import { COLUMN_PRIVILEGES, FORBIDDEN_PRIVILEGES, SYSTEM_SCHEMA_PRIVILEGES } from './privileges.ts';
+import {
+  COLUMN_PRIVILEGES,
+  FORBIDDEN_PRIVILEGES,
+  SYSTEM_SCHEMA_PRIVILEGES,
+  USAGE,
+} from './privileges.ts';
 import { type CelRule, closed, listAtomic, listSet, rules } from './structural.ts';
 
 const quoted = (names: Iterable<string>): string =>
-  [...names].map((name) => `'${name}'`).join(', ');
+  [...names].map((name) => `'${name.toLowerCase()}'`).join(', ');
+
+const ALL_OR_NOTHING = ['ALL', 'ALL PRIVILEGES', USAGE];
 
 const SYSTEM_SCHEMAS = [...SYSTEM_SCHEMA_PRIVILEGES];
 const CLOSED_SCHEMAS = SYSTEM_SCHEMAS.filter(([, may]) => may.length === 0).map(([name]) => name);
@@ -14,7 +21,7 @@ const READABLE_SCHEMAS = SYSTEM_SCHEMAS.filter(([, may]) => may.length > 0);
 const NEVER_GRANTED: readonly CelRule[] = [...new Set(FORBIDDEN_PRIVILEGES.values())].map((why) => {
   const names = [...FORBIDDEN_PRIVILEGES].flatMap(([name, its]) => (its === why ? [name] : []));
   return {
-    rule: `!(self in [${quoted(names)}])`,
+    rule: `!(self.lowerAscii() in [${quoted(names)}])`,
     message: `is never granted, because it ${why}: remove it`,
     reason: 'FieldValueForbidden',
   };
@@ -26,8 +33,8 @@ const grantSchema = Type.Object(
       Type.String({
         minLength: 1,
         maxLength: 32,
-        pattern: '^[A-Z]+([ _][A-Z]+)*$',
-        'x-radondb-message': 'must be a privilege in capitals, as SELECT or SHOW VIEW',
+        pattern: '^[A-Za-z]+([ _][A-Za-z]+)*$',
+        'x-radondb-message': 'must be one privilege, such as SELECT or SHOW VIEW',
         ...rules(...NEVER_GRANTED),
       }),
       {
@@ -35,7 +42,7 @@ const grantSchema = Type.Object(
         maxItems: 64,
         ...listSet,
         description:
-          'Privileges to grant, such as SELECT or CREATE VIEW. ALL means all schema-level privileges. Privileges that could endanger acknowledged writes are rejected.',
+          'Privileges to grant, such as SELECT or CREATE VIEW. Case does not matter. ALL or ALL PRIVILEGES means all schema-level privileges, and USAGE means none. Privileges that could endanger acknowledged writes are rejected.',
       },
     ),
     schema: Type.String({
@@ -100,13 +107,13 @@ const grantSchema = Type.Object(
         fieldPath: '.columns',
       },
       ...READABLE_SCHEMAS.map(([name, may]) => ({
-        rule: `self.schema.lowerAscii() != '${name}' || self.privileges.all(name, name in [${quoted([...may, 'ALL'])}])`,
+        rule: `self.schema.lowerAscii() != '${name}' || self.privileges.all(name, name.lowerAscii() in [${quoted([...may, ...ALL_OR_NOTHING])}])`,
         message: `must be among ${may.join(', ')} on the system schema ${name}`,
         reason: 'FieldValueForbidden' as const,
         fieldPath: '.privileges',
       })),
       {
-        rule: `!has(self.columns) || self.privileges.all(name, name in [${quoted([...COLUMN_PRIVILEGES, 'ALL'])}])`,
+        rule: `!has(self.columns) || self.privileges.all(name, name.lowerAscii() in [${quoted([...COLUMN_PRIVILEGES, ...ALL_OR_NOTHING])}])`,
         message: `must be among ${COLUMN_PRIVILEGES.join(', ')} for columns`,
         reason: 'FieldValueInvalid',
         fieldPath: '.privileges',

@@ -57,7 +57,7 @@ const mysqlDatabaseSpecSchema = Type.Object(
     ...closed,
     description: 'Desired state of the schema.',
     ...rules({
-      rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_')",
+      rule: "!has(self.collation) || !has(self.characterSet) || self.collation == self.characterSet || self.collation.startsWith(self.characterSet + '_') || self.characterSet.startsWith('utf8') && self.characterSet != 'utf8mb4' && self.collation.matches('^utf8(mb3)?_')",
       message: 'must be a collation of the character set: its name begins with it',
       reason: 'FieldValueInvalid',
       fieldPath: '.collation',

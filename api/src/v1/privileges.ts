@@ -32,6 +32,15 @@ export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = 
   ['performance_schema', ['SELECT']],
 ]);
 
+/** Grants nothing; MySQL accepts it anywhere. */
+export const USAGE = 'USAGE';
+
+/** `select`, ` Show  view ` and `ALL PRIVILEGES` in the spelling of the lists above. */
+export function privilegeName(text: string): string {
+  const name = text.trim().toUpperCase().replaceAll(/\s+/gu, ' ');
+  return name === 'ALL PRIVILEGES' ? 'ALL' : name;
+}
+
 const PASSES_FENCE = 'lets an account write to a fenced or read-only server';
 const REPLICATES = 'lets an account acknowledge or replay transactions as if it were a member';
 const BECOMES_ANYBODY = 'gives access to other accounts, including those of the operator';

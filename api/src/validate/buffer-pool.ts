@@ -1,8 +1,10 @@
+import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
+import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { fits } from '../my-cnf/memory.ts';
 import { readVariableName } from '../my-cnf/variable-name.ts';
 import { configText, wholeNumber } from '../my-cnf/variable-value.ts';
-import { parseQuantity } from '../quantity.ts';
-import { fieldPath } from '../schema/field-problem.ts';
+import { NANO, parseQuantity } from '../quantity.ts';
+import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import type { WarningRule } from './rule.ts';
 
 /** The pool fills up while the server works: the kernel kills mysqld hours after the change. */
@@ -20,6 +22,24 @@ export const warnOfBufferPool: WarningRule = ({ spec: { mysql, readers } }) =>
           message: `leaves too little memory for the rest of mysqld within ${part}.resources.limits.memory (${limit}), so it would be OOM-killed: remove the setting to use a size that fits`,
         })),
     );
+
+/** A new pool size that cannot fit at all. */
+export function checkBufferPool(
+  { spec: { mysql } }: CompleteMysqlCluster,
+  settingsInUse: Config,
+): readonly FieldProblem[] {
+  const limit = mysql.resources.limits.memory;
+  if (limit === undefined) return [];
+  return Object.entries(mysql.config)
+    .filter(([written]) => readVariableName(written).modern === 'innodb_buffer_pool_size')
+    .filter(([written, value]) => settingsInUse[written] !== value)
+    .filter(([, value]) => (wholeNumber(configText(value)) ?? 0n) * NANO >= parseQuantity(limit))
+    .map(([written]) => ({
+      field: fieldPath(['spec', 'mysql', 'config', written]),
+      reason: 'FieldValueInvalid',
+      message: `must be less than the memory limit (${limit}): remove it to get a size that fits`,
+    }));
+}
 
 function takesTooMuch(pool: string, limit: string | number): boolean {
   const bytes = wholeNumber(pool);

@@ -1,4 +1,6 @@
 import { checkConfig } from '../my-cnf/check-config.ts';
+import type { Config } from '../my-cnf/dynamic-variables.ts';
+import { checkWorkable } from '../my-cnf/unworkable-values.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type ConfigValue, MYSQL_VERSIONS } from '../v1/values.ts';
 
@@ -6,7 +8,7 @@ import { type ConfigValue, MYSQL_VERSIONS } from '../v1/values.ts';
  * The settings of a value that may be anything: a person who has misspelt a field elsewhere wants to
  * hear about a forbidden setting in the same answer. What is no setting at all is the schema's job.
  */
-export function checkConfigOf(value: unknown): readonly FieldProblem[] {
+export function checkConfigOf(value: unknown, before?: Config): readonly FieldProblem[] {
   const mysql = fieldOf(fieldOf(value, 'spec'), 'mysql');
   const config = fieldOf(mysql, 'config');
   if (typeof config !== 'object' || config === null || Array.isArray(config)) return [];
@@ -15,7 +17,12 @@ export function checkConfigOf(value: unknown): readonly FieldProblem[] {
   );
   const wanted = fieldOf(mysql, 'version');
   const version = MYSQL_VERSIONS.find((known) => known === wanted) ?? MYSQL_VERSIONS[0];
-  return checkConfig(Object.fromEntries(entries), version);
+  const settings = Object.fromEntries(entries);
+  const problems = checkConfig(settings, version);
+  const unworkable = checkWorkable(settings, before).filter(({ field }) =>
+    problems.every((problem) => problem.field !== field),
+  );
+  return [...problems, ...unworkable];
 }
 
 function fieldOf(value: unknown, name: string): unknown {

@@ -5,9 +5,11 @@ import {
   COLUMN_PRIVILEGES,
   FORBIDDEN_PRIVILEGES,
   GLOBAL_PRIVILEGES,
+  privilegeName,
   SCHEMA_PRIVILEGES,
   SYSTEM_SCHEMA_PRIVILEGES,
   TABLE_PRIVILEGES,
+  USAGE,
 } from '../v1/privileges.ts';
 import type { UserRule } from './rule.ts';
 
@@ -22,15 +24,17 @@ function checkGrant(grant: Grant, field: string): readonly FieldProblem[] {
   const target = checkTarget(grant, field);
   if (target.length > 0) return target;
   const { what, allowed } = placeOf(grant);
-  return grant.privileges.flatMap((privilege, index): readonly FieldProblem[] => {
-    if (privilege === 'ALL' || allowed.includes(privilege)) return [];
-    return [
-      {
-        field: `${field}.privileges[${index}]`,
-        ...(forbidden(privilege) ?? unknown(privilege) ?? misplaced(privilege, what, allowed)),
-      },
-    ];
-  });
+  return grant.privileges
+    .map(privilegeName)
+    .flatMap((privilege, index): readonly FieldProblem[] => {
+      if (privilege === 'ALL' || privilege === USAGE || allowed.includes(privilege)) return [];
+      return [
+        {
+          field: `${field}.privileges[${index}]`,
+          ...(forbidden(privilege) ?? unknown(privilege) ?? misplaced(privilege, what, allowed)),
+        },
+      ];
+    });
 }
 
 type Complaint = Pick<FieldProblem, 'reason' | 'message'>;
@@ -48,15 +52,6 @@ function unknown(privilege: string): Complaint | undefined {
   if (KNOWN.includes(privilege)) return undefined;
   if (privilege === 'GRANT OPTION') {
     return { reason: 'FieldValueForbidden', message: 'write withGrantOption: true instead' };
-  }
-  if (privilege === 'ALL PRIVILEGES') {
-    return { reason: 'FieldValueNotSupported', message: 'write ALL' };
-  }
-  if (privilege === 'USAGE') {
-    return {
-      reason: 'FieldValueNotSupported',
-      message: 'USAGE grants nothing: remove it; every account may log in',
-    };
   }
   const guess = nearest(privilege, KNOWN);
   const advice = guess === undefined ? 'remove it' : `did you mean ${guess}?`;

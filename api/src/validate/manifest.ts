@@ -2,6 +2,7 @@ import { KINDS } from '../crd/kinds.ts';
 import { isRecord } from '../record.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '../v1/mysql-cluster.ts';
+import { asWritten } from './as-written.ts';
 import { checkLocal, warnOfIgnored } from './local.ts';
 import { validateMysqlCluster } from './mysql-cluster.ts';
 import type { FieldWarning } from './rule.ts';
@@ -36,7 +37,7 @@ export function parseManifest(documents: readonly unknown[]): Manifest {
       problems.push(...foreign.map((item) => ({ ...item, ...place })));
       continue;
     }
-    const result = validateMysqlCluster(value);
+    const result = validateMysqlCluster(asWritten(value));
     problems.push(...result.problems.map((item) => ({ ...item, ...place })));
     warnings.push(...result.warnings.map((item) => ({ ...item, ...place })));
     if (result.cluster === null) continue;

@@ -1,9 +1,10 @@
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
+import type { Config } from '../my-cnf/dynamic-variables.ts';
 import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { checkAccountNamespaces } from './account-namespaces.ts';
-import { warnOfBufferPool } from './buffer-pool.ts';
+import { checkBufferPool, warnOfBufferPool } from './buffer-pool.ts';
 import { checkConfigOf } from './config.ts';
 import { warnOfEvenReplicas } from './even-replicas.ts';
 import { checkFailoverDelay } from './failover-delay.ts';
@@ -15,6 +16,7 @@ import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './p
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources } from './resources.ts';
+import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
 import { checkStorageKept, checkStorageSize } from './storage.ts';
 
@@ -38,6 +40,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfDegrade,
   warnOfFixedSettings,
   warnOfBufferPool,
+  warnOfRiskySettings,
 ];
 
 /** Everything that there is to say about a cluster. */
@@ -50,23 +53,30 @@ export interface Validation {
 
 const checkSchema = makeChecker(mysqlClusterSchema);
 
-/** Whether this is a good MysqlCluster. All findings at once; nothing is thrown. */
-export function validateMysqlCluster(value: unknown): Validation {
+/**
+ * Whether this is a good MysqlCluster. All findings at once; nothing is thrown.
+ * @param settingsInUse those of an existing cluster; later checks do not apply to their values
+ */
+export function validateMysqlCluster(value: unknown, settingsInUse: Config = {}): Validation {
   const shape = checkSchema(value);
-  const settings = checkConfigOf(value);
+  const settings = checkConfigOf(value, settingsInUse);
   if (shape.length > 0) {
     return { cluster: null, problems: [...shape, ...settings], warnings: [] };
   }
   const cluster = value as MysqlCluster;
   const complete = applyDefaults(cluster);
-  const problems = [...settings, ...PROBLEM_RULES.flatMap((rule) => rule(complete))];
+  const problems = [
+    ...settings,
+    ...checkBufferPool(complete, settingsInUse),
+    ...PROBLEM_RULES.flatMap((rule) => rule(complete)),
+  ];
   const warnings = WARNING_RULES.flatMap((rule) => rule(complete));
   return { cluster: problems.length === 0 ? cluster : null, problems, warnings };
 }
 
 /** As `validateMysqlCluster`, and whether the cluster may become this from what it was. */
 export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown): Validation {
-  const validation = validateMysqlCluster(value);
+  const validation = validateMysqlCluster(value, before.spec.mysql?.config);
   // What has not the shape of a cluster cannot be compared with one.
   if (validation.cluster === null && checkSchema(value).length > 0) return validation;
   const after = value as MysqlCluster;

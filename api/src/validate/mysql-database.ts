@@ -7,6 +7,11 @@ import { checkCollation, checkSchemaName, checkSchemaNameKept } from './schema-n
 
 const RULES: readonly DatabaseRule[] = [checkSchemaName, checkCollation];
 
+const UTF8_WARNING = {
+  field: 'spec.characterSet',
+  message: 'utf8 means utf8mb3, which cannot store emoji: write utf8mb4 for all of Unicode',
+};
+
 const checkSchema = makeChecker(mysqlDatabaseSchema);
 
 /** Whether this is a good MysqlDatabase. All findings at once; nothing is thrown. */
@@ -15,8 +20,9 @@ export function validateMysqlDatabase(value: unknown): ObjectValidation<MysqlDat
   if (shape.length > 0) return { value: null, problems: shape, warnings: [] };
   const database = value as MysqlDatabase;
   const complete = applyDatabaseDefaults(database);
+  const warnings = database.spec.characterSet === 'utf8' ? [UTF8_WARNING] : [];
   const problems = RULES.flatMap((rule) => rule(complete));
-  return { value: problems.length === 0 ? database : null, problems, warnings: [] };
+  return { value: problems.length === 0 ? database : null, problems, warnings };
 }
 
 /** As `validateMysqlDatabase`, and whether the schema may become this from what it was. */

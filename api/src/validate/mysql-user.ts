@@ -24,7 +24,9 @@ export function validateMysqlUser(value: unknown): ObjectValidation<MysqlUser> {
   const shape = checkSchema(value);
   if (shape.length > 0) return { value: null, problems: shape, warnings: [] };
   const user = value as MysqlUser;
-  const complete = applyUserDefaults(user);
+  // Problems name grants and privileges by their position as written.
+  const spec = { ...applyUserDefaults(user).spec, grants: user.spec.grants ?? [] };
+  const complete = { ...user, spec };
   const problems = RULES.flatMap((rule) => rule(complete));
   return { value: problems.length === 0 ? user : null, problems, warnings: [] };
 }

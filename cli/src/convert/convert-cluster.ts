@@ -1,5 +1,6 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
 import { API_VERSION, type ConfigValue, checkConfig } from '@radondb/api';
+import { checkWorkable } from '@radondb/api/my-cnf/unworkable-values';
 import { readQuantity } from '@radondb/api/quantity';
 import {
   RESERVED_SCHEMAS,
@@ -7,7 +8,7 @@ import {
   RESERVED_USERS,
 } from '@radondb/api/v1/identifiers';
 import { fieldsOf } from '../kube/fields.ts';
-import type { OldObject } from './old-object.ts';
+import { type OldObject, textsOf } from './old-object.ts';
 
 /** Where the two versions have the same thing. */
 interface Places {
@@ -71,9 +72,12 @@ export function convertCluster(old: OldObject): readonly Plain[] {
   return [cluster, ...databaseOf(old, name, where), ...userOf(old, places.user, name, where)];
 }
 
-/** In seconds there, under another name in each version. */
+/** In seconds there. Some builds of v1beta1 call it `lag`. */
 function maxLagOf(old: OldObject): string | undefined {
-  const seconds = old.take(old.version === 'v1alpha1' ? 'mysqlOpts.maxLagTime' : 'lag');
+  const seconds =
+    old.version === 'v1alpha1'
+      ? old.take('mysqlOpts.maxLagTime')
+      : (old.take('maxLagTime') ?? old.take('lag'));
   return typeof seconds === 'number' && seconds > 0 ? `${seconds}s` : undefined;
 }
 
@@ -81,11 +85,16 @@ function configOf(old: OldObject, { config }: Places): Plain {
   const kept: Record<string, ConfigValue> = {};
   for (const place of config)
     for (const [setting, value] of Object.entries(fieldsOf(old.take(place)))) {
-      const text = value as ConfigValue;
+      const text = (value ?? '') as ConfigValue;
       const [problem] = checkConfig({ [setting]: text }, SERIES);
       if (problem === undefined) kept[setting] = text;
       else old.note(`${place}.${setting}`, `${problem.message}; it was left out`);
     }
+  for (const { field, message } of checkWorkable(kept)) {
+    const setting = field.slice(field.lastIndexOf('.') + 1);
+    delete kept[setting];
+    old.note(`${config[0]}.${setting}`, `${message}; it was left out`);
+  }
   return kept;
 }
 
@@ -101,7 +110,10 @@ function resourcesOf(old: OldObject, path: string): Plain {
         `${path}.${part}.memory`,
         `was ${String(asked)}; became ${LEAST_MEMORY}, the minimum for MySQL ${SERIES} and its agent`,
       );
-    kept[part] = without({ cpu, memory });
+    kept[part] = without({
+      cpu: typeof cpu === 'number' && !Number.isInteger(cpu) ? String(cpu) : cpu,
+      memory,
+    });
     for (const key of Object.keys(others))
       old.note(`${path}.${part}.${key}`, 'only cpu and memory can be set; it was left out');
   }
@@ -136,7 +148,9 @@ function podOf(old: OldObject, prefix: string): Plain {
     return value === '' ? undefined : value;
   };
   return without({
-    ...(prefix === '' ? {} : { labels: take('labels'), annotations: take('annotations') }),
+    ...(prefix === ''
+      ? {}
+      : { labels: textsOf(take('labels')), annotations: textsOf(take('annotations')) }),
     affinity: take('affinity'),
     tolerations: take('tolerations'),
     priorityClassName: take('priorityClassName'),

@@ -1,7 +1,7 @@
 /** A MysqlUser of RadonDB as one of ours. Pure. */
 import { API_VERSION } from '@radondb/api';
 import { HOST_PATTERN } from '@radondb/api/v1/identifiers';
-import { FORBIDDEN_PRIVILEGES } from '@radondb/api/v1/privileges';
+import { FORBIDDEN_PRIVILEGES, privilegeName, USAGE } from '@radondb/api/v1/privileges';
 import { fieldsOf } from '../kube/fields.ts';
 import type { OldObject } from './old-object.ts';
 
@@ -66,8 +66,9 @@ function grantsOf(old: OldObject): readonly Plain[] {
   const grants = (Array.isArray(given) ? given : []).flatMap((it, index) => {
     const { database, tables, privileges } = fieldsOf(it);
     const schema = String(database ?? '*');
-    const wanted = Array.isArray(privileges) ? privileges.map((p) => String(p).toUpperCase()) : [];
-    const named = wanted.map((p) => (p === 'ALL PRIVILEGES' ? 'ALL' : p.replaceAll(/\s+/g, ' ')));
+    // RadonDB joined the items with commas, so one item may hold several privileges.
+    const wanted = Array.isArray(privileges) ? privileges.join(',').split(',') : [];
+    const named = wanted.map(privilegeName).filter((p) => p !== USAGE && p !== '');
     for (const privilege of named.filter((p) => FORBIDDEN_PRIVILEGES.has(p)))
       old.note(
         `permissions[${index}].privileges`,

@@ -75,6 +75,8 @@ export class OldObject {
     const visit = (value: unknown, path: string): void => {
       if (this.#taken.has(path) || value === null || value === undefined) return;
       const entries = Object.entries(fieldsOf(value));
+      // An empty map or list has nothing to carry over.
+      if (typeof value === 'object' && Object.keys(value).length === 0) return;
       if (entries.length > 0)
         for (const [key, below] of entries) visit(below, path === '' ? key : `${path}.${key}`);
       else if (path !== '') found.push({ path, value });
@@ -84,11 +86,17 @@ export class OldObject {
   }
 }
 
+/** Labels or annotations. A key without a value has the empty text, as in Kubernetes. */
+export function textsOf(value: unknown): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(fieldsOf(value)).map(([key, text]) => [key, String(text ?? '')]),
+  );
+}
+
 function own(value: unknown): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(fieldsOf(value))
+    Object.entries(textsOf(value))
       .filter(([key]) => !/^(kubectl\.kubernetes\.io|mysql\.radondb\.com)\//.test(key))
-      .filter(([key]) => !key.startsWith('app.kubernetes.io/'))
-      .map(([key, text]) => [key, String(text)]),
+      .filter(([key]) => !key.startsWith('app.kubernetes.io/')),
   );
 }

@@ -77,7 +77,7 @@ suite('one reconcile', () => {
   });
 
   test('never writes the spec', async () => {
-    const world = new World({ mysql: { config: { max_connections: 7 } } });
+    const world = new World({ mysql: { config: { max_connections: 70 } } });
     const reconcile = aReconcile(world);
     const before = structuredClone(world.cluster['spec']);
     for (let turn = 0; turn < 6; turn += 1) {

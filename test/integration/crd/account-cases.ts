@@ -100,10 +100,16 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     refused: [{ field: 'spec.grants[0].privileges', message: 'SELECT' }],
   },
   {
-    name: 'a privilege in small letters',
-    good: grant(['CREATE VIEW'], app),
-    bad: grant(['create view'], app),
-    refused: [{ field: 'spec.grants[0].privileges[0]', message: 'a privilege in capitals' }],
+    name: 'several privileges in one item',
+    good: grant(['create view', 'ALL PRIVILEGES', 'Usage'], app),
+    bad: grant(['SELECT, INSERT'], app),
+    refused: [{ field: 'spec.grants[0].privileges[0]', message: 'must be one privilege' }],
+  },
+  {
+    name: 'a forbidden privilege in lower case',
+    good: grant(['select'], { schema: 'sys' }),
+    bad: grant(['super'], { schema: '*' }),
+    refused: [{ field: 'spec.grants[0].privileges[0]', message: 'is never granted' }],
   },
   {
     name: "rights in the server's schema",
@@ -241,9 +247,9 @@ const DATABASES: readonly Omit<RuleCase, 'kind'>[] = [
   },
   {
     name: 'an unknown character set',
-    good: database({ characterSet: 'utf8mb3' }),
-    bad: database({ characterSet: 'utf8' }),
-    refused: [{ field: 'spec.characterSet', message: '"utf8"' }],
+    good: database({ characterSet: 'utf8', collation: 'utf8mb3_bin' }),
+    bad: database({ characterSet: 'utf-8' }),
+    refused: [{ field: 'spec.characterSet', message: '"utf-8"' }],
   },
   {
     name: 'a collation of another character set',

@@ -177,7 +177,7 @@ const CLUSTERS: readonly Omit<BadSpec, 'kind'>[] = [
   {
     name: 'one setting in two spellings',
     // In the order of the alphabet, as they arrive through Kubernetes.
-    spec: config({ 'max-connections': 2, max_connections: 1 }),
+    spec: config({ 'max-connections': 200, max_connections: 100 }),
     fields: at('max_connections'),
   },
   {

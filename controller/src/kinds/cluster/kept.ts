@@ -14,6 +14,7 @@ import {
   parseClusterConfig,
 } from '@radondb/api/cluster-config';
 import { FIRST_DEFAULTS_VERSION, LATEST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
+import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
 import { incarnationNow } from './incarnation.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
@@ -130,6 +131,11 @@ function scaled(
   const there = new Set([...log.voters, ...log.raftMembers]);
   const last = members.findLastIndex((member) => there.has(member.name));
   return members.slice(0, Math.max(replicas, last + 1));
+}
+
+/** The settings that the members were last given. @param asked the spec's, for want of a record */
+export function settingsInUse(observation: Observation, asked: Config): Config {
+  return readConfig(observation)?.mysql.config ?? (hasOpened(observation) ? asked : {});
 }
 
 function readConfig({ cluster, objects }: Observation): ClusterConfig | null {

@@ -10,7 +10,7 @@ import {
   withoutRefusedLater,
 } from '@radondb/api';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
-import { type Kept, keptDecisions, namesOf } from './kept.ts';
+import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
 import { type Observation, recordOf } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
@@ -249,10 +249,11 @@ function changes(
 }
 
 /** The complete spec, or why there is none. Nothing is thrown whatever is stored. */
-function readSpec({ cluster }: Observation): {
+function readSpec(observation: Observation): {
   readonly cluster: CompleteMysqlCluster | null;
   readonly problems: readonly FieldProblem[];
 } {
+  const { cluster } = observation;
   const { apiVersion, kind, metadata } = cluster;
   const { spec = {} } = cluster;
   const config = configOf(spec);
@@ -260,7 +261,7 @@ function readSpec({ cluster }: Observation): {
   const effective = withoutRefusedLater(config, version === '8.4' ? version : '9.7');
   const isWhole = Object.keys(effective).length === Object.keys(config).length;
   const asked = { apiVersion, kind, metadata, spec: isWhole ? spec : withConfig(spec, effective) };
-  const validation = validateMysqlCluster(asked);
+  const validation = validateMysqlCluster(asked, settingsInUse(observation, config));
   if (validation.cluster === null) return { cluster: null, problems: validation.problems };
   const complete = applyDefaults(validation.cluster);
   // As it is stored: without the setting that has no effect the members would all have to restart.

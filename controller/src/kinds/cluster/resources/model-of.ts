@@ -12,6 +12,7 @@ import {
   FIRST_READER_ID,
 } from '@radondb/api/cluster-config';
 import { versionedDefaults, withDefaultConfig } from '@radondb/api/defaults/versions';
+import { withoutOperatorValues } from '@radondb/api/my-cnf/operator-values';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 
@@ -57,7 +58,7 @@ export function modelOf(options: {
     mysql: {
       version,
       image: image ?? operator.mysqlImages[version],
-      config: withDefaultConfig(config, kept.defaultsVersion),
+      config: withDefaultConfig(withoutOperatorValues(config), kept.defaultsVersion),
     },
     resources: resourcesOf(resources),
     readers:
