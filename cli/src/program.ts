@@ -9,6 +9,7 @@ import { downCommand } from './commands/down.ts';
 import { dumpCommand } from './commands/dump.ts';
 import { explainCommand } from './commands/explain.ts';
 import { fenceCommand, unfenceCommand } from './commands/fence.ts';
+import { forceApplyCommand } from './commands/force-apply.ts';
 import { importCommand } from './commands/import.ts';
 import { logsCommand } from './commands/logs.ts';
 import { mysqlCommand } from './commands/mysql.ts';
@@ -37,6 +38,7 @@ const COMMANDS = [
   restartCommand,
   rebuildCommand,
   recoverCommand,
+  forceApplyCommand,
   scaleCommand,
   fenceCommand,
   unfenceCommand,

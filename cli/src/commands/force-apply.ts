@@ -1,0 +1,35 @@
+import { Command } from 'commander';
+import type { Context } from '../context.ts';
+import { durationOption } from '../duration-option.ts';
+import { UsageError } from '../exit-codes.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { newRequestId, operate } from '../kube/operation.ts';
+import { withAccess } from '../kube/with-access.ts';
+
+interface Options extends KubeOptions {
+  readonly ignoreConflicts?: true;
+  readonly timeout: number;
+}
+
+export function forceApplyCommand(context: Context): Command {
+  return withKubeOptions(
+    new Command('force-apply')
+      .description('Promote a replica whose applier has stopped, after the primary was lost')
+      .argument('<name>', 'cluster name')
+      .option('--ignore-conflicts', 'confirm that missing and duplicate rows are to be ignored')
+      .addOption(
+        durationOption('--timeout <duration>', 'how long to wait for the result', 3_600_000),
+      ),
+  ).action(async (name: string, options: Options) => {
+    if (options.ignoreConflicts !== true)
+      throw new UsageError(
+        `A replica of ${name} would apply its relay log while ignoring changes to missing rows and overwriting duplicate ones. Restart the former primary instead if you can: its data is exact. Otherwise, add --ignore-conflicts`,
+      );
+    await withAccess(context, options, async (access) => {
+      const request = { operation: 'force-apply', id: newRequestId() } as const;
+      const call = { name, request, waitMs: options.timeout };
+      const { message } = await operate(access, context.terminal, call);
+      context.terminal.out(`${name}: ${message}\n`);
+    });
+  });
+}
