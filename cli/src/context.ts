@@ -1,5 +1,8 @@
 import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/box';
+import { quote } from '@radondb/box/command-name';
 import type { Terminal } from './terminal.ts';
+
+export { quote };
 
 /** What every command is given. */
 export interface Context {
@@ -27,9 +30,4 @@ export function layoutOf(context: Context, options: DataOption): BoxLayout {
 export function dataArgument(context: Context, layout: BoxLayout): string {
   if (layout.root === boxLayout(defaultDataFolder(context.env)).root) return '';
   return ` --data ${quote(layout.root)}`;
-}
-
-/** A word as a shell reads it back. */
-export function quote(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

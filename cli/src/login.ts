@@ -9,6 +9,7 @@ import {
   readCredentials,
   readLocalState,
 } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(
@@ -21,7 +22,7 @@ export async function readLogin(
   const state = await readLocalState(files.stateFile);
   const credentials = await readCredentials(files.credentialsFile);
   if (state === null || credentials === null) {
-    throw new NotFoundError(`The cluster ${name} has not been started yet: radondb up`);
+    throw new NotFoundError(`The cluster ${name} has not been started yet: ${commandName()} up`);
   }
   return {
     ...credentials,

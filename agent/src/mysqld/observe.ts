@@ -1,4 +1,5 @@
 import { parseGtidSet } from '@radondb/api/gtid';
+import { isRecord } from '@radondb/api/record';
 import type { RowDataPacket } from 'mysql2/promise';
 import type { MysqlObservation } from '../ports.ts';
 import { quote } from './quote.ts';
@@ -165,8 +166,4 @@ function nullableText(value: unknown): string | null {
 function record(value: unknown): Readonly<Record<string, unknown>> {
   const parsed: unknown = typeof value === 'string' ? JSON.parse(value) : value;
   return isRecord(parsed) ? parsed : {};
-}
-
-function isRecord(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { commandName } from '../command-name.ts';
 import { HeldError, systemCode } from '../errors.ts';
 import { isRecord, readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -60,7 +61,7 @@ export async function findHolder(layout: BoxLayout): Promise<LockHolder | null> 
 function heldMessage(layout: BoxLayout, holder: LockHolder): string {
   return (
     `${layout.root} is held by process ${holder.pid} since ${holder.since} (${holder.command}). ` +
-    `Stop it with: radondb down --data ${layout.root}`
+    `Stop it with: ${commandName()} down --data ${layout.root}`
   );
 }
 

@@ -1,10 +1,22 @@
 import { rename, rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'esbuild';
 import { isRecord, readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** What a bundle was made of: path → size and time of change. */
 type Inputs = Readonly<Record<string, string>>;
+
+/** In an installed package, only Node's resolver can find our workspaces (bin/installed.cjs). */
+const WORKSPACES: Plugin = {
+  name: 'workspaces',
+  setup(build) {
+    build.onResolve({ filter: /^@radondb\// }, ({ path }) => ({
+      path: fileURLToPath(import.meta.resolve(path)),
+    }));
+  },
+};
 
 /**
  * The agent as one plain JavaScript file. Hundreds of TypeScript files, stripped anew in every agent,
@@ -27,6 +39,7 @@ export async function bundleAgent(source: string, bundle: string): Promise<strin
     format: 'esm',
     target: 'node24',
     conditions: ['@radondb/source'],
+    plugins: [WORKSPACES],
     absWorkingDir: '/',
     metafile: true,
     legalComments: 'none',

@@ -1,3 +1,5 @@
+import { commandName } from '../command-name.ts';
+import { escapeHtml } from './html.ts';
 import { STYLE } from './style.ts';
 
 /** Replaces what changed. A page that lost its box says so and tries again by itself. */
@@ -23,7 +25,7 @@ export function renderDocument(body: string, nonce: string): string {
 <style nonce="${nonce}">${STYLE}</style></head>
 <body><div class="top"><h1>RadonDB MySQL</h1><span id="live">connecting</span></div>
 <main>${body}</main>
-<footer>Read-only, on this machine only. <code>radondb status</code> shows the same in a terminal.</footer>
+<footer>Read-only, on this machine only. <code>${escapeHtml(commandName())} status</code> shows the same in a terminal.</footer>
 <script nonce="${nonce}">${SCRIPT}</script></body></html>
 `;
 }

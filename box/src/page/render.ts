@@ -1,5 +1,6 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
+import { commandName } from '../command-name.ts';
 import { type Html, html } from './html.ts';
 import { ms, renderTimeline, unavailableMs } from './timeline.ts';
 
@@ -79,7 +80,7 @@ function endpoints(view: ClusterView): Html {
   return html`<div class="endpoints">
     <div><h4>Writes</h4><code>${found.primary}</code><small>follows the primary</small></div>
     <div><h4>Reads</h4><code>${found.replicas}</code><small>balanced across replicas</small></div>
-    <div><h4>Connect</h4><code>npm exec radondb -- mysql ${name}</code><small>in the repository's folder</small></div>
+    <div><h4>Connect</h4><code>${commandName()} mysql ${name}</code><small>in a terminal</small></div>
   </div>`;
 }
 

@@ -11,6 +11,7 @@ import {
   isDataFolder,
   waitForEnd,
 } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
@@ -47,7 +48,7 @@ async function down(context: Context, layout: BoxLayout, options: Options): Prom
   else if (orphans.length > 0) terminal.out(`Stopped ${orphans.length} leftover processes.\n`);
   else terminal.out('Nothing was running.\n');
   if (options.delete !== true) {
-    terminal.out(`The data is kept in ${layout.root}: "radondb up" starts it again.\n`);
+    terminal.out(`The data is kept in ${layout.root}: "${commandName()} up" starts it again.\n`);
     return;
   }
   await deleteFolder(layout.root);

@@ -11,6 +11,7 @@ import {
   readAppliedSpec,
   readLastStatus,
 } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 import { Command } from 'commander';
 import { stringify } from 'yaml';
 import { type Context, layoutOf } from '../context.ts';
@@ -58,10 +59,12 @@ async function showOnce(
   }
   const last = await lastViews(layout, name);
   if (last.length === 0) {
-    throw new NotFoundError(`Nothing is running on ${layout.root}: start it with "radondb up"`);
+    throw new NotFoundError(
+      `Nothing is running on ${layout.root}: start it with "${commandName()} up"`,
+    );
   }
   terminal.err(
-    `Nothing is running on ${layout.root}: start it with "radondb up". Last known status:\n`,
+    `Nothing is running on ${layout.root}: start it with "${commandName()} up". Last known status:\n`,
   );
   terminal.out(render(last, format, terminal, false));
   throw new ExitError(EXIT.notFound);

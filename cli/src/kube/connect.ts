@@ -1,8 +1,10 @@
 /** From kubectl's settings to a connection: `--kubeconfig`, KUBECONFIG (several files too), ~/.kube/config, a pod's service account; or this machine's own. */
+
 import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
+import { commandName } from '@radondb/box/command-name';
 import { createKubeClient } from '@radondb/controller/runtime/kube/kube-client';
 import {
   connectByKubeconfig,
@@ -70,7 +72,7 @@ export async function connectKube(
       return connection.config;
     },
     call: { signal: new AbortController().signal, timeoutMs: options.requestTimeout },
-    command: context.isPlugin === true ? 'kubectl radondb' : 'radondb',
+    command: context.isPlugin === true ? 'kubectl radondb' : commandName(),
     ...placesOf(context, options, namespace === named),
     close: () => transport.close(),
   };

@@ -1,4 +1,5 @@
 import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 import { type Context, dataArgument, quote } from '../context.ts';
 
 /** What a person does next: lines to paste. */
@@ -15,9 +16,9 @@ export function connectHelp(
   const mysqld = primary?.local?.mysqldPid;
   const agent = primary?.local?.agentPid;
   const lines: [string, string][] = [
-    ['Connect', `npm exec radondb -- mysql ${name}${data}`],
+    ['Connect', `${commandName()} mysql ${name}${data}`],
     ['  or', `mysql --defaults-file=${quote(clusterLayout(layout, name).clientFile)}`],
-    ['  as a program', `npm exec radondb -- credentials ${name} --format dsn${data}`],
+    ['  as a program', `${commandName()} credentials ${name} --format dsn${data}`],
     ['Endpoints', `${status?.endpoints?.primary} (writes)  ${status?.endpoints?.replicas} (reads)`],
   ];
   if (page !== null) lines.push(['Status page', page]);
@@ -26,6 +27,6 @@ export function connectHelp(
     lines.push(['  and its agent', `kill -9 ${agent} ${mysqld}`]);
   }
   lines.push(['kubectl', `kubectl --kubeconfig ${quote(layout.kubeconfig)} get myc,pods`]);
-  lines.push(['Move the primary', `npm exec radondb -- switchover ${name}${data}`]);
+  lines.push(['Move the primary', `${commandName()} switchover ${name}${data}`]);
   return lines.map(([what, how]) => `  ${context.terminal.paint('dim', what.padEnd(17))} ${how}`);
 }

@@ -9,6 +9,7 @@ import {
   openDataFolder,
   reasonsNotReady,
 } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { createFailureMemory } from './failure-memory.ts';
@@ -33,7 +34,7 @@ export async function startDetached(context: Context, options: DetachOptions): P
   if (holder !== null) {
     throw new HeldError(
       `${layout.root} is held by process ${holder.pid} since ${holder.since} (${holder.command}). ` +
-        `Stop it with: radondb down --data ${layout.root}`,
+        `Stop it with: ${commandName()} down --data ${layout.root}`,
     );
   }
   const child = await spawnDaemon(context, layout, options.args);
@@ -45,7 +46,7 @@ export async function startDetached(context: Context, options: DetachOptions): P
   switch (outcome.kind) {
     case 'ready':
       options.reporter.note(
-        'Running in the background: "radondb status" shows it, "radondb down" stops it.',
+        `Running in the background: "${commandName()} status" shows it, "${commandName()} down" stops it.`,
       );
       return EXIT.ok;
     case 'failed':
@@ -87,7 +88,9 @@ async function spawnDaemon(
   const log = await open(layout.boxLog, 'a', 0o600);
   try {
     const main = fileURLToPath(new URL('../main.ts', import.meta.url));
-    return spawn(process.execPath, ['--conditions=@radondb/source', main, ...args], {
+    // An installed package cannot run without the flags that bin/launch.sh passes.
+    const flags = process.execArgv.filter((it) => /^--(require|disable-warning)=/.test(it));
+    return spawn(process.execPath, ['--conditions=@radondb/source', ...flags, main, ...args], {
       // Its own session: it outlives this terminal, and holds no folder of it.
       detached: true,
       cwd: '/',

@@ -1,5 +1,6 @@
 import type { MysqlCluster } from '@radondb/api';
 import { type Box, type BoxLayout, reasonsNotReady, startBox } from '@radondb/box';
+import { commandName } from '@radondb/box/command-name';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { createFailureMemory } from './failure-memory.ts';
@@ -81,7 +82,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     show.call();
     await stopped;
     await box.stop();
-    reporter.note('Stopped. The data is kept: "radondb up" starts it again.');
+    reporter.note(`Stopped. The data is kept: "${commandName()} up" starts it again.`);
     return isReady ? EXIT.ok : EXIT.interrupted;
   } catch (error) {
     if (abort.signal.aborted) return EXIT.interrupted;

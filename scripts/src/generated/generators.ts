@@ -11,6 +11,7 @@ import { readRuns } from './ha-run.ts';
 import { renderChart, renderHelmDefinitions, renderHelmTemplates } from './helm-chart.ts';
 import { fillKinds, renderYaml } from './kinds.ts';
 import { buildFolder, renderDocuments } from './kustomize.ts';
+import { renderRootPackage } from './root-package.ts';
 
 const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
 const NOTICE = '# Generated from api/src/v1 by npm run generate.\n';
@@ -121,4 +122,5 @@ export const GENERATORS: readonly Generator[] = [
   ...regions,
   ...chart,
   install,
+  { output: 'package.json', produce: async () => await renderRootPackage(ROOT) },
 ];

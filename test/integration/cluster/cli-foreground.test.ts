@@ -62,7 +62,7 @@ test('SIGINT while it starts stops it, and leaves nothing', async () => {
 test('in the foreground it says what happens, how to connect, and ends on SIGINT with 0', async () => {
   const up = radondb('up', '-f', file);
   await eventually('Ready', () => /one {2}Ready {2}1\/1 members/.test(up.text()));
-  await eventually('help', () => up.text().includes('npm exec radondb -- mysql one --data'));
+  await eventually('help', () => up.text().includes('radondb mysql one --data'));
   const page = /http:\/\/127\.0\.0\.1:\d+\//.exec(up.text())?.[0] ?? '';
   assert.match(await (await fetch(page)).text(), /one-0/);
   up.child.kill('SIGINT');

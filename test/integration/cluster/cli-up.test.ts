@@ -72,7 +72,7 @@ async function eventually(what: string, look: () => Promise<boolean>, deadlineMs
 test('up --detach returns when the cluster is Ready and prints how to connect', async () => {
   const out = await ok('up', '--detach', '--timeout', '120s');
   assert.match(out, /demo {2}Ready {2}3\/3 members/);
-  assert.match(out, /npm exec radondb -- mysql demo/);
+  assert.match(out, / radondb mysql demo/);
   const { primary, members, endpoints } = await status();
   assert.equal(members.length, 3);
   assert.match(endpoints.primary, /^127\.0\.0\.1:\d+$/);

@@ -1,0 +1,22 @@
+import { basename, delimiter, dirname, resolve } from 'node:path';
+
+/**
+ * How the user runs `radondb`, for hints that can be pasted into a shell. Outside a checkout it is
+ * never `npm exec radondb`, which would ask the registry for a package that is not ours.
+ */
+export function commandName(env: NodeJS.ProcessEnv = process.env): string {
+  // Set by bin/launch.sh. The workspace's own command, which `npm start` runs, does not set it.
+  const startedAs = env['RADONDB_STARTED_AS'];
+  const isByNpm = /^["']?radondb\b/.test(env['npm_lifecycle_script'] ?? '');
+  if (isByNpm && !import.meta.url.includes('/node_modules/')) return 'npm exec radondb --';
+  if (startedAs === undefined) return 'radondb';
+  // npm adds folders to PATH that the user's shell does not have.
+  const folders = isByNpm ? [] : (env['PATH'] ?? '').split(delimiter);
+  const isOnPath = folders.some((folder) => resolve(folder) === resolve(dirname(startedAs)));
+  return quote(isOnPath ? basename(startedAs) : startedAs);
+}
+
+/** A word as a shell reads it back. */
+export function quote(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+}
