@@ -2,6 +2,7 @@
  * What is kept of an object in the caches: thousands of them stay in memory. Pure. What is left out here no reconciler can read: a
  * reconciler that looks at something more needs it added, and the test beside this shows that it plans the same as from the whole object.
  */
+import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { recordOf } from './kinds/cluster/observation.ts';
 import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
 import * as resources from './runtime/resources.ts';
@@ -34,15 +35,16 @@ export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObj
   };
 }
 
-/** Its node, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
+/** Its node, its agent image, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
 function pod(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
   const { nodeName } = recordOf(object['spec']);
+  const image = installerImageOf(object['spec']);
   const { podIP, containerStatuses } = recordOf(object['status']);
   const statuses = (Array.isArray(containerStatuses) ? containerStatuses : []).map(recordOf);
   return {
     ...{ apiVersion, kind, metadata: metadataOf(object) },
-    ...(nodeName === undefined ? {} : { spec: { nodeName } }),
+    spec: { nodeName, initContainers: [{ name: INSTALLER, image }] },
     status: { podIP, containerStatuses: statuses.map(({ name, state }) => ({ name, state })) },
   };
 }

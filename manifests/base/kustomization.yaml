@@ -17,5 +17,5 @@ resources:
   - webhook-deletion-policy.yaml
 images:
   - name: radondb-mysql-operator
-    newName: radondb/mysql-operator
+    newName: registry.invalid/mysql-operator
     newTag: 0.1.0

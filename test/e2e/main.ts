@@ -126,12 +126,20 @@ async function installPrevious(
   { archive, manifest }: PreviousVersion,
 ): Promise<void> {
   await nodes.importImages(archive);
+  const text = await readFile(manifest, 'utf8');
+  // The first release named its images radondb/mysql-*, which containerd reads as docker.io.
+  const registry = text.includes('registry.invalid/') ? 'registry.invalid' : 'docker.io/radondb';
   for (const node of nodes.nodes)
     for (const image of IMAGES)
-      await node.nameImage(`docker.io/${image}:${VERSION}`, `docker.io/${image}:previous`);
-  const text = await readFile(manifest, 'utf8');
+      await node.nameImage(
+        `${image.replace('registry.invalid', registry)}:${VERSION}`,
+        `${image}:previous`,
+      );
   const file = join(nodes.folder, 'previous.yaml');
-  await writeFile(file, text.replaceAll(/(radondb\/mysql-[a-z]+):[\w.]+/g, '$1:previous'));
+  await writeFile(
+    file,
+    text.replaceAll(/[\w.]+(\/mysql-[a-z]+):[\w.]+/g, 'registry.invalid$1:previous'),
+  );
   await installOperator(nodes, file);
 }
 

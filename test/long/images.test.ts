@@ -55,8 +55,8 @@ describe('the images', { timeout: 300_000 }, () => {
     await chmod(folder, 0o755);
     images = await readLayout(await buildInto(join(folder, 'layout')));
     const { version } = JSON.parse(await readFile(join(ROOT, 'package.json'), 'utf8'));
-    operator = images.get(`radondb/mysql-operator:${version}`)!;
-    agent = images.get(`radondb/mysql-agent:${version}`)!;
+    operator = images.get(`registry.invalid/mysql-operator:${version}`)!;
+    agent = images.get(`registry.invalid/mysql-agent:${version}`)!;
     assert.ok(operator && agent, [...images.keys()].join());
   });
   after(async () => await rm(folder, { recursive: true, force: true }));

@@ -1,5 +1,6 @@
 /** Do members run the agent that the operator would install today? Its upgrade restarts nobody (ADR 50), so somebody has to ask for it. */
 import { CLUSTER_LABEL } from '@radondb/api';
+import { isInDefaultRegistry } from '@radondb/api/images';
 import type { KubeObject } from '@radondb/controller/runtime/kube-object';
 import { PODS } from '@radondb/controller/runtime/resources';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -35,18 +36,27 @@ export function judgeAgents(
   const today = new Set(operator.map((pod) => agentImageOf(pod)).filter((it) => it !== ''));
   if (today.size === 0 || members.length === 0) return [];
   const old = members.filter((pod) => !today.has(installedFrom(pod)));
-  const clusters = new Set(
-    old.map(({ metadata }) => `${metadata.namespace}/${metadata.labels?.[CLUSTER_LABEL]}`),
-  );
+  const clusters = new Set(old.map(clusterOf));
   if (clusters.size === 0) return [ok(CHECK, 'All members run the agent of this operator.')];
   return [...clusters].toSorted().map((it) => {
     const [there = '', name = ''] = it.split('/');
+    const restart = `${command} restart ${name} -n ${there}`;
+    // The default name never replaces the image of an existing cluster, so a restart is not enough.
+    const isKept =
+      [...today].every(isInDefaultRegistry) &&
+      old.some((pod) => clusterOf(pod) === it && !isInDefaultRegistry(installedFrom(pod)));
     return warning(
       CHECK,
       `Members of ${it} run an agent of another version, because upgrading the operator does not restart databases.`,
-      `at a convenient time: ${command} restart ${name} -n ${there}`,
+      isKept
+        ? `set the operator's RADONDB_AGENT_IMAGE to an image in your own registry, then: ${restart}`
+        : `at a convenient time: ${restart}`,
     );
   });
+}
+
+function clusterOf({ metadata }: KubeObject): string {
+  return `${metadata.namespace}/${metadata.labels?.[CLUSTER_LABEL]}`;
 }
 
 function agentImageOf(pod: KubeObject): string {

@@ -35,6 +35,8 @@ describe('doctor', () => {
     assert.deepEqual(judge(member('a', 'agent:2')), [
       'ok: All members run the agent of this operator. → null',
     ]);
+    env[0].value = 'registry.invalid/mysql-agent:2';
+    assert.match(judge(member('a', 'agent:1'))[0], /set the operator's RADONDB_AGENT_IMAGE/);
   });
 
   it('finds a CRD of another version, and says where it differs', () => {

@@ -56,9 +56,11 @@ export class World extends AgentWorld {
     return this.all(PODS).map((pod) => pod.metadata.annotations?.[REVISION_ANNOTATION] ?? '');
   }
 
+  operator: OperatorSettings = OPERATOR;
+
   async observe(): Promise<Observation> {
     const { readCached: read, members } = this;
-    const deps = { read, members, operator: OPERATOR, now: () => this.nowMs };
+    const deps = { read, members, operator: this.operator, now: () => this.nowMs };
     const cluster = read(MYSQL_CLUSTERS, { namespace: 'shop', name: 'demo' });
     if (cluster === undefined) throw new Error('there is no cluster');
     return await observe(deps, cluster, new AbortController().signal);

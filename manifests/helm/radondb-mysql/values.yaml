@@ -1,10 +1,11 @@
 # Every value, with its default. What may stand here: values.schema.json, which helm checks.
 
 images:
+  # registry.invalid never resolves: load the images onto the nodes, or name your own registry.
   # tag: empty is the chart's appVersion. digest: sha256:…, and then the tag does not matter.
-  operator: { repository: radondb/mysql-operator, tag: "", digest: "", pullPolicy: "" }
-  # Members' pods copy their agent from it: another one restarts the members of every cluster, one after the other.
-  agent: { repository: radondb/mysql-agent, tag: "", digest: "" }
+  operator: { repository: registry.invalid/mysql-operator, tag: "", digest: "", pullPolicy: "" }
+  # Pods copy their agent from this image. A new image takes effect at each cluster's next restart.
+  agent: { repository: registry.invalid/mysql-agent, tag: "", digest: "" }
   # Of clusters that name none; written into each new cluster, so that another one here changes none that is there.
   mysql:
     "8.4": mysql:8.4

@@ -6,7 +6,7 @@ import { type ImageSpec, labelsOf, NONROOT } from './product.ts';
 
 export interface BuiltImage {
   readonly spec: ImageSpec;
-  /** `radondb/mysql-operator:0.1.0` */
+  /** `registry.invalid/mysql-operator:0.1.0` */
   readonly reference: string;
   readonly layers: readonly Layer[];
   readonly config: Blob;
@@ -67,7 +67,7 @@ export function layoutFiles(images: readonly BuiltImage[]): ReadonlyMap<string, 
     platform: platformOf(image),
     annotations: {
       // containerd takes the whole name from its own; the specification's is for the tag.
-      'io.containerd.image.name': `docker.io/${image.reference}`,
+      'io.containerd.image.name': image.reference,
       'org.opencontainers.image.ref.name': image.reference,
     },
   }));

@@ -1,4 +1,6 @@
 /** What the images are: the one list that the builder, the Dockerfile and the tests read. */
+
+import { DEFAULT_REGISTRY } from '@radondb/api/images';
 import type { DebianArchitecture } from '../mysqld/platform.ts';
 
 /** A program of this repository, as one file in /radondb. */
@@ -28,7 +30,7 @@ export const NONROOT = Object.freeze({ name: 'nonroot', id: 65_532 });
 
 export const OPERATOR: ImageSpec = {
   name: 'operator',
-  repository: 'radondb/mysql-operator',
+  repository: `${DEFAULT_REGISTRY}/mysql-operator`,
   title: 'RadonDB MySQL operator',
   description: 'Controller and admission webhook of RadonDB MySQL for Kubernetes.',
   programs: [
@@ -43,7 +45,7 @@ export const OPERATOR: ImageSpec = {
 /** Apart from the operator's, so that another operator alone changes no pod of a database (ADR 0038). */
 export const AGENT: ImageSpec = {
   name: 'agent',
-  repository: 'radondb/mysql-agent',
+  repository: `${DEFAULT_REGISTRY}/mysql-agent`,
   title: 'RadonDB MySQL agent',
   description: 'Copies node and the agent into a volume, for the container of a stock MySQL image.',
   programs: [

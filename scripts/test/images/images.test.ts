@@ -51,8 +51,8 @@ suite('images', () => {
     assert.deepEqual(
       index.manifests.map((it: { annotations: object }) => it.annotations),
       ['operator', 'agent'].map((name) => ({
-        'io.containerd.image.name': `docker.io/radondb/mysql-${name}:1.2.3`,
-        'org.opencontainers.image.ref.name': `radondb/mysql-${name}:1.2.3`,
+        'io.containerd.image.name': `registry.invalid/mysql-${name}:1.2.3`,
+        'org.opencontainers.image.ref.name': `registry.invalid/mysql-${name}:1.2.3`,
       })),
     );
   });

@@ -6,7 +6,7 @@ import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 
 export const VERSION = '0.1.0';
-export const IMAGES = ['radondb/mysql-operator', 'radondb/mysql-agent'];
+export const IMAGES = ['registry.invalid/mysql-operator', 'registry.invalid/mysql-agent'];
 const ROLLED_OUT_S = 120;
 const READY_S = 120;
 const GONE_WITHIN_MS = 90_000;
@@ -70,8 +70,7 @@ export const OPERATOR_SCENARIOS: readonly Scenario[] = [
       const { nodes, mysql, pods, primary, say, whole } = stage;
       // Of the same content: what is asked here is whether another image of the agent restarts a database.
       for (const node of nodes.nodes)
-        for (const image of IMAGES)
-          await node.nameImage(`docker.io/${image}:${VERSION}`, `docker.io/${image}:next`);
+        for (const image of IMAGES) await node.nameImage(`${image}:${VERSION}`, `${image}:next`);
       const there = ['-n', OPERATOR_NAMESPACE];
       const controller = 'deployment/radondb-controller';
       const [operator, agent] = IMAGES;

@@ -21,6 +21,7 @@ import type {
 } from '../../agent-client/member-client.ts';
 import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
 import * as resources from '../../runtime/resources.ts';
+import { agentImageFor } from './agent-image.ts';
 import { type Observation, objectKey, recordOf, secretTexts } from './observation.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
@@ -47,9 +48,11 @@ export async function observe(
 ): Promise<Observation> {
   const nowMs = deps.now();
   const objects = objectsOf(deps.read, cluster);
+  const agentImage = agentImageFor(cluster.metadata.name, objects, deps.operator.agentImage);
   const seen: Observation = {
     ...{ nowMs, now: new Date(nowMs).toISOString(), cluster, objects },
-    ...{ reports: new Map(), operator: deps.operator },
+    reports: new Map(),
+    operator: { ...deps.operator, agentImage },
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
   const reports = await Promise.all(
