@@ -55,7 +55,7 @@ describe('writes that do not come through', () => {
     assert.equal(conditionsOf(status)['Available'], 'False/CommitsHang');
     assert.match(
       messageOf(status, 'Available'),
-      /demo-0 until 1 of .*demo-1 is following: its mysqld does not answer; demo-2/,
+      /demo-0 .* from 1 of .*demo-1 is following: its mysqld does not answer; demo-2/,
     );
     assert.equal(conditionsOf(status)['Ready'], 'False/CommitsHang');
   });
@@ -113,9 +113,9 @@ describe('a cluster with a reader', () => {
       cluster,
       reports: reportsOf(...unknown, { ...reader, log: primary().log }),
     });
-    assert.match(messageOf(joins, 'Ready'), /demo-reader-0 joins/);
+    assert.match(messageOf(joins, 'Ready'), /demo-reader-0 is joining/);
     const leaves = statusOf({ reports: reportsOf(...voters, reader) });
-    assert.match(messageOf(leaves, 'Ready'), /demo-reader-0 leaves/);
+    assert.match(messageOf(leaves, 'Ready'), /demo-reader-0 is leaving/);
   });
 });
 
@@ -205,7 +205,7 @@ describe('the status of a cluster', () => {
     assert.equal(conditionsOf(status)['Available'], 'False/PrimaryNotServing');
     assert.match(
       messageOf(status, 'Available'),
-      /demo-0 does not accept writes: super_read_only\.*switchover/,
+      /demo-0 does not accept writes because super_read_only.*switchover/,
     );
   });
 
@@ -371,7 +371,7 @@ describe('the status of a cluster', () => {
       cluster: aCluster({ replicas: 1 }),
     });
     assert.equal(conditionsOf(status)['Ready'], 'False/MembershipChanging');
-    assert.match(messageOf(status, 'Ready'), /demo-1 leaves, demo-2 leaves/);
+    assert.match(messageOf(status, 'Ready'), /demo-1 is leaving, demo-2 is leaving/);
     assert.deepEqual(
       status.members?.map(({ name }) => name),
       ['demo-0', 'demo-1', 'demo-2'],

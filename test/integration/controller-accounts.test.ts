@@ -163,7 +163,7 @@ describe('accounts and schemas, from kubectl to MySQL', { skip }, () => {
     const object = { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec };
     await run(['-n', NAMESPACE, 'apply', '-f', '-'], JSON.stringify(object));
     await inShop('wait', 'myu/theirs', '--for=condition=Stalled', '--timeout=60s');
-    assert.match(await inShop('describe', 'myu/theirs'), /was not made by the operator/u);
+    assert.match(await inShop('describe', 'myu/theirs'), /was not created by the operator/u);
     await inShop('delete', 'myu/theirs', '--timeout=60s');
     assert.equal(await canLogIn('theirs', 'theirs'), true);
   });

@@ -193,7 +193,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(stdout, `demo: ${replica} has been restarted.\n`);
     assert.match(
       stderr,
-      new RegExp(`Now: ${replica}|${replica} (restarts|stops|is on its way back)`),
+      new RegExp(`Now: ${replica}|Restarting ${replica}|${replica} is (stopping|starting)`),
     );
     assert.deepEqual(
       nodes.happened.filter((it) => it.endsWith(' went')),
@@ -338,7 +338,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       stdout,
       /^ok crds: MysqlCluster, MysqlUser, MysqlDatabase: installed and up to date\.$/m,
     );
-    assert.match(stdout, /^ok controller: test_\w+ leads/m);
+    assert.match(stdout, /^ok controller: test_\w+ is the leader/m);
     assert.match(stdout, /^ok rbac: /m);
     assert.match(
       stdout,

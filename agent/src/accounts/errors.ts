@@ -7,7 +7,7 @@ export class NotPrimaryError extends Error {
   constructor(primary: string | null) {
     super(
       primary === null
-        ? 'there is no open primary now: ask again later'
+        ? 'no primary is available: try again later'
         : `not the open primary: ask ${primary}`,
     );
     this.name = 'NotPrimaryError';
@@ -21,7 +21,7 @@ export class AccountsTimeoutError extends Error {
 
   constructor(options?: ErrorOptions) {
     super(
-      'the accounts were not done in time, and some statements may still take effect: ask again',
+      'the account changes timed out, and some statements may still take effect: try again',
       options,
     );
     this.name = 'AccountsTimeoutError';
@@ -34,7 +34,7 @@ export class NobodyAcknowledgesError extends Error {
 
   constructor(connected: number, wanted: number) {
     super(
-      `${connected} of ${wanted} acknowledging replicas are connected: accounts wait for them, because MySQL lets nobody log in while a statement about accounts waits`,
+      `${connected} of ${wanted} acknowledging replicas are connected: account changes wait for them, because MySQL blocks all logins while an account statement waits for acknowledgement`,
     );
     this.name = 'NobodyAcknowledgesError';
   }

@@ -52,7 +52,7 @@ export function passwordProblem(password: string): string | null {
   if (HALF_A_PAIR.test(password)) return 'is not valid Unicode';
   if (password.includes('\0')) return 'must not contain the character NUL';
   if (/[\r\n]$/u.test(password))
-    return 'ends with a line break, which is seldom meant: make the Secret with --from-literal or printf';
+    return 'ends with a line break, which is rarely intended: create the Secret with --from-literal or printf';
   if (new TextEncoder().encode(password).length > PASSWORD_BYTES)
     return `must be at most ${PASSWORD_BYTES} bytes: MySQL takes no more`;
   return null;

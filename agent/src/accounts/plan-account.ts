@@ -83,7 +83,7 @@ function conflictOf(
   const who = `'${before.name.user}'@'${before.name.host}'`;
   const message =
     before.mark === null
-      ? `${who} exists and was not made by the operator: choose another name, or drop that account`
+      ? `${who} exists and was not created by the operator: choose another name, or drop that account`
       : before.mark.retained
         ? `${who} was kept when ${before.mark.owner} was deleted: only an object of that name may have it back; choose another name, or drop that account`
         : `${who} is declared by ${before.mark.owner}: choose another name, or change that object`;

@@ -86,7 +86,7 @@ function conflictOf(
   if (claim === undefined)
     return exists
       ? conflict(
-          `schema ${schema} exists and was not made by the operator: choose another name, or drop it`,
+          `schema ${schema} exists and was not created by the operator: choose another name, or drop it`,
         )
       : [];
   return conflict(

@@ -146,7 +146,7 @@ function chooseAmong(
     return {
       kind: 'wait',
       reason: 'NoCandidate',
-      message: `only ${complete.map((p) => p.member).join(', ')} hold${complete.length === 1 ? 's' : ''} every write, and cannot serve now: see why in its member state`,
+      message: `only ${complete.map((p) => p.member).join(', ')} hold${complete.length === 1 ? 's' : ''} every write, and cannot serve now: see the member state for the cause`,
     };
   }
   const best = order(eligible, voters, { state, preferences })[0] as Promised;
@@ -243,7 +243,7 @@ function noDataQuorum(state: ClusterState, voters: readonly Promised[], quorum: 
   return {
     kind: 'wait',
     reason: 'NoDataQuorum',
-    message: `after a power loss only ${whole.length} of ${quorum} needed voters are sure to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A disk that was primary since the last opening (${disks}) has them all, unless it was cloned: start it.`,
+    message: `after a power loss only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the last open epoch (${disks}) has them all, unless it was cloned: start it.`,
   };
 }
 
@@ -255,7 +255,7 @@ function incomparable(
   const names = voters.map((p) => {
     const wrong = void_.get(p.member);
     return wrong !== undefined && !isEmptyGtids(wrong)
-      ? `${p.member} (has content that never happened)`
+      ? `${p.member} (has diverged transactions)`
       : p.member;
   });
   const missing = missingOf(state, voters);

@@ -239,7 +239,7 @@ function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
     return {
       do: 'wait',
       reason: 'FailoverDisabled',
-      message: `${trouble.cause}; automatic failover is off (spec.ha.failover.enabled): start ${name}, or set it to true: another member takes over then`,
+      message: `${trouble.cause}; automatic failover is off (spec.ha.failover.enabled): start ${name}, or set it to true to promote another member`,
     };
   }
   if (trouble.agoMs < view.failover.delayMs) {
@@ -338,7 +338,7 @@ function mysqldTrouble(
   }
   if (health.serving === view.state.epoch) {
     return sinceLed(view, agoMs) > times.reportMs
-      ? { cause: `${name} reports no more`, agoMs }
+      ? { cause: `${name} stopped reporting`, agoMs }
       : null;
   }
   if (sinceLed(view, agoMs) > times.openingMs)

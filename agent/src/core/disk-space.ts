@@ -26,13 +26,13 @@ export function stopsBelowBytes(space: DiskSpace): number {
 }
 
 export function describeSpace(space: DiskSpace, verdict: 'low' | 'none'): string {
-  const left = `${mebibytes(space.freeBytes)} of ${mebibytes(space.totalBytes)} are left where its data are`;
+  const left = `${mebibytes(space.freeBytes)} of ${mebibytes(space.totalBytes)} are free on its data volume`;
   const stop = stopsBelowBytes(space);
   const what =
     verdict === 'low'
-      ? `a primary takes no more writes below ${mebibytes(stop)}`
-      : `as primary it takes no writes until there are ${mebibytes(AGAIN * stop)}`;
-  return `${left}; ${what}: enlarge spec.storage.size or make room on its volume`;
+      ? `a primary stops accepting writes below ${mebibytes(stop)}`
+      : `as primary it accepts no writes until ${mebibytes(AGAIN * stop)} are free`;
+  return `${left}; ${what}: increase spec.storage.size or free space on its volume`;
 }
 
 function limit(

@@ -84,7 +84,7 @@ export function nextMemberStep(view: MemberView): MemberStep {
   if (state.epoch > view.promise && view.caughtUp) return { do: 'promise', epoch: state.epoch };
   // Not `serving`: a switchover or a fence that could not shut clients out has ended that, and they read on.
   if (view.letIn !== null && !view.leaseValid) {
-    return { do: 'fence', why: 'no raft leader has confirmed this epoch within the lease (I7)' };
+    return { do: 'fence', why: 'no raft leader has confirmed this epoch within the lease' };
   }
   if (!view.hasData) return withoutData(view);
   if (!view.caughtUp) return closedUntilCaughtUp(view);
@@ -99,29 +99,29 @@ function withoutData(view: MemberView): MemberStep {
   // Only when the log is known: a disk wiped later must not pass for one that never held anything (I8).
   if (view.mayInitialise) {
     if (view.caughtUp) return { do: 'initialise' };
-    return rest('starting', 'waits for the other members, then initialises its mysqld');
+    return rest('starting', 'waiting for the other members before initializing mysqld');
   }
   const current = currentPrimaryship(view.state);
   if (!view.caughtUp || current === null)
-    return rest('down', 'no data here; waiting for a primary to clone from');
+    return rest('down', 'no data; waiting for a primary to clone from');
   if (current.primary === view.self) {
     return view.refused === view.state.epoch
       ? rest('failed', 'elected without data')
       : { do: 'refuse', epoch: view.state.epoch, why: 'its data folder is gone' };
   }
   if (view.state.phase !== 'open' && view.phaseForMs <= CLONE_BEFORE_OPEN_MS)
-    return rest('down', 'no data here; waiting for the primary to open, to clone from it');
+    return rest('down', 'no data; waiting for the primary to become available for a clone');
   return { do: 'reseed', primaryship: current, why: 'no data on this disk' };
 }
 
 function closedUntilCaughtUp(view: MemberView): MemberStep {
   if (view.inService !== null) {
     if (view.server !== 'down')
-      return { do: 'kill', why: 'primary of an earlier epoch, not handed over (I9, X1)' };
-    return rest('down', 'was primary; mysqld stays down until a primary is elected (I9)');
+      return { do: 'kill', why: 'was primary of an earlier epoch without a switchover' };
+    return rest('down', 'was primary; mysqld stays down until a primary is elected');
   }
   if (view.server === 'down') return { do: 'start' };
-  return rest('closed', 'waiting for the cluster log: no raft leader has been heard yet');
+  return rest('closed', 'waiting for the cluster log: no raft leader yet');
 }
 
 function betweenEpochs(view: MemberView): MemberStep {
@@ -142,24 +142,24 @@ function asPrimary(view: MemberView, current: Primaryship): MemberStep {
   if (view.state.phase === 'elected') {
     if (view.prepared === epoch) return { do: 'propose-open', epoch };
     if (view.inService === epoch) {
-      return { do: 'refuse', epoch, why: 'its mysqld or agent ended while it prepared (I9)' };
+      return { do: 'refuse', epoch, why: 'its mysqld or agent exited during promotion' };
     }
     return { do: 'promote', primaryship: current };
   }
   if (view.prepared !== epoch)
-    return rest('down', `its mysqld ended in epoch ${epoch}; another election follows (I9)`);
-  if (view.serving === epoch) return rest('primary', `serves epoch ${epoch}`);
+    return rest('down', `its mysqld exited in epoch ${epoch}; another election follows`);
+  if (view.serving === epoch) return rest('primary', `primary of epoch ${epoch}`);
   if (view.leaseValid) return { do: 'let-clients-in', epoch };
   return rest(
     'fenced',
-    'no raft leader has confirmed this epoch within the lease; reopens by itself when one does (I7)',
+    'no raft leader has confirmed this epoch within the lease; clients are blocked until one does',
   );
 }
 
 function asReplica(view: MemberView, current: Primaryship): MemberStep {
   const { epoch } = current;
   if (view.inService !== null && view.server !== 'down') {
-    return { do: 'kill', why: `was primary of epoch ${view.inService} and did not hand over (X1)` };
+    return { do: 'kill', why: `was primary of epoch ${view.inService} without a switchover` };
   }
   if (view.reseed !== null) {
     // Now or never: any start would commit what is only prepared. Nothing that base has is touched, so `open` need not be waited for.
@@ -167,7 +167,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
       return { do: 'rewind', primaryship: current, why: view.reseed };
     const mayClone = view.state.phase === 'open' || view.phaseForMs > CLONE_BEFORE_OPEN_MS;
     if (mayClone) return { do: 'reseed', primaryship: current, why: view.reseed };
-    return rest('closed', `${view.reseed}; clones when the primary has opened`);
+    return rest('closed', `${view.reseed}; will clone when the primary is available`);
   }
   const othersSuffice = view.state.config.voters.length > 2;
   if (
@@ -176,7 +176,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     view.phaseForMs < START_AFTER_ELECT_MS &&
     othersSuffice
   ) {
-    return rest('down', `starts when ${current.primary} has opened epoch ${epoch}`);
+    return rest('down', `will start when ${current.primary} has opened epoch ${epoch}`);
   }
   if (view.following !== epoch || view.server !== 'up' || view.followsWrongly) {
     return { do: 'follow', primaryship: current };
@@ -187,12 +187,18 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
   if (lost !== null && (view.state.phase === 'open' || epoch > lost))
     return { do: 'become-whole', primaryship: current };
   if (view.state.phase !== 'open') {
-    return rest('following', `follows ${current.primary}, which prepares epoch ${epoch}`);
+    return rest(
+      'following',
+      `replicating from ${current.primary}, which is being promoted for epoch ${epoch}`,
+    );
   }
   if (view.unsound !== null)
-    return rest('catching-up', `${view.unsound}; takes a clone as soon as no write depends on it`);
+    return rest(
+      'catching-up',
+      `${view.unsound}; will be rebuilt as soon as no write depends on it`,
+    );
   if (!view.readable) return { do: 'open-for-reads', primaryship: current };
-  return rest('following', `follows ${current.primary}`);
+  return rest('following', `replicating from ${current.primary}`);
 }
 
 function rest(state: MemberState, why: string): MemberStep {

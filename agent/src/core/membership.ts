@@ -196,12 +196,12 @@ function changeStep(view: MembershipView): MembershipStep | null {
   const why = members.get(first)?.why ?? '';
   return wait(
     'JoinerCatchesUp',
-    `${first} joins when it follows with everything${why === '' ? ': it does not answer yet' : `: ${why}`}`,
+    `${first} joins when it has caught up${why === '' ? ': it does not answer yet' : `: ${why}`}`,
   );
 }
 
 function awaitSuccessor(self: string): MembershipStep {
-  return wait('AwaitingSuccessor', `${self} leaves when a member that stays can be primary`);
+  return wait('AwaitingSuccessor', `${self} leaves when a remaining member can become primary`);
 }
 
 function change(

@@ -7,7 +7,7 @@ import type { MemberStep } from '../core/member-step.ts';
 import type { MemberContext } from './context.ts';
 
 const SHUT_DEADLINE_MS = 5_000;
-export const FENCED_BY_HAND = 'fenced by hand: radondb unfence lets clients in again';
+export const FENCED_BY_HAND = 'fenced by hand: radondb unfence allows clients again';
 
 /** It is the primary: fencing it would shut writes out. */
 export class FenceRefusedError extends Error {

@@ -11,7 +11,7 @@ const LOOK_EVERY_MS = 250;
 const STATUS_MS = 1_000;
 /** Looks in a row: an agent may be late, or none is left. */
 const MOST_UNANSWERED = 8;
-const STILL_PRIMARY = 'no other member could take over yet';
+const STILL_PRIMARY = 'no other member can take over yet';
 
 /**
  * Resolves when no commit depends on this member any more, when waiting is in vain, or after `forMs`. `memory.leaving` is set: the others count on it no longer.
@@ -59,7 +59,7 @@ async function whyNeeded(context: MemberContext, signal: AbortSignal): Promise<s
   const isOfNoUse = memory.findings.has('MysqldStarts') || memory.hung || memory.clones;
   if (isOfNoUse || cluster.state.phase === 'none') return null;
   const primary = currentPrimaryship(cluster.state)?.primary;
-  if (cluster.state.phase !== 'open' || primary === undefined) return 'no primary is open';
+  if (cluster.state.phase !== 'open' || primary === undefined) return 'no primary is available';
   if (primary === config.member) return STILL_PRIMARY;
   try {
     await mustNotDependOnUs(context, primary, signal);

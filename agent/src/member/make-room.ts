@@ -47,9 +47,9 @@ export async function makeRoom(
   const isUsable =
     memory.rebuild !== null || memory.triesClone || (file.record.unsound ?? null) !== null;
   try {
-    if (isUsable) throw new Error('it can go on with them');
-    if (!old.isSaved) throw new Error('what only they hold could not be saved');
-    if (cluster.state.phase !== 'open') throw new Error('no primary is open');
+    if (isUsable) throw new Error('it can still be used');
+    if (!old.isSaved) throw new Error('the transactions that only it holds could not be saved');
+    if (cluster.state.phase !== 'open') throw new Error('no primary is available');
     await mustNotDependOnUs(context, old.primaryship.primary, signal);
   } catch (why) {
     signal.throwIfAborted();
@@ -58,7 +58,7 @@ export async function makeRoom(
       memory.reseed = null;
       memory.triesClone = false;
     }
-    const message = `a clone does not fit beside the old data of ${config.member}, and these stay: ${describe(why)}. Give its volume more room`;
+    const message = `there is no space for a clone beside the old data of ${config.member}, which is kept: ${describe(why)}. Increase the size of its volume`;
     report(context, { type: FINDING, status: 'False', reason: 'NoRoomForClone', message });
     throw new Error(message);
   }

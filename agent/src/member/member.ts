@@ -121,7 +121,7 @@ export class Member {
     const took = await letClientsLeave(this.#context, this.#onChange);
     const epoch = await this.#turn
       .take(async () => {
-        this.#say('fenced', `hands over to ${to}`);
+        this.#say('fenced', `switching over to ${to}`);
         return await handOver(this.#context, to, took);
       })
       .finally(() => {
@@ -210,7 +210,7 @@ export class Member {
       // It answers nobody while it ends: that is no sign of anything, and no reader is to be sent there.
       memory.held = true;
       memory.readable = null;
-      this.#say('down', 'its agent stops');
+      this.#say('down', 'its agent is stopping');
       this.#onChange();
       const how = wasUp ? await server.stop(20_000) : 'killed';
       if (how === 'clean') await file.update({ stoppedAndSynced: true });
@@ -273,7 +273,7 @@ export class Member {
   async #perform(step: Exclude<MemberStep, { do: 'rest' }>, signal: AbortSignal): Promise<boolean> {
     const context = this.#context;
     if (step.do === 'become-whole' || step.do === 'open-for-reads')
-      this.#say('catching-up', `follows ${step.primaryship.primary}, whose writes it still lacks`);
+      this.#say('catching-up', `replicating from ${step.primaryship.primary}, catching up`);
     if (step.do === 'become-whole') return await becomeWhole(context, step.primaryship, signal);
     if (step.do === 'open-for-reads') return await openForReads(context, step.primaryship);
     await this.#change(step, signal);
@@ -288,7 +288,7 @@ export class Member {
     const { server, file, memory } = context;
     switch (step.do) {
       case 'promise':
-        this.#say(server.state === 'down' ? 'down' : 'fenced', `promises epoch ${step.epoch}`);
+        this.#say(server.state === 'down' ? 'down' : 'fenced', `promising epoch ${step.epoch}`);
         return await makePromise(context, step.epoch);
       case 'fence':
         this.#say('fenced', step.why);
@@ -296,18 +296,18 @@ export class Member {
       case 'kill':
         return await server.kill();
       case 'initialise':
-        this.#say('starting', 'initialises an empty mysqld');
+        this.#say('starting', 'initializing the data directory');
         await server.initialise(signal);
         memory.hasData = await server.hasData();
         return await file.update({ hadData: true, stoppedAndSynced: true });
       case 'start':
-        this.#say('starting', 'mysqld starts');
+        this.#say('starting', 'starting mysqld');
         return await startServer(context, signal);
       case 'refuse':
         memory.refused = { epoch: step.epoch, why: step.why };
         return;
       case 'promote':
-        this.#say('promoting', `prepares epoch ${step.primaryship.epoch}`);
+        this.#say('promoting', `being promoted for epoch ${step.primaryship.epoch}`);
         return await prepareEpoch(context, step.primaryship, signal);
       case 'propose-open':
         return await proposeOpen(context, signal);
@@ -315,7 +315,7 @@ export class Member {
         await letClientsIn(context, step.epoch);
         return;
       case 'follow':
-        this.#say('catching-up', `turns to ${step.primaryship.primary}`);
+        this.#say('catching-up', `changing its replication source to ${step.primaryship.primary}`);
         return await followPrimary(context, step.primaryship, signal);
       case 'rewind':
         this.#say('rewinding', step.why);

@@ -217,13 +217,13 @@ export class Membership {
     const context = this.#context;
     switch (step.do) {
       case 'raft-learner':
-        this.#tell('Joining', `${step.member} is sent the cluster log`);
+        this.#tell('Joining', `${step.member} is receiving the cluster log`);
         return await this.#raftChange('add-learner', step.member, signal);
       case 'raft-voter':
-        this.#tell('Joining', `${step.member} becomes a voter of raft`);
+        this.#tell('Joining', `${step.member} is becoming a raft voter`);
         return await this.#raftChange('add-voter', step.member, signal);
       case 'raft-remove':
-        this.#tell('Leaving', `${step.member} leaves raft`);
+        this.#tell('Leaving', `${step.member} is leaving raft`);
         return await this.#raftChange('remove', step.member, signal);
       case 'adopt':
         return await this.#adopt(step.w);
@@ -235,7 +235,7 @@ export class Membership {
         this.#waitingSinceMs = null;
         return await context.server.sql.nudge(context.cluster.state.epoch, BARRIER_MS);
       case 'hand-over': {
-        this.#tell('Leaving', `${context.config.member} hands over to ${step.to}`);
+        this.#tell('Leaving', `switching over from ${context.config.member} to ${step.to}`);
         const within = AbortSignal.any([signal, AbortSignal.timeout(HAND_OVER_MS)]);
         await this.#member.switchover({ to: step.to, timeoutMs: HAND_OVER_MS }, within);
         return;
@@ -323,14 +323,14 @@ export class Membership {
     const still = (): void => this.#mustStillBe(epoch, plan.version, signal);
     const { joiner, leaver } = plan;
     this.#begun = { epoch, version: plan.version };
-    if (joiner !== null) this.#tell('Joining', `${joiner} becomes a voter`);
+    if (joiner !== null) this.#tell('Joining', `${joiner} is becoming a voter`);
     still();
     if (plan.waitBefore > memory.waitsFor) await this.#waitFor(plan.waitBefore);
     if (plan.silence !== null) {
       still();
       await this.#mustReceive(plan, signal);
     }
-    if (leaver !== null) this.#tell('Leaving', `${leaver} votes no more`);
+    if (leaver !== null) this.#tell('Leaving', `${leaver} is being removed from the voters`);
     if (plan.silence !== null) {
       still();
       await this.#silence(plan.silence, { epoch, version: plan.version }, unreachable);

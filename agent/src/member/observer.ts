@@ -183,7 +183,7 @@ export class Observer {
         type: 'CommitsAcknowledged',
         status: 'False',
         reason: 'UnacknowledgedCommits',
-        message: `commits of epoch ${epoch} were not acknowledged by ${waitsFor} voter(s): somebody changed rpl_semi_sync_*; the member was failed over. Look for writes of that moment on all members.`,
+        message: `commits of epoch ${epoch} were not acknowledged by ${waitsFor} voter(s): rpl_semi_sync_* was changed manually, and the member was failed over. Check that the writes from that time exist on all members.`,
       });
       void server.kill().catch(() => undefined);
       return;
@@ -198,7 +198,7 @@ export class Observer {
       type: 'ConfigApplied',
       status: 'False',
       reason: 'UnsafeSettings',
-      message: `${unsafe.join(', ')} are not as durability demands: somebody changed them at run time; restart this member's mysqld`,
+      message: `${unsafe.join(', ')} were changed at run time and no longer guarantee durability; restart this member`,
     });
   }
 
@@ -234,7 +234,7 @@ export class Observer {
         type: 'ReplicationHealthy',
         status: 'False',
         reason: seen.applierError !== null ? 'ApplierStopped' : 'ReceiverStopped',
-        message: `${config.member}: ${seen.applierError ?? seen.receiverError ?? ''}; it is retried`,
+        message: `${config.member}: ${seen.applierError ?? seen.receiverError ?? ''}; retrying`,
       });
     } else settle(this.#context, 'ReplicationHealthy');
     // Somebody has switched it on by hand: it holds from the receiver's next connection (I2).

@@ -103,7 +103,7 @@ export async function answerPromise(
       type: 'Redundant',
       status: 'False',
       reason: 'CannotPromise',
-      message: `${config.member} has promised epoch ${request.epoch} and cannot say what it holds, so it does not count in this election: ${String(error)}`,
+      message: `${config.member} has promised epoch ${request.epoch} but cannot report its GTID set, so it does not count in this election: ${String(error)}`,
     });
     throw error;
   });

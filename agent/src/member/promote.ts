@@ -167,7 +167,7 @@ async function mustBeHeard(context: MemberContext, signal: AbortSignal): Promise
   if (context.cluster.unopenedEpochs < 2) return;
   const forMs = grown(context.config.times.barrierDeadlineMs, context);
   if (!(await acknowledgersAreThere(context, forMs, signal)))
-    throw new EpochRefusedError('nobody came to acknowledge its barrier');
+    throw new EpochRefusedError('no replica connected to acknowledge its first transaction');
 }
 
 async function startSound(
@@ -181,7 +181,7 @@ async function startSound(
   if ((file.record.unsound ?? null) === known) return;
   // Once: another holder of base comes first now, and without one it is elected again.
   await handOn(context, { base, forMs: context.config.times.drainDeadlineMs }, signal);
-  throw new EpochRefusedError(`its data are not sound: ${file.record.unsound}`);
+  throw new EpochRefusedError(`its data may be inconsistent: ${file.record.unsound}`);
 }
 
 /**

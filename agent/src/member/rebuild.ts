@@ -30,8 +30,8 @@ export async function askForRebuild(
   if (file.record.rebuilt === id || memory.rebuild === id) return;
   const donor = await mayBeReplaced(context, signal);
   memory.rebuild = id;
-  memory.reseed = 'a rebuild was asked for';
-  log.info({ id, donor }, 'a rebuild was asked for');
+  memory.reseed = 'a rebuild was requested';
+  log.info({ id, donor }, 'a rebuild was requested');
 }
 
 /**
@@ -63,7 +63,7 @@ async function mayBeReplaced(context: MemberContext, signal: AbortSignal): Promi
   await mustNotDependOnUs(context, primary, signal);
   // While the others were asked, somebody else may have become primary; this member, too.
   if (whereFrom(context).epoch !== epoch)
-    throw new SupersededError('the primary has changed meanwhile: ask again');
+    throw new SupersededError('the primary has changed: try again');
   return primary;
 }
 
@@ -73,7 +73,7 @@ function whereFrom({ cluster, config }: MemberContext): {
 } {
   const current = currentPrimaryship(cluster.state);
   if (!cluster.caughtUp || cluster.state.phase !== 'open' || current === null)
-    throw new SupersededError('no primary is open that it could be cloned from');
+    throw new SupersededError('no primary is available to clone from');
   if (current.primary === config.member)
     throw new SupersededError(`${config.member} is the primary: switch over first`);
   return { epoch: current.epoch, primary: current.primary };
@@ -100,7 +100,7 @@ export async function mustNotDependOnUs(
     peers.status(name, { timeoutMs: STATUS_MS }).catch(() => null);
   const written = (await ask(primary))?.mysql?.gtidExecuted;
   if (written === undefined)
-    throw new SupersededError(`the primary ${primary} does not answer: wait, then ask again`);
+    throw new SupersededError(`the primary ${primary} does not answer: wait, then try again`);
   // Of what this member never had nothing is given up with it.
   const all = intersectGtids(
     parseGtidSet(written),
@@ -142,8 +142,8 @@ function whyNotInSync(
   const { report, all, member, leaves } = seen;
   if (report === null) return [`${name} does not answer`];
   // Two would leave at once, each relying on the other.
-  if (report.leaving === true && (!leaves || name < member)) return [`${name} ends first`];
-  if (whyNotSound(report) !== null && name < member) return [`${name} takes a clone first`];
+  if (report.leaving === true && (!leaves || name < member)) return [`${name} is stopping`];
+  if (whyNotSound(report) !== null && name < member) return [`${name} is being rebuilt`];
   const other = otherReplicaOf(name, report);
   const stays = leaves && report.mysql !== null && ['catching-up', 'fenced'].includes(report.state);
   const why = whyNoSubstitute({ ...other, receives: other.receives || stays }, all);

@@ -21,7 +21,7 @@ export async function reseed(
     type: 'Redundant',
     status: 'False',
     reason: 'Cloning',
-    message: `${config.member} takes a clone of ${primaryship.primary} (${why}); nothing to do`,
+    message: `${config.member} is cloning ${primaryship.primary} (${why}); no action is required`,
   });
   memory.clones = true;
   const cloning = server.clone(sourceOf(context, primaryship), {
@@ -83,7 +83,7 @@ export async function mustBePrepared(
     donor.log.epoch === primaryship.epoch && donor.mysql !== null && !donor.mysql.readOnly;
   if (!prepared)
     throw new Error(
-      `${primaryship.primary} has not yet everything of epoch ${primaryship.epoch}: no clone before that`,
+      `${primaryship.primary} does not yet have all transactions of epoch ${primaryship.epoch}, so it cannot be cloned yet`,
     );
 }
 

@@ -56,11 +56,11 @@ export async function planSwitchover(
   const { voters } = cluster.state.config;
   if (request.to !== null && !voters.includes(request.to)) {
     throw new SwitchoverRefusedError(
-      `${request.to} is no voter of this cluster; voters are ${voters.join(', ')}`,
+      `${request.to} is not a voter of this cluster; voters are ${voters.join(', ')}`,
     );
   }
   if (request.to === config.member)
-    throw new SwitchoverRefusedError(`${request.to} is the primary already`);
+    throw new SwitchoverRefusedError(`${request.to} is already the primary`);
   const others = voters.filter((v) => v !== config.member);
   if (others.length === 0)
     throw new SwitchoverRefusedError('there is no other voter to switch over to');
@@ -82,7 +82,7 @@ export async function planSwitchover(
   const names = fit.map((r) => r?.member ?? '');
   if (request.to !== null && !names.includes(request.to)) {
     const seen = reports.find((r) => r?.member === request.to);
-    const why = seen?.leaving ? 'it was asked to end' : (seen?.why ?? 'its agent does not answer');
+    const why = seen?.leaving ? 'it is shutting down' : (seen?.why ?? 'its agent does not answer');
     problems.push(`${request.to} is not in sync: ${why}`);
   }
   if (request.to === null && names.length === 0)
@@ -141,7 +141,7 @@ export async function handOver(
   const { epoch } = cluster.state;
   // Planned outside the member's turn: another epoch may have come meanwhile, and this member follows its primary.
   if (holdsNow(memory.serving, context) !== epoch)
-    throw new SwitchoverRefusedError('this member is the open primary no more');
+    throw new SwitchoverRefusedError('this member is no longer the primary');
   const shutAtMs = clock.monotonicMs();
   memory.serving = null;
   try {
@@ -182,7 +182,7 @@ function mustStillBe(context: MemberContext, epoch: number): void {
 
 async function readOnly({ server }: MemberContext): Promise<void> {
   if (!(await server.sql.denyWrites(QUIET_DEADLINE_MS)))
-    throw new SwitchoverRefusedError('a statement held up super_read_only');
+    throw new SwitchoverRefusedError('a statement blocked super_read_only');
 }
 
 async function quiet(context: MemberContext, epoch: number, deadlineMs: number): Promise<void> {
@@ -283,7 +283,7 @@ export function answerSwitchover(
   const primary = currentPrimaryship(cluster.state)?.primary ?? '';
   if (primary !== to)
     throw new SwitchoverRefusedError(
-      `${to} was not ready to take over in time: ${primary} is the primary (epoch ${epoch}); nothing is lost, and it can be tried again`,
+      `${to} was not ready to take over in time: ${primary} is the primary (epoch ${epoch}); nothing is lost, and you can try again`,
     );
   return { from: config.member, to, epoch, writesShutMs: took.done('opened') };
 }

@@ -1,18 +1,18 @@
 /** Every metric of the agent: its name, and what it says. Units are Prometheus' base units. */
 export const METRICS = Object.freeze({
-  epoch: ['radondb_epoch', 'Epoch of the cluster log as this member has applied it.'],
+  epoch: ['radondb_epoch', 'Current epoch in the cluster log of this member.'],
   promise: ['radondb_promised_epoch', 'Highest epoch that this member has promised.'],
   primary: ['radondb_primary', '1 on the primary, 0 elsewhere.'],
-  open: ['radondb_open', '1 while the current epoch is open for clients.'],
-  fenced: [
-    'radondb_fenced',
-    '1 while clients are shut out because it may not be primary any more.',
+  open: ['radondb_open', '1 while the primary of the current epoch accepts clients.'],
+  fenced: ['radondb_fenced', '1 while client connections to this member are blocked.'],
+  amnesiac: [
+    'radondb_amnesiac',
+    '1 while this member may have lost transactions that it acknowledged.',
   ],
-  amnesiac: ['radondb_amnesiac', '1 while it may have lost what it acknowledged.'],
-  errant: ['radondb_errant', '1 while it holds transactions that the cluster does not have.'],
+  errant: ['radondb_errant', '1 while this member has errant transactions.'],
   finding: [
     'radondb_finding',
-    '1 while this member reports that something is wrong, by the type of the condition and the reason.',
+    '1 while this member reports a problem, by condition type and reason.',
   ],
   commitsHang: [
     'radondb_commits_hang',
@@ -21,7 +21,7 @@ export const METRICS = Object.freeze({
   voters: ['radondb_voters', 'Members that vote and acknowledge.'],
   acknowledgementsRequired: [
     'radondb_acknowledgements_required',
-    'Acknowledgements that a commit waits for, beside the primary itself.',
+    'Number of replica acknowledgements that a commit waits for.',
   ],
   raftTerm: ['radondb_raft_term', 'Raft term.'],
   raftCommit: ['radondb_raft_commit_index', 'Index of the last committed entry.'],
@@ -31,14 +31,8 @@ export const METRICS = Object.freeze({
     'radondb_raft_leader_changes_total',
     'Changes of the raft leader that this member has seen.',
   ],
-  fsync: [
-    'radondb_raft_fsync_seconds',
-    'Quantiles of the time that the raft log takes to be durable.',
-  ],
-  failovers: [
-    'radondb_failovers_total',
-    'Changes of primary that ended in an open epoch, by kind.',
-  ],
+  fsync: ['radondb_raft_fsync_seconds', 'Quantiles of the time to sync the raft log to disk.'],
+  failovers: ['radondb_failovers_total', 'Completed changes of primary, by kind.'],
   lastFailover: [
     'radondb_last_failover_seconds',
     'From noticing to open in the latest change of primary.',
@@ -49,13 +43,13 @@ export const METRICS = Object.freeze({
   ],
   unsafeCommits: [
     'radondb_semi_sync_unsafe_commits_total',
-    'Commits that nobody acknowledged. Any increase means that acknowledged writes can be lost.',
+    'Commits that no replica acknowledged. Any increase means that acknowledged writes can be lost.',
   ],
   acknowledgements: [
     'radondb_semi_sync_acknowledged_commits_total',
-    'Commits that waited for their acknowledgements and got them.',
+    'Commits that were acknowledged by replicas.',
   ],
-  lag: ['radondb_replica_lag_seconds', 'How far the applier is behind the primary.'],
+  lag: ['radondb_replica_lag_seconds', 'Replication lag behind the primary.'],
   backlog: [
     'radondb_replica_backlog_transactions',
     'Transactions that this voter has received and not yet applied.',
@@ -68,22 +62,28 @@ export const METRICS = Object.freeze({
     'radondb_flow_control_delay_seconds',
     'Delay that flow control adds to each group commit; 0 while writes are not throttled.',
   ],
-  receiver: ['radondb_receiver_running', '1 while the replica receives.'],
-  applier: ['radondb_applier_running', '1 while the replica applies.'],
-  connections: ['radondb_mysqld_connections', "Clients' connections in mysqld."],
+  receiver: [
+    'radondb_receiver_running',
+    '1 while the replication receiver (I/O) thread is running.',
+  ],
+  applier: ['radondb_applier_running', '1 while the replication applier (SQL) thread is running.'],
+  connections: ['radondb_mysqld_connections', 'Client connections to mysqld.'],
   mysqldUp: ['radondb_mysqld_up', '1 while mysqld answers its agent.'],
-  mysqldRestarts: ['radondb_mysqld_restarts_total', 'Starts of mysqld after the first one.'],
-  proxyConnections: ['radondb_proxy_connections', 'Clients joined to a server, by proxy.'],
-  proxyWaiting: ['radondb_proxy_waiting', 'Clients that wait for a server, by proxy.'],
-  proxyAccepted: ['radondb_proxy_accepted_total', 'Clients that connected, by proxy.'],
+  mysqldRestarts: ['radondb_mysqld_restarts_total', 'Restarts of mysqld since the agent started.'],
+  proxyConnections: [
+    'radondb_proxy_connections',
+    'Client connections forwarded to a server, by proxy.',
+  ],
+  proxyWaiting: ['radondb_proxy_waiting', 'Client connections waiting for a server, by proxy.'],
+  proxyAccepted: ['radondb_proxy_accepted_total', 'Client connections accepted, by proxy.'],
   proxyRefused: ['radondb_proxy_refused_total', 'Clients that were sent an error, by proxy.'],
   proxyCutOff: [
     'radondb_proxy_cut_off_total',
-    'Clients that were cut off because their server lost its role, by proxy.',
+    'Clients disconnected because their server lost its role, by proxy.',
   ],
   proxyMoved: [
     'radondb_proxy_moved_total',
-    'Sessions that went on on the next primary after a switchover, by proxy.',
+    'Sessions moved to the new primary in a switchover, by proxy.',
   ],
   taskFailures: [
     'radondb_task_failures_total',

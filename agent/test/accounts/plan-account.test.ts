@@ -177,7 +177,7 @@ describe('the plan for an account', () => {
   }
 
   for (const [whose, mark, pattern] of [
-    ['nobody', null, /was not made by the operator/u],
+    ['nobody', null, /was not created by the operator/u],
     ['another object', aMark({ owner: 'other/app' }), /declared by other\/app/u],
     [
       'an object that has gone',

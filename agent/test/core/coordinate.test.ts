@@ -102,7 +102,7 @@ suite('the leader of an open cluster', () => {
   test('revokes when its reports stay away while raft still hears its agent', () => {
     const health = aHealth({ serving: 1 });
     const long = COORDINATION_TIMES.reportMs + 1;
-    assert.match(because(coordinate(whenA({ health, notServingMs: long }))), /reports no more/);
+    assert.match(because(coordinate(whenA({ health, notServingMs: long }))), /stopped reporting/);
     const short = coordinate(whenA({ health, notServingMs: 1_500 }, { leaderForMs: 0 }));
     assert.equal(because(short), 'Open');
   });
@@ -112,7 +112,7 @@ suite('the leader of an open cluster', () => {
       const sight = { health: aHealth({ serving }), notServingMs: 30_000 };
       const decide = (leaderForMs: number) => because(coordinate(whenA(sight, { leaderForMs })));
       assert.equal(decide(50), 'Open');
-      assert.match(decide(COORDINATION_TIMES.openingMs + 1), /does not serve|reports no more/);
+      assert.match(decide(COORDINATION_TIMES.openingMs + 1), /does not serve|stopped reporting/);
     }
   });
 

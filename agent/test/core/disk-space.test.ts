@@ -28,8 +28,8 @@ suite('room on the disk', () => {
     const space = { freeBytes: 90 * MIB, totalBytes: 10 * GIB };
     assert.match(
       describeSpace(space, 'none'),
-      /^90 MiB of 10240 MiB are left .* until there are 204 MiB: enlarge spec/,
+      /^90 MiB of 10240 MiB are free .* until 204 MiB are free: increase spec/,
     );
-    assert.match(describeSpace(space, 'low'), /no more writes below 102 MiB: enlarge/);
+    assert.match(describeSpace(space, 'low'), /stops accepting writes below 102 MiB: increase/);
   });
 });

@@ -95,7 +95,7 @@ suite('the open primary', () => {
     const { raft, journal } = harness;
     follows(harness, 'B');
     raft.commit(wanted(1, 'A', 'B'));
-    await eventually('C votes no more', () => voters(harness) === 'AB');
+    await eventually('C is being removed from the voters', () => voters(harness) === 'AB');
     assert.deepEqual(harness.marks, []);
     const locked = journal.indexOf('admitReplicas u_1,u_2');
     assert.ok(locked > 0 && locked < journal.lastIndexOf('barrier 1'), journal.join('; '));

@@ -108,7 +108,7 @@ suite('a rebuild that a person asks for', () => {
     await eventually('says so', () => memory.findings.has('RoomForClone'));
     await eventually('goes on', () => memory.reseed === null && server.state === 'up');
     await rests('following');
-    assert.match(memory.findings.get('RoomForClone')?.message ?? '', /more room/u);
+    assert.match(memory.findings.get('RoomForClone')?.message ?? '', /Increase the size/u);
     assert.deepEqual([server.said('removeData'), file.record.rebuilt ?? null], [0, null]);
   });
 

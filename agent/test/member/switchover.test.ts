@@ -56,7 +56,7 @@ suite('a switchover', () => {
     const harness = await aPrimaryWithAReplica(t);
     const fit: object = inSync('1:1-9 2:1-200');
     harness.reports.set('C', { ...fit, leaving: true } as never);
-    await assert.rejects(toC(harness), /C is not in sync: it was asked to end/u);
+    await assert.rejects(toC(harness), /C is not in sync: it is shutting down/u);
   });
 
   test('is announced first: clients are shut out when the proxies’ sessions have left, or after a moment', async (t) => {
@@ -273,7 +273,7 @@ suite('a switchover', () => {
         return fit;
       },
     });
-    await assert.rejects(toC(harness), /no more/);
+    await assert.rejects(toC(harness), /no longer/);
     assert.ok(server.receiver !== null);
     assert.equal(raft.proposed.filter((e) => e.kind === 'revoke').length, 0);
     await eventually('says so', () => member.state !== 'fenced');
@@ -281,8 +281,8 @@ suite('a switchover', () => {
 
   for (const [what, to, why] of [
     ['a member that does not answer', 'A', /A is not in sync/],
-    ['a stranger', 'X', /no voter/],
-    ['the primary itself', 'B', /primary already/],
+    ['a stranger', 'X', /not a voter/],
+    ['the primary itself', 'B', /already the primary/],
   ] as const) {
     test(`to ${what} is refused before anybody is shut out`, async (t) => {
       const { member, server } = await aPrimaryWithAReplica(t);

@@ -68,7 +68,7 @@ describe('why a cluster is not ready', () => {
   });
 
   it('names the command that lets a fenced member go, though a condition has told of it', () => {
-    const why = 'fenced by hand: radondb unfence lets clients in again';
+    const why = 'fenced by hand: radondb unfence allows clients again';
     const conditions = [
       condition('Ready', 'False', 'MembersNotReady', `demo-1 is fenced: ${why}.`),
     ];

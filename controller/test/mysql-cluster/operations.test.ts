@@ -66,7 +66,7 @@ suite('a restart that is asked for by annotation', () => {
     world.remove(PODS, 'demo-2');
     ask(world, 'restart-member', 'b member=demo-2');
     await reconcileOnce(world);
-    assert.match(operations(world)[0]?.message ?? '', /demo-2 has no pod now/);
+    assert.match(operations(world)[0]?.message ?? '', /demo-2 has no pod to restart/);
   });
 });
 

@@ -58,7 +58,7 @@ suite('one reconcile', () => {
 
   test('a hand-over that was refused is not tried again at once: each try shuts clients out', async () => {
     const { world, reconcile } = await aRunningCluster();
-    world.switchoverRefused = 'a statement held up super_read_only';
+    world.switchoverRefused = 'a statement blocked super_read_only';
     world.spec({ mysql: { config: { table_open_cache: 300 } } });
     const tries = () => world.writes.filter((it) => it.startsWith('switchover')).length;
     for (let second = 0; second < 60; second += 1) {

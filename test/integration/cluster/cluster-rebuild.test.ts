@@ -44,7 +44,7 @@ describe('radondb rebuild', { skip }, () => {
     const out = await demo.ok('rebuild', 'demo', name);
     assert.match(
       out,
-      new RegExp(`^demo: ${name} has a new copy of the data, follows demo-\\d and votes`),
+      new RegExp(`^demo: ${name} has a new copy of the data, follows demo-\\d and is a full voter`),
     );
     const { written } = writer.measure();
     assert.ok(written > 0, 'writes went on');

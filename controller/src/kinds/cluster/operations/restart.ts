@@ -9,7 +9,7 @@ export const restart: Operation<RequestOf<'restart'>> = {
   conflictsWith: () => false,
   // The ID is part of the pod template, so it takes effect as soon as reconciliation resumes.
   validate: () => null,
-  start: () => ({ message: 'Members restart in turn.' }),
+  start: () => ({ message: 'Restarting members one at a time.' }),
   poll: pollRestart,
 };
 
@@ -20,9 +20,9 @@ export const restartMember: Operation<RequestOf<'restart-member'>> = {
     commonRefusal(member, input) ??
     (input.pods.some(({ name, isTerminating }) => name === member && !isTerminating)
       ? null
-      : `${member} has no pod now that could be restarted: it starts anew anyway.`),
+      : `${member} has no pod to restart; a new pod is being created anyway.`),
   start: ({ member }, { pods }) => ({
-    message: `${member} restarts.`,
+    message: `Restarting ${member}.`,
     podUid: pods.find(({ name }) => name === member)?.uid ?? '',
   }),
   poll: pollMember,
@@ -35,16 +35,11 @@ function pollRestart(
 ): OperationStatus {
   const { rollout } = input;
   if (request === null)
-    return ended(
-      record,
-      'Failed',
-      'Another request has taken its place, or it was withdrawn.',
-      input,
-    );
+    return ended(record, 'Failed', 'The request was replaced or withdrawn.', input);
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
   if (rollout?.kind !== 'done')
-    return saying(record, `Members restart in turn. ${progressOf(input)}`.trim());
+    return saying(record, `Restarting members one at a time. ${progressOf(input)}`.trim());
   // The rollout is done as soon as the last outdated pod is gone.
   const isHibernated = (input.cluster['spec'] as MysqlCluster['spec'])?.replicas === 0;
   const pending = isHibernated ? [] : input.members.filter((member) => !isBack(member, input));
@@ -72,23 +67,24 @@ function pollMember(
   if (pod === undefined || pod.uid !== record.podUid) {
     return view.ready.includes(member)
       ? ended(record, 'Done', `${member} has been restarted.`, input)
-      : saying(record, `${member} is on its way back.`);
+      : saying(record, `${member} is starting.`);
   }
-  if (pod.isTerminating) return saying(record, `${member} stops.`);
-  if (request === null) return ended(record, 'Refused', 'It was withdrawn before it began.', input);
+  if (pod.isTerminating) return saying(record, `${member} is stopping.`);
+  if (request === null)
+    return ended(record, 'Refused', 'The request was withdrawn before it started.', input);
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
-  return saying(record, progressOf(input) || `${member} restarts.`);
+  return saying(record, progressOf(input) || `Restarting ${member}.`);
 }
 
 function progressOf({ rollout }: OperationsInput): string {
   switch (rollout?.kind) {
     case 'wait':
-      return `The next restart waits: ${rollout.why}.`;
+      return `The next restart is waiting: ${rollout.why}.`;
     case 'delete':
       return `Now: ${rollout.pod.name}.`;
     case 'switchover':
-      return `${rollout.from} hands over first.`;
+      return `Switching over from ${rollout.from} first.`;
     case 'done':
     case undefined:
       return '';
