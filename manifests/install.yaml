@@ -2381,8 +2381,11 @@ spec:
                             - rule: self.matches("^[A-Za-z]+([ _][A-Za-z]+)*$")
                               message: must be one privilege, such as SELECT or SHOW VIEW
                               reason: FieldValueInvalid
-                            - rule: "!(self.lowerAscii() in ['super', 'connection_admin', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
+                            - rule: "!(self.lowerAscii() in ['super', 'system_variables_admin', 'session_variables_admin', 'persist_ro_variables_admin', 'service_connection_admin', 'binlog_admin', 'binlog_encryption_admin', 'optimize_local_table', 'shutdown', 'clone_admin', 'transaction_gtid_tag'])"
                               message: "is never granted, because it lets an account write to a fenced or read-only server: remove it"
+                              reason: FieldValueForbidden
+                            - rule: "!(self.lowerAscii() in ['connection_admin'])"
+                              message: "is never granted, because it lets an account write to a fenced or read-only server (to kill the sessions of other accounts, use KILL_SESSION): remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self.lowerAscii() in ['reload'])"
                               message: "is never granted, because it allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES: remove it"

@@ -133,7 +133,15 @@ export class Agent {
     const metrics = createAgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
-    this.#taskHost = new TaskHost({ config, clock, log, view, mysqld, registry: metrics.registry });
+    this.#taskHost = new TaskHost({
+      config,
+      clock,
+      log,
+      view,
+      peers: context.peers,
+      mysqld,
+      registry: metrics.registry,
+    });
     this.#monitor = new Monitor({
       context,
       member,

@@ -11,6 +11,7 @@ import { NotPrimaryError } from './accounts/errors.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
+import { readKnownStates } from './events/event-store.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { allowForceApply } from './member/force-apply.ts';
@@ -48,6 +49,10 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     switchover: (request, { signal }) => switchover(parts, request, signal),
     applied: (request, { signal }) => waitUntilApplied(context, request, signal),
     mark: async ({ epoch }) => ({ gtid: await member.mark(epoch) }),
+    events: async (_request, { signal }) => {
+      const use = { what: 'read events', deadlineMs: 2_000, signal };
+      return { events: server.state === 'up' ? await server.sql.write(use, readKnownStates) : [] };
+    },
     setMembers: (request) => setMembers(context, request),
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),

@@ -64,7 +64,7 @@ describe('scheduled events', { skip: 'reason' in found && found.reason }, () => 
     }).reconcile();
   async function record() {
     await delay(2_000);
-    assert.deepEqual(await reconcile(), []);
+    assert.deepEqual(await reconcile({ log: true }), []);
   }
   const createAll = async () =>
     await asOwner(

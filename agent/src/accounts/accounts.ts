@@ -9,6 +9,7 @@ import type {
   AccountsRequest,
   EnsureAccountRequest,
 } from '@radondb/api';
+import { KILL_SESSION, privilegeName } from '@radondb/api/v1/privileges';
 import type { Clock, Logger } from '../ports.ts';
 import { Turn } from '../runtime/turn.ts';
 import { requestProblems } from './check-request.ts';
@@ -21,7 +22,7 @@ import {
   NotPrimaryError,
   READ_ONLY,
 } from './errors.ts';
-import { KILL_SESSION, planKillProcedures } from './kill-procedures.ts';
+import { planKillProcedures } from './kill-procedures.ts';
 import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';
@@ -113,7 +114,8 @@ export class Accounts {
   /** A cluster gets the procedures with the first account that may call them. */
   async #installKillProcedures(session: WriteSession, request: AccountsRequest): Promise<void> {
     if (request.kind !== 'ensureAccount') return;
-    if (!request.grants.some(({ privileges }) => privileges.includes(KILL_SESSION))) return;
+    const privileges = request.grants.flatMap((grant) => grant.privileges.map(privilegeName));
+    if (!privileges.includes(KILL_SESSION)) return;
     for (const statement of await planKillProcedures(session, this.#options.ownUsers)) {
       await requireAcknowledgers(session);
       await session.execute(statement);

@@ -4,12 +4,13 @@ import {
   COLUMN_PRIVILEGES,
   FORBIDDEN_PRIVILEGES,
   GLOBAL_PRIVILEGES,
+  KILL_SESSION,
   SCHEMA_PRIVILEGES,
   SYSTEM_SCHEMA_PRIVILEGES,
   TABLE_PRIVILEGES,
 } from '@radondb/api/v1/privileges';
 import { scopeKey, uniqueGrants } from './grant-set.ts';
-import { KILL_GRANTS, KILL_SESSION } from './kill-procedures.ts';
+import { KILL_GRANTS } from './kill-procedures.ts';
 import { identifierProblem } from './names.ts';
 import { isDynamic } from './privileges.ts';
 import type { Grant, Scope } from './types.ts';

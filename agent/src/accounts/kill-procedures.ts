@@ -13,8 +13,6 @@ const PROCEDURES = { kill_session: 'CONNECTION', kill_query: 'QUERY' } as const;
 /** Locked. It lacks SYSTEM_USER, so MySQL itself also refuses to let it kill an agent's session. */
 const DEFINER = quoteAccount('radondb_admin', 'localhost');
 
-export const KILL_SESSION = 'KILL_SESSION';
-
 /** What the privilege KILL_SESSION stands for. */
 export const KILL_GRANTS: readonly Grant[] = Object.keys(PROCEDURES).map((name) => ({
   scope: { kind: 'routine', type: 'PROCEDURE', schema: SCHEMA, name },

@@ -1,5 +1,6 @@
+import { eventStatus } from './event-status.ts';
 import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
 
 /** Every member runs these, each in the role that it names. */
-export const BACKGROUND_TASKS: readonly BackgroundTask[] = [primaryKeys];
+export const BACKGROUND_TASKS: readonly BackgroundTask[] = [eventStatus, primaryKeys];

@@ -5,7 +5,8 @@ import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
 import type { Task, TaskStatus } from '../runtime/supervisor.ts';
 import type { BackgroundTask, TaskContext, TaskMetric } from './task.ts';
 
-export interface TaskHostParts extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view'> {
+export interface TaskHostParts
+  extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view' | 'peers'> {
   readonly mysqld: SessionTarget;
   readonly registry: Registry;
 }
@@ -38,7 +39,7 @@ export class TaskHost {
   }
 
   async #run(task: BackgroundTask, signal: AbortSignal): Promise<void> {
-    const { config, clock, log, view, mysqld, registry } = this.#parts;
+    const { config, clock, log, view, peers, mysqld, registry } = this.#parts;
     const sql = new Sessions(mysqld);
     const gauges = new Set<string>();
     const optionsOf = (metric: TaskMetric) => {
@@ -55,6 +56,7 @@ export class TaskHost {
         clock,
         log,
         view,
+        peers,
         sql,
         setFindings: (findings) => void this.#findings.set(task.name, findings),
         gauge: (metric) => {

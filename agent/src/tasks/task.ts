@@ -4,7 +4,7 @@ import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import type { Sessions } from '../mysqld/sessions.ts';
-import type { Clock, Logger, MysqlObservation } from '../ports.ts';
+import type { Clock, Logger, MysqlObservation, Peers } from '../ports.ts';
 import type { Role, Task } from '../runtime/supervisor.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
@@ -38,6 +38,7 @@ export interface TaskContext {
   readonly clock: Clock;
   readonly log: Logger;
   readonly view: MemberView;
+  readonly peers: Peers;
   /** The task's own connections to the local mysqld, with `sql_log_bin=0`. */
   readonly sql: Pick<Sessions, 'use'>;
   /** Replaces the task's findings. Each one becomes a condition of the cluster. */

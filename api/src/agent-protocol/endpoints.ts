@@ -6,6 +6,7 @@ import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
 import { parseConfigureRequest } from './configure.ts';
 import { parseMemberHealth, parsePromiseAnswer, parsePromiseRequest } from './election.ts';
 import type { Endpoint } from './endpoint.ts';
+import { parseEventsAnswer } from './events.ts';
 import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
@@ -83,6 +84,14 @@ export const AGENT_ENDPOINTS = {
     answer: parseMarkAnswer,
     idempotent: true,
     timeoutMs: 5_000,
+  },
+  /** The scheduled events whose status this member knows from a time when it was the primary. */
+  events: {
+    method: 'GET',
+    path: '/v1/events',
+    callers: MEMBERS,
+    answer: parseEventsAnswer,
+    idempotent: true,
   },
   /** A voter that is about to be removed stops acknowledging. */
   silence: {

@@ -16,11 +16,15 @@ export const TABLE_PRIVILEGES: readonly string[] = [
 /** Of these, what a column can have. */
 export const COLUMN_PRIVILEGES: readonly string[] = ['SELECT', 'INSERT', 'UPDATE', 'REFERENCES'];
 
+/** The operator's own privilege: EXECUTE on `radondb.kill_session` and `radondb.kill_query`. */
+export const KILL_SESSION = 'KILL_SESSION';
+
 /** What can be granted on `*` only, and harms nobody. */
 export const GLOBAL_PRIVILEGES: readonly string[] = [
   ...['PROCESS', 'REPLICATION CLIENT', 'SHOW DATABASES', 'APPLICATION_PASSWORD_ADMIN'],
   ...['FLUSH_OPTIMIZER_COSTS', 'FLUSH_STATUS', 'FLUSH_TABLES'],
   ...['FLUSH_USER_RESOURCES', 'RESOURCE_GROUP_USER', 'SHOW_ROUTINE', 'XA_RECOVER_ADMIN'],
+  KILL_SESSION,
 ];
 
 /** What can be granted on schemas of the server: to read, where there is something to read. */
@@ -53,10 +57,13 @@ function each(why: string, names: readonly string[]): readonly (readonly [string
 /** Privileges that would break what the agents promise, each with what it does. */
 export const FORBIDDEN_PRIVILEGES: ReadonlyMap<string, string> = new Map([
   ...each(PASSES_FENCE, [
-    ...['SUPER', 'CONNECTION_ADMIN', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN'],
+    ...['SUPER', 'SYSTEM_VARIABLES_ADMIN', 'SESSION_VARIABLES_ADMIN'],
     ...['PERSIST_RO_VARIABLES_ADMIN', 'SERVICE_CONNECTION_ADMIN', 'BINLOG_ADMIN'],
     ...['BINLOG_ENCRYPTION_ADMIN', 'OPTIMIZE_LOCAL_TABLE', 'SHUTDOWN', 'CLONE_ADMIN'],
     'TRANSACTION_GTID_TAG',
+  ]),
+  ...each(`${PASSES_FENCE} (to kill the sessions of other accounts, use ${KILL_SESSION})`, [
+    'CONNECTION_ADMIN',
   ]),
   ...each(
     'allows RESET BINARY LOGS AND GTIDS: use FLUSH_TABLES, FLUSH_STATUS or FLUSH_USER_RESOURCES',

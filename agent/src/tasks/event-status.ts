@@ -1,0 +1,65 @@
+/** Keeps scheduled events enabled or disabled, as their owners left them, on every new primary. */
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Finding } from '@radondb/api';
+import { isPassing } from '../accounts/errors.ts';
+import { EventKeeper, type EventSources, type UnrestoredEvent } from '../events/event-keeper.ts';
+import { loggedStatements } from '../events/logged-statements.ts';
+import { MysqlStatementError } from '../mysqld/errors.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import { nameList } from '../runtime/name-list.ts';
+import type { BackgroundTask, TaskContext } from './task.ts';
+
+const INTERVAL_MS = 2_000;
+const STATEMENT_MS = 15_000;
+
+export const eventStatus: BackgroundTask = {
+  name: 'event-status',
+  runsOn: 'primary',
+  async run(signal, context) {
+    const keeper = new EventKeeper(sourcesOf(context, signal));
+    while (!signal.aborted) {
+      try {
+        context.setFindings(findingsOf(await keeper.reconcile()));
+      } catch (error) {
+        // A client holds a lock, or the disk is full and the server is read-only.
+        if (!(error instanceof MysqlStatementError && isPassing(error.errno))) throw error;
+      }
+      await delay(INTERVAL_MS, undefined, { signal });
+    }
+  },
+};
+
+function sourcesOf({ sql, config, peers }: TaskContext, signal: AbortSignal): EventSources {
+  const use = { what: 'event status', deadlineMs: STATEMENT_MS, signal };
+  return {
+    read: async (work) => await sql.use(use, work),
+    write: async (work) =>
+      await sql.use({ ...use, keep: false }, async (session) => {
+        await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
+        await work(session);
+      }),
+    loggedStatements: () => loggedStatements(mysqldLayout(config.directory).data, signal),
+    askMembers: async () => {
+      const others = config.peers.filter(({ name }) => name !== config.member);
+      const answers = await Promise.allSettled(
+        others.map(async ({ name }) => await peers.events(name, { signal })),
+      );
+      return answers.flatMap((it) => (it.status === 'fulfilled' ? [it.value.events] : []));
+    },
+  };
+}
+
+function findingsOf(unrestored: readonly UnrestoredEvent[]): readonly Finding[] {
+  if (unrestored.length === 0) return [];
+  const names = unrestored.map(
+    ({ schema, name, error }) => `${schema}.${name} (${error ?? 'previous status unknown'})`,
+  );
+  return [
+    {
+      type: 'EventsSuspended',
+      status: 'True',
+      reason: 'EventStatusNotRestored',
+      message: `Scheduled events have not resumed after a change of primary: ${nameList(names)}. Wait for the previous primary to return, or run ALTER EVENT with ENABLE or DISABLE on each.`,
+    },
+  ];
+}
