@@ -10,6 +10,7 @@ import { warnOfEvenReplicas } from './even-replicas.ts';
 import { checkFailoverDelay } from './failover-delay.ts';
 import { warnOfFailoverOff } from './failover-off.ts';
 import { checkFixedSettings, warnOfFixedSettings } from './fixed-at-creation.ts';
+import { checkFlowControl } from './flow-control.ts';
 import { checkMaxLag } from './max-lag.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
 import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
@@ -24,6 +25,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,
   checkFailoverDelay,
   checkReadersDelay,
+  checkFlowControl,
   checkMaxLag,
   checkQuorumLossTimeout,
   checkStorageSize,

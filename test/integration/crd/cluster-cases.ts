@@ -128,6 +128,12 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.ha.maxLag', message: 'must be at least 1s' }],
   },
   {
+    name: 'a flow control target that is too short to measure',
+    good: { ha: { flowControl: { enabled: true, maxCatchUp: '500ms' } } },
+    bad: { ha: { flowControl: { maxCatchUp: '499ms' } } },
+    refused: [{ field: 'spec.ha.flowControl.maxCatchUp', message: 'must be at least 500ms' }],
+  },
+  {
     name: 'a majority that is given up while it restarts',
     good: { ha: { quorumLossTimeout: '30s' } },
     bad: { ha: { quorumLossTimeout: '29s' } },

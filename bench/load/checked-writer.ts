@@ -1,0 +1,49 @@
+/** A client that inserts numbered rows, and remembers which were acknowledged, and when. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import mysql from 'mysql2/promise';
+import { query } from './subjects.ts';
+import type { Login } from './sysbench.ts';
+
+const PAUSE_MS = 10;
+
+export class CheckedWriter {
+  /** In `performance.now()` time. */
+  readonly acknowledged: { id: number; sentAtMs: number; atMs: number }[] = [];
+  readonly #login: Login;
+  #lastId = 0;
+
+  constructor(login: Login) {
+    this.#login = login;
+  }
+
+  async createTable(): Promise<void> {
+    await query(this.#login, 'CREATE TABLE checked (id INT PRIMARY KEY)');
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    let connection: mysql.Connection | null = null;
+    while (!signal.aborted) {
+      try {
+        if (connection === null) {
+          connection = await mysql.createConnection(this.#login);
+          connection.on('error', () => {});
+        }
+        // The outcome of a failed insert is unknown, so its number is never used again.
+        const [id, sentAtMs] = [++this.#lastId, performance.now()];
+        await connection.query(`INSERT INTO checked VALUES (${id})`);
+        this.acknowledged.push({ id, sentAtMs, atMs: performance.now() });
+      } catch {
+        connection?.destroy();
+        connection = null;
+      }
+      await sleep(PAUSE_MS);
+    }
+    connection?.destroy();
+  }
+
+  /** The number of acknowledged rows that this server does not have. */
+  async missingOn(server: Login): Promise<number> {
+    const present = new Set((await query(server, 'SELECT id FROM checked')).map(({ id }) => id));
+    return this.acknowledged.filter(({ id }) => !present.has(id)).length;
+  }
+}
