@@ -325,8 +325,6 @@ export interface MysqldSql {
       execute(sql: string): Promise<unknown>;
     }) => Promise<T>,
   ): Promise<T>;
-  /** On a new primary: enables the events that came to it as a replica, only if there are any. Waits for acknowledgements. Returns how many. */
-  enableEvents(): Promise<number>;
   close(): Promise<void>;
 }
 

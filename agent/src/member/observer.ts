@@ -42,7 +42,7 @@ export class Observer {
   #silencedRounds = 0;
   /** The start of mysqld after which old data were removed. */
   #cleanedGeneration: number | null = null;
-  /** The epoch whose account and events are written, or being written. */
+  /** The epoch whose application account is written, or being written. */
   #settledEpoch: number | null = null;
   #replacedAtMs = Number.NEGATIVE_INFINITY;
   readonly #applier: ApplierWatch;
@@ -141,7 +141,7 @@ export class Observer {
   }
 
   /**
-   * What a new primary does once: it forgets whom it followed, writes the application's account, enables the events. Beside the member's steps, as any client: it waits for
+   * What a new primary does once: it forgets whom it followed and writes the application's account. Beside the member's steps, as any client: it waits for
    * acknowledgements, and a fence or a promise must not wait for that.
    */
   #settleIn(epoch: number): void {
@@ -152,11 +152,9 @@ export class Observer {
       // Nobody waits for this, as long as it is not done while the epoch is being prepared: it costs as much as all of that.
       await server.sql.forgetSource();
       await server.sql.ensureApplicationAccount(credentials.application);
-      const events = await server.sql.enableEvents();
-      if (events > 0) log.info({ epoch, events }, 'events enabled on the new primary');
     };
     work().catch((error: unknown) => {
-      log.warn({ epoch, error: String(error) }, 'account and events are tried again');
+      log.warn({ epoch, error: String(error) }, 'cannot update the application account; retrying');
       this.#settledEpoch = null;
     });
   }

@@ -9,7 +9,6 @@ import type {
 } from '../ports.ts';
 import { PROXIED } from '../proxy/proxied-variable.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
-import { enableEvents } from './events.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
 import { ping } from './ping.ts';
@@ -321,13 +320,6 @@ export class MysqldSqlAdapter implements MysqldSql {
       );
       return await work(session);
     });
-  }
-
-  async enableEvents(): Promise<number> {
-    return await this.#sessions.use(
-      { what: 'enable events', deadlineMs: ACCOUNT_MS, keep: false },
-      enableEvents,
-    );
   }
 
   /** One statement for the adapter itself. */

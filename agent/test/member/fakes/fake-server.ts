@@ -505,7 +505,6 @@ export class FakeServer implements MysqldServer {
     accountsThatBypassFence: async () => [],
     setGlobals: async () => await this.#sql('setGlobals'),
     ensureApplicationAccount: async () => await this.#sql('ensureApplicationAccount'),
-    enableEvents: async () => 0,
     write: async () => {
       throw new Error('this server speaks no SQL');
     },
