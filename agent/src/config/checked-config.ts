@@ -9,7 +9,6 @@ import { configText } from '@radondb/api/my-cnf/variable-value';
 import { MysqldStartError } from '../mysqld/errors.ts';
 import { IN_USE } from '../mysqld/log-tail.ts';
 import type { StartGuard } from '../mysqld/start-guard.ts';
-import type { Logger } from '../ports.ts';
 import type { LastGood } from './last-good.ts';
 
 export interface CheckedConfigDeps {
@@ -22,7 +21,7 @@ export interface CheckedConfigDeps {
   readonly save: (lastGood: LastGood) => Promise<void>;
   /** Asks mysqld about my.cnf. Resolves to its objection, or null. */
   readonly validate: () => Promise<string | null>;
-  readonly log: Pick<Logger, 'warn'>;
+  readonly log: { warn(fields: object, message: string): void };
 }
 
 export class CheckedConfig implements StartGuard {

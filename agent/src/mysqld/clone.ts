@@ -8,6 +8,7 @@ import type { ReplicationSource } from '../ports.ts';
 import { recordBase } from './disk-content.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { removeDurably, syncTree } from './durable-files.ts';
+import { recordEmptiedTables } from './emptied-tables.ts';
 import { CloneError } from './errors.ts';
 import { createEmptyServer } from './initialise.ts';
 import type { MysqldLayout } from './layout.ts';
@@ -92,6 +93,7 @@ export async function fetchClone(
           );
         }
         await recordBase(layout.incoming, content.executed);
+        await recordEmptiedTables(sql, layout.incoming);
       },
     );
     await syncTree(layout.incoming);

@@ -1,0 +1,20 @@
+/** Reports tables that this member's clone left empty, until another clone replaces its data. */
+import { once } from 'node:events';
+import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import { nameList } from '../runtime/name-list.ts';
+import type { BackgroundTask } from './task.ts';
+
+export const emptiedTables: BackgroundTask = {
+  name: 'emptied-tables',
+  // A clone stops mysqld, so each one is followed by a new run.
+  runsOn: 'any-role',
+  async run(signal, { config, setFindings }) {
+    const tables = await readEmptiedTables(mysqldLayout(config.directory).data);
+    if (tables.length > 0) {
+      const message = `A clone copies only InnoDB tables, so these lost their rows on this member: ${nameList(tables)}. Applications lose them too if it becomes the primary. While a member that has the rows is the primary, run ALTER TABLE ... ENGINE=InnoDB, then rebuild this member.`;
+      setFindings([{ type: 'TablesEmptied', status: 'True', reason: 'NonInnodbTables', message }]);
+    }
+    if (!signal.aborted) await once(signal, 'abort');
+  },
+};
