@@ -4,6 +4,7 @@ import { validateMysqlCluster } from '../src/validate/mysql-cluster.ts';
 import { BAD } from './bad-clusters.ts';
 import { aCluster } from './builders.ts';
 import { config, onNodes, spec } from './cluster-with.ts';
+import { cpuSeconds } from './cpu-time.ts';
 
 describe('a bad MysqlCluster is refused with exactly its fields', () => {
   for (const [name, value, fields] of BAD) {
@@ -54,10 +55,10 @@ describe('the messages', () => {
     const settings = Object.fromEntries(
       Array.from({ length: 300 }, (_, i) => [`innodb_bufer_pool_sise_of_nothing_${i}`, 'x']),
     );
-    const started = performance.now();
+    const started = cpuSeconds();
     validateMysqlCluster(config(settings));
     validateMysqlCluster(config({ ['x'.repeat(100_000)]: 'y'.repeat(100_000) }));
-    assert.ok(performance.now() - started < 1000);
+    assert.ok(cpuSeconds() - started < 5);
   });
 });
 

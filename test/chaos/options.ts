@@ -88,7 +88,7 @@ const GROUPS = new Map<string, readonly FaultKind[]>([
 const SHORT_PACE: Pace = { ...PACE, waitMs: [300, 1_200], stopMs: [2_000, 3_500] };
 const SHORT_BUDGET_MS = 165_000;
 const SHORT_LIMIT_MS = 660_000;
-/** Part of npm test, on any machine: about correctness first, and a clone may take its time. */
+/** Part of CI, on any machine: about correctness first, and a clone may take its time. */
 const SHORT_RATE = 150;
 const SHORT_HEAL_S = 120;
 const SHORT_MINIMUM = 10;

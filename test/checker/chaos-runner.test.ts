@@ -28,6 +28,7 @@ async function run(options: {
   readonly misbehaviours?: readonly Misbehaviour[];
   readonly kinds?: readonly FaultKind[];
   readonly faults?: number;
+  readonly xaClients?: number;
   readonly healDeadlineMs?: number;
   readonly budgetMs?: number;
   readonly pace?: Pace;
@@ -45,7 +46,7 @@ async function run(options: {
       }),
       members: 3,
       clients: 3,
-      xaClients: 1,
+      xaClients: options.xaClients ?? 1,
       rate: 600,
       random: seededRandom(SEED),
       healDeadlineMs: options.healDeadlineMs ?? 10_000,
@@ -196,7 +197,8 @@ describe('the chaos runner', () => {
 
   it('reports writes that never come back', async () => {
     const misbehaviours = ['writes-stay-away'] as const;
-    const { result } = await run({ misbehaviours, healDeadlineMs: 300 });
+    // An XA client would spend a minute trying to resolve its last transaction.
+    const { result } = await run({ misbehaviours, healDeadlineMs: 300, xaClients: 0 });
     assert.equal(result.faults[0]?.unavailableMs, null);
     assert.match(failures(reportOf(result)).join('\n'), /no write is answered/);
   });

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { performance } from 'node:perf_hooks';
 import { describe, it } from 'node:test';
 import { PLANTS } from './plant.ts';
 import { REGISTER_PLANTS } from './plant-registers.ts';
@@ -42,11 +41,11 @@ describe(`the checker of histories (CHECKER_SEED=${SEED})`, () => {
     assert.ok(set.unknownPresent > 0 && set.unknownAbsent > 0);
   });
 
-  it('judges 300,000 operations within 30 seconds', () => {
+  it('judges 300,000 operations within 30 seconds of processor time', () => {
     const run = simulateRun({ seed: SEED, operations: 300_000 });
-    const startedAt = performance.now();
+    const before = process.cpuUsage();
     const verdict = judge(run.operations, run.final, INITIAL_BALANCE);
-    const tookMs = performance.now() - startedAt;
+    const tookMs = process.cpuUsage(before).user / 1000;
     assert.deepEqual(violations(verdict), []);
     assert.ok(tookMs < 30_000, `took ${Math.round(tookMs)} ms`);
   });

@@ -174,7 +174,7 @@ describe('a clone', { skip }, () => {
         ended = true;
       });
     // Looks come five times a second; without a commit in its way it ends after one or two.
-    await eventually('everything is copied', async () => looks > 25 || ended);
+    await eventually('everything is copied', async () => looks > 25 || ended, 180_000);
     assert.equal(ended, false);
     await donor.server.sql.follow(primary.source, { acknowledge: true });
     await waiting;

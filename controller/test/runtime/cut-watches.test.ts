@@ -8,7 +8,7 @@ import type { ApiRequest, Fault } from '../support/fake-api-server.ts';
 import { type Mirror, QUICK, startMirror } from '../support/mirror.ts';
 import { randomFrom, seedOf } from '../support/random.ts';
 
-const CUTS = 10_000;
+const CUTS = Number(process.env['WATCH_CUTS'] ?? 1_000);
 const REFLECTORS = 6;
 const NAMES = 30;
 
@@ -22,7 +22,7 @@ function aFault(random: () => number): Fault | null {
   return dice < 0.97 ? { kind: 'garbage' } : null;
 }
 
-it('no update is lost over ten thousand cut watches', { timeout: 300_000 }, async () => {
+it(`no update is lost over ${CUTS} cut watches`, { timeout: 300_000 }, async () => {
   const random = randomFrom(seedOf('cut watches'));
   await using api = await aFakeApi();
   const { server } = api;

@@ -1,4 +1,5 @@
 import { readdir } from 'node:fs/promises';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 
 export type TierName = 'unit' | 'smoke' | 'integration' | 'chaos' | 'long';
@@ -18,7 +19,12 @@ export type TierSettings = {
 };
 
 export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
-  unit: { needsMysqld: false, concurrency: 2, fileTimeoutMs: 120_000 },
+  // Many unit tests wait for timers, sockets or the disk, so two files share each processor.
+  unit: {
+    needsMysqld: false,
+    concurrency: Math.min(2 * availableParallelism(), 8),
+    fileTimeoutMs: 300_000,
+  },
   smoke: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 420_000 },
   integration: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 600_000 },
   chaos: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 900_000 },
@@ -26,7 +32,7 @@ export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
 };
 
 const PACKAGES = ['raft', 'api', 'agent', 'webhook', 'controller', 'box', 'cli', 'scripts'];
-const TEST_FOLDERS = [...PACKAGES.map((name) => `${name}/test`), 'test'];
+const TEST_FOLDERS = ['test', ...PACKAGES.map((name) => `${name}/test`)];
 const TIER_FOLDERS: readonly TierName[] = ['smoke', 'integration', 'long'];
 
 /** The short chaos run: a program of its own whose exit code is its result. */

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { boxLayout, findHolder, findOrphans } from '@radondb/box';
-import { describeLocalKubernetes } from '../../integration/local-kubernetes/suite.ts';
 import { whyNoControlPlane, whyNoLocalControlPlane } from '../../support/kube/find.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { describeLocalKubernetes } from './local-kubernetes/suite.ts';
 
 const KUBERNETES = ['etcd', 'kube-apiserver', 'kube-controller-manager'];
 

@@ -1,45 +1,8 @@
-import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { describe, it } from 'node:test';
-import { findPrograms } from '../../nodes/programs.ts';
-import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { it } from 'node:test';
+import { assertScenariosPass, skip } from '../../support/pods-run.ts';
 
-const MAIN = join(import.meta.dirname, '../../e2e/main.ts');
-const DEADLINE_MS = 580_000;
-
-const found = await findRealMysqld();
-const reason = 'reason' in found ? found.reason : await whyNoNodes();
-/** A node is more than a person's machine must have; `.ci/run` installs what it takes, and a test that CI does not run is none. */
-const skip = process.env['CI'] === 'true' ? false : reason;
-
-async function whyNoNodes(): Promise<string | false> {
-  if (process.getuid?.() !== 0) return 'nodes need root: namespaces, mounts, iptables';
-  return await findPrograms(process.env).then(
-    () => false as const,
-    (error: unknown) => (error instanceof Error ? error.message : String(error)),
-  );
-}
-
-describe('a cluster on three real nodes', { skip }, () => {
-  it('outlives killed processes, deleted pods, a lost node and a dead API server without losing a write, and leaves nothing behind', async () => {
-    assert.equal(reason, false);
-    const { code, text } = await endToEnd(['--short']);
-    assert.equal(code, 0, text);
-    assert.match(text, /[1-9]\d* passed, 0 failed/);
-    const mounts = readFileSync('/proc/self/mounts', 'utf8');
-    assert.doesNotMatch(mounts, /radondb-nodes-/);
-  });
+it('a cluster in pods loses no write to killed processes, deleted pods, a lost node or a dead API server', {
+  skip,
+}, async () => {
+  await assertScenariosPass(['--short']);
 });
-
-async function endToEnd(args: readonly string[]): Promise<{ code: number | null; text: string }> {
-  return await new Promise((resolve) => {
-    const child = execFile(
-      process.execPath,
-      ['--conditions=@radondb/source', MAIN, ...args],
-      { timeout: DEADLINE_MS, maxBuffer: 16 * 1024 * 1024 },
-      (_error, stdout, stderr) => resolve({ code: child.exitCode, text: `${stdout}${stderr}` }),
-    );
-  });
-}

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findOrphans } from '@radondb/box';
-import { findControlPlane } from '../../support/kube/find.ts';
-import { type KubectlResult, kubectl as runKubectl } from '../../support/kube/kubectl.ts';
-import { DemoCluster } from '../../support/radondb-command.ts';
+import { findControlPlane } from '../../../support/kube/find.ts';
+import { type KubectlResult, kubectl as runKubectl } from '../../../support/kube/kubectl.ts';
+import { DemoCluster } from '../../../support/radondb-command.ts';
 
-const SAMPLES = fileURLToPath(new URL('../../../manifests/samples/', import.meta.url));
+const SAMPLES = fileURLToPath(new URL('../../../../manifests/samples/', import.meta.url));
 
 export interface LocalKubernetes {
   readonly name: string;
