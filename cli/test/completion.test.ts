@@ -64,7 +64,7 @@ async function inShell(t: TestContext, shell: string, script: string): Promise<s
 /** False when it can be run here. */
 function whyNotHere(shell: string): string | false {
   const { error } = spawnSync(shell, ['-c', 'exit']);
-  return error === undefined ? false : `there is no ${shell} on PATH`;
+  return error === undefined ? false : `optional: there is no ${shell} on PATH`;
 }
 
 test('bash completes with it', { skip: whyNotHere('bash') }, async (t) => {

@@ -4,11 +4,11 @@ import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync 
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { applyDefaults } from '../src/defaults/mysql-cluster.ts';
-import { forbiddenVariables } from '../src/my-cnf/forbidden-variables.ts';
-import { KNOWN_VARIABLES } from '../src/my-cnf/known-variables.ts';
-import { renderMyCnf } from '../src/my-cnf/render.ts';
-import { aCluster } from './builders.ts';
+import { applyDefaults } from '../../src/defaults/mysql-cluster.ts';
+import { forbiddenVariables } from '../../src/my-cnf/forbidden-variables.ts';
+import { KNOWN_VARIABLES } from '../../src/my-cnf/known-variables.ts';
+import { renderMyCnf } from '../../src/my-cnf/render.ts';
+import { aCluster } from '../builders.ts';
 
 interface Mysqld {
   readonly command: string;
