@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { type Manifest, type MysqlCluster, parseManifest } from '@radondb/api';
 import { systemCode } from '@radondb/box';
-import { parseAllDocuments, type YAMLParseError } from 'yaml';
 import { UsageError } from './exit-codes.ts';
+import { decodeYaml, parseYaml } from './yaml-documents.ts';
 
 export interface ClusterFile {
   readonly clusters: readonly MysqlCluster[];
@@ -17,42 +17,13 @@ export async function readClusterFile(path: string): Promise<ClusterFile> {
 
 /** @throws UsageError as above; `path` is for the messages. */
 export function parseClusterFile(path: string, text: string): ClusterFile {
-  const parsed = parseAllDocuments(text, { prettyErrors: true });
-  const documents = 'empty' in parsed ? [] : parsed;
-  const bad = yamlProblems(
-    path,
-    documents.flatMap((document) => document.errors),
-  );
-  if (bad !== null) throw new UsageError(bad);
-  const manifest = parseManifest(documents.map((document) => toValue(path, document)));
+  const manifest = parseManifest(parseYaml(path, text));
   if (manifest.problems.length > 0) throw new UsageError(describeProblems(path, manifest));
   if (manifest.clusters.length === 0) {
     throw new UsageError(`${path} defines no cluster: see manifests/samples/cluster.yaml`);
   }
   const warnings = manifest.warnings.map((it) => `${it.object}: ${it.field} ${it.message}`);
   return { clusters: manifest.clusters, warnings };
-}
-
-/** What is not YAML about a file, with lines and columns; null when nothing is. */
-export function yamlProblems(path: string, errors: readonly YAMLParseError[]): string | null {
-  if (errors.length === 0) return null;
-  const lines = errors.map((error) => {
-    const [start] = error.linePos ?? [];
-    const place = start === undefined ? '' : `:${start.line}:${start.col}`;
-    const [what] = error.message.split('\n');
-    return `  ${path}${place}: ${(what ?? '').replace(/ at line \d+, column \d+:?$/, '')}`;
-  });
-  return `${path} is not YAML:\n${lines.join('\n')}`;
-}
-
-function toValue(path: string, document: { toJS(): unknown }): unknown {
-  try {
-    return document.toJS();
-  } catch (cause) {
-    // Aliases that expand without end.
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new UsageError(`${path} cannot be read: ${why}`, { cause });
-  }
 }
 
 function describeProblems(path: string, manifest: Manifest): string {
@@ -67,8 +38,12 @@ function describeProblems(path: string, manifest: Manifest): string {
 
 /** @throws UsageError that says why it cannot be read */
 export async function readManifestText(path: string): Promise<string> {
+  return decodeYaml(path, await readBytes(path));
+}
+
+async function readBytes(path: string): Promise<Buffer> {
   try {
-    return await readFile(path, 'utf8');
+    return await readFile(path);
   } catch (cause) {
     const code = systemCode(cause);
     const why =

@@ -9,15 +9,17 @@ import { checkWorkable, SQL_MODES } from '@radondb/api/my-cnf/unworkable-values'
 import {
   DEADLINE_MS,
   findRealMysqld,
+  type MysqldSandbox,
   NEVER,
   openMysqldSandbox,
+  type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
 
 const real = await findRealMysqld();
 
 describe('a real mysqld', { skip: real.reason ?? false }, () => {
-  let sandbox;
-  let member;
+  let sandbox: MysqldSandbox;
+  let member: SandboxMember;
   const rows = (sql) => member.server.sql.rows('test', sql, { deadlineMs: DEADLINE_MS });
   const restart = async () => {
     await member.server.stop(DEADLINE_MS);

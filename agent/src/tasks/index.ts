@@ -1,6 +1,11 @@
+import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
 import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
 
 /** Every member runs these, each in the role that it names. */
-export const BACKGROUND_TASKS: readonly BackgroundTask[] = [eventStatus, primaryKeys];
+export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
+  eventStatus,
+  primaryKeys,
+  emptiedTables,
+];

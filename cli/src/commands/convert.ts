@@ -1,11 +1,12 @@
-import { text as readAll } from 'node:stream/consumers';
+import { buffer } from 'node:stream/consumers';
 import { Command } from 'commander';
-import { parseAllDocuments, stringify } from 'yaml';
+import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { type Converted, convert } from '../convert/convert.ts';
 import type { Note } from '../convert/old-object.ts';
 import { UsageError } from '../exit-codes.ts';
-import { readManifestText, yamlProblems } from '../manifest-file.ts';
+import { readManifestText } from '../manifest-file.ts';
+import { decodeYaml, parseYaml } from '../yaml-documents.ts';
 
 interface Options {
   readonly file: readonly string[];
@@ -45,15 +46,9 @@ Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, 
 }
 
 async function read(file: string): Promise<readonly unknown[]> {
-  const text = file === '-' ? await readAll(process.stdin) : await readManifestText(file);
-  const parsed = parseAllDocuments(text, { prettyErrors: true });
-  const documents = 'empty' in parsed ? [] : parsed;
-  const problems = yamlProblems(
-    file,
-    documents.flatMap((document) => document.errors),
-  );
-  if (problems !== null) throw new UsageError(problems);
-  return documents.map((document) => document.toJS() as unknown);
+  const text =
+    file === '-' ? decodeYaml(file, await buffer(process.stdin)) : await readManifestText(file);
+  return parseYaml(file, text);
 }
 
 function render({ from, objects, notes }: Converted): string {
@@ -65,7 +60,8 @@ function render({ from, objects, notes }: Converted): string {
   if (objects.length === 0) return `---\n${head}`;
   return objects
     .map((object, index) => {
-      const text = stringify(object, { aliasDuplicateObjects: false });
+      // kubectl reads YAML 1.1, in which an unquoted ON or no is a boolean.
+      const text = stringify(object, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
       return `---\n${index === 0 ? head : ''}${text}`;
     })
     .join('');

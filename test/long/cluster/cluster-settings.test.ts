@@ -15,7 +15,7 @@ const skip = real.reason ?? (await whyNoControlPlane());
 
 describe('server settings', { skip }, () => {
   let demo: DemoCluster;
-  let login;
+  let login = {};
 
   const kubectl = async (...args) => {
     const target = {
@@ -39,7 +39,7 @@ describe('server settings', { skip }, () => {
     assert.equal(code, 0, stderr);
   };
   const condition = async (type, reason) => {
-    let found;
+    let found = null;
     const look = async () => {
       const { stdout } = await kubectl('get', 'myc', 'demo', '-o', 'json');
       const { metadata, status } = JSON.parse(stdout);

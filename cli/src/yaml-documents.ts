@@ -1,0 +1,52 @@
+/** Reads YAML as people save it, and as kubectl reads it. */
+import { parseAllDocuments, type YAMLParseError } from 'yaml';
+import { UsageError } from './exit-codes.ts';
+
+/** Mistakes that the parser's own message does not name. */
+const HINTS: readonly (readonly [RegExp, string])[] = [
+  [/^ *\t/, 'is indented with a tab: use spaces'],
+  [/^ *\u00a0|^[^#"':]*:\u00a0/, 'has a no-break space: replace it with a plain space'],
+  [/^```/, 'is a Markdown fence: remove it'],
+];
+
+/** Windows PowerShell writes UTF-16 with a byte order mark. @throws UsageError for other bytes */
+export function decodeYaml(path: string, bytes: Buffer): string {
+  const mark = bytes.subarray(0, 2).toString('hex');
+  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[mark] ?? 'utf-8';
+  try {
+    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
+  } catch (cause) {
+    throw new UsageError(`${path} is not valid ${encoding.toUpperCase()}: save it as UTF-8`, {
+      cause,
+    });
+  }
+}
+
+/** @throws UsageError with lines and columns; `path` is for the messages */
+export function parseYaml(path: string, text: string): readonly unknown[] {
+  const lines = text.split(/\r\n?|\n/);
+  const documents = parseAllDocuments(lines.join('\n'), { prettyErrors: true, merge: true });
+  const errors = documents.flatMap((document) => document.errors);
+  if (errors.length > 0) {
+    const hints = HINTS.flatMap(([pattern, hint]) => {
+      const index = lines.findIndex((line) => pattern.test(line));
+      return index < 0 ? [] : [`  ${path}:${index + 1}: this line ${hint}`];
+    });
+    const problems = [...errors.map((error) => describe(path, error)), ...hints];
+    throw new UsageError(`${path} is not YAML:\n${problems.join('\n')}`);
+  }
+  try {
+    return documents.map((document): unknown => document.toJS());
+  } catch (cause) {
+    // Aliases that expand without end.
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new UsageError(`${path} cannot be read: ${why}`, { cause });
+  }
+}
+
+function describe(path: string, error: YAMLParseError): string {
+  const [start] = error.linePos ?? [];
+  const place = start === undefined ? '' : `:${start.line}:${start.col}`;
+  const [what = ''] = error.message.split('\n');
+  return `  ${path}${place}: ${what.replace(/ at line \d+, column \d+:?$/, '')}`;
+}
