@@ -3,7 +3,7 @@
  * (I4), so a wrong one costs time and never a write. Pure.
  */
 import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
-import type { Promised } from './choose.ts';
+import type { Promised } from './promised.ts';
 
 /**
  * The time assumed for starting mysqld, including crash recovery. It is deliberately high: a former
