@@ -215,6 +215,7 @@ export class Coordinator {
               : health.disconnectedMs(peer.name, connection?.connected ?? false),
             gone: connection?.gone ?? false,
             notServingMs: health.notServingMs(peer.name, cluster.state.epoch),
+            outageMs: health.outageMs(peer.name, cluster.state.epoch),
             lateMs: Math.max(this.lateMs, told?.health.lateMs ?? 0),
           },
         ];

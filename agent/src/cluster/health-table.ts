@@ -14,6 +14,8 @@ export class HealthTable {
   readonly #heard = new Map<string, Heard>();
   readonly #brokenSinceMs = new Map<string, number>();
   readonly #servedAtMs = new Map<string, number>();
+  /** When a member last stopped serving, and which epoch. */
+  readonly #stopped = new Map<string, { readonly epoch: number; readonly atMs: number }>();
   readonly #listeners = new Set<() => void>();
   readonly #startedAtMs: number;
 
@@ -42,6 +44,13 @@ export class HealthTable {
     const overtaken = known !== undefined && known.health.sequence > health.sequence;
     if (overtaken && heardAtMs - known.heardAtMs < OVERTAKING_MS) return false;
     this.#heard.set(health.member, { health, heardAtMs });
+    const served = known?.health.serving ?? null;
+    if (health.serving !== null) this.#stopped.delete(health.member);
+    else if (served !== null)
+      this.#stopped.set(health.member, {
+        epoch: served,
+        atMs: heardAtMs - (health.hungForMs ?? 0),
+      });
     if (health.serving !== null)
       this.#servedAtMs.set(`${health.member} ${health.serving}`, heardAtMs);
     for (const listener of this.#listeners) listener();
@@ -57,6 +66,12 @@ export class HealthTable {
     const since = this.#brokenSinceMs.get(member) ?? this.#clock.monotonicMs();
     this.#brokenSinceMs.set(member, since);
     return this.#clock.monotonicMs() - since;
+  }
+
+  /** Since clients of `epoch` lost service, by the member's own report; zero without one. */
+  outageMs(member: string, epoch: number): number {
+    const stopped = this.#stopped.get(member);
+    return stopped?.epoch === epoch ? this.#clock.monotonicMs() - stopped.atMs : 0;
   }
 
   /** Since the member last said that it serves `epoch`; a report that grows old counts too. */

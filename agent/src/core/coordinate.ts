@@ -27,6 +27,8 @@ export interface MemberSight {
   readonly gone?: boolean;
   /** How long it has not reported that it serves the current epoch. */
   readonly notServingMs: number;
+  /** Since it stopped serving, by its own report. It only dates an outage, and decides nothing. */
+  readonly outageMs?: number;
   /** How late it, or the agent that looks, was lately. */
   readonly lateMs?: number;
 }
@@ -252,7 +254,7 @@ function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   return {
     do: 'revoke',
     cause: trouble.cause,
-    noticedAgoMs: trouble.noticedAgoMs ?? trouble.agoMs,
+    noticedAgoMs: Math.max(trouble.noticedAgoMs ?? trouble.agoMs, sight?.outageMs ?? 0),
   };
 }
 

@@ -121,6 +121,8 @@ export class MemberMemory {
   /** Of the disk with the data. */
   space: SpaceVerdict = 'enough';
   hung = false;
+  /** When the liveness check that found the hang was sent; monotonic milliseconds. */
+  hungSinceMs: number | null = null;
   /** Its own agent keeps mysqld from running (I7): that it does not answer says nothing. */
   held = false;
   /** Its agent was asked to end. */

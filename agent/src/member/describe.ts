@@ -45,6 +45,9 @@ export function describeHealth(
     ...(isHandingOver(context) ? { handsOver: true } : {}),
     ...(memory.clones ? { clones: true } : {}),
     ...(isHanging(context) ? { hangs: true } : {}),
+    ...(memory.hung && memory.hungSinceMs !== null
+      ? { hungForMs: Math.round(context.clock.monotonicMs() - memory.hungSinceMs) }
+      : {}),
     ...backlogField(context),
     mysqld: mysqldState(context),
     candidate: unable === null,

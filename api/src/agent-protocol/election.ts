@@ -31,6 +31,8 @@ export interface MemberHealth {
   readonly clones?: boolean;
   /** No commit of this primary has been acknowledged for 10 s, and some wait. Left out: they go through. */
   readonly hangs?: boolean;
+  /** While `mysqld` is `hung`: for how long, including the time that it took to detect that. */
+  readonly hungForMs?: number;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   /** Absent on the primary, while mysqld does not answer, and from agents that do not measure it. */
@@ -93,6 +95,7 @@ const memberHealthSchema = Type.Object({
   lateMs: Type.Optional(Type.Number({ minimum: 0 })),
   clones: Type.Optional(flag),
   hangs: Type.Optional(flag),
+  hungForMs: Type.Optional(count),
   capabilities: Type.Optional(Type.Array(text)),
   backlog: Type.Optional(backlogSchema),
 });
