@@ -94,7 +94,8 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     }
     const least = { name: 'least', rights: rightsOf('status', { optional: false }) };
     persons.set('least', await makePerson({ plane, namespace: NAMESPACE, ...least }));
-    sandbox = await openMysqldSandbox(mysqld.installation);
+    const myCnf = ['log-bin-trust-function-creators=ON'];
+    sandbox = await openMysqldSandbox(mysqld.installation, { myCnf });
     const wait = ['--for=condition=Ready', '--timeout=110s'];
     await admin(['wait', '-n', NAMESPACE, 'myc/demo', ...wait]).catch((error: unknown) => {
       assert.fail(
@@ -299,6 +300,9 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const read = await ok(['mysql', 'demo', '--replica', '--', '-N', '-e', 'select 1']);
     assert.equal(read.stdout, '1\n');
     assert.match(kubelet.forwarded.at(-1) ?? '', /^demo-\d:6447$/);
+    const file = fileURLToPath(new URL('../support/dumps/mysqldump-8.4.sql', import.meta.url));
+    assert.match((await ok(['import', 'demo', file, '--database', 'store'])).stdout, /6 rows/);
+    assert.match((await ok(['dump', 'demo', 'store'])).stdout, /Zoë 🐬.*Dump completed\n$/s);
     await ok(['resume', 'demo']);
     kubelet.forward = null;
     const nowhere = await radondb(['mysql', 'demo', '--', '-e', 'select 1']);

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import { DUMP_HEADER, DUMP_TRAILER, SINGLE_DATABASE } from '../import/origin.ts';
 import type { ByteConnection } from '../transfer/connection.ts';
+import { noteGarbage } from '../transfer/memory.ts';
 import { quoteName, textLiteral, toBytes } from '../transfer/names.ts';
 import { codecFor } from './literals.ts';
 import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
@@ -99,6 +100,7 @@ export class Dumper {
   /** Returns a promise only when the reader is behind. */
   #write(bytes: string): Promise<void> | undefined {
     this.bytes += bytes.length;
+    noteGarbage(bytes.length);
     if (this.#output.write(bytes, 'latin1')) return undefined;
     return once(this.#output, 'drain').then(() => {});
   }

@@ -1,5 +1,6 @@
 /** Runs an import: an optional dry run over the whole input, then one statement at a time. */
 import type { ByteConnection } from '../transfer/connection.ts';
+import { noteGarbage } from '../transfer/memory.ts';
 import type { SchemaObject } from './catalog.ts';
 import { openInput } from './input.ts';
 import { InputError } from './input-error.ts';
@@ -7,7 +8,7 @@ import { type Plan, Planner, type PlannerOptions } from './planner.ts';
 import { Report } from './report.ts';
 import { assertSurvivedUtf16 } from './screening.ts';
 import { readServerFacts, readSessionValues, readWarnings, runOwn } from './server.ts';
-import { rejectClientCommand, Splitter } from './splitter.ts';
+import { type Piece, rejectClientCommand, Splitter } from './splitter.ts';
 import { isInsert, readStatement, type Statement } from './statement.ts';
 
 export interface Source {
@@ -56,21 +57,32 @@ export class Importer {
     const input = await openInput(this.#countedBytes());
     if (input.isUtf16 && this.phase === 'loading') this.report.changed({ kind: 'utf16' });
     const splitter = new Splitter(maxStatementBytes);
+    // While the server runs an INSERT, the next statement of a file is read, but not yet sent. A
+    // pipe may pause for any length of time, which would delay the news of an error.
+    const readsAhead = this.#source.size !== null;
+    let running = Promise.resolve();
     const drain = async (): Promise<void> => {
       for (;;) {
-        this.#signal.throwIfAborted();
         const piece = splitter.next(planner.settings.dialect);
         if (piece === null) return;
-        if (piece.kind === 'comment') planner.origin.readComment(piece.text, piece.line);
-        else await this.#handle(planner, piece.text, piece.line, input.isUtf16);
+        await running;
+        this.#signal.throwIfAborted();
+        running = this.#handle(planner, piece, input.isUtf16);
+        if (readsAhead && piece.text.startsWith('INSERT')) running.catch(() => {});
+        else await running;
       }
     };
-    for await (const chunk of input.chunks) {
-      splitter.push(chunk);
+    try {
+      for await (const chunk of input.chunks) {
+        noteGarbage(chunk.length);
+        splitter.push(chunk);
+        await drain();
+      }
+      splitter.end();
       await drain();
+    } finally {
+      await running;
     }
-    splitter.end();
-    await drain();
     planner.origin.assertComplete();
   }
 
@@ -82,7 +94,9 @@ export class Importer {
     }
   }
 
-  async #handle(planner: Planner, sql: string, line: number, isUtf16: boolean): Promise<void> {
+  async #handle(planner: Planner, piece: Piece, isUtf16: boolean): Promise<void> {
+    const { text: sql, line } = piece;
+    if (piece.kind === 'comment') return planner.origin.readComment(sql, line);
     rejectClientCommand(sql, line);
     const statement = readStatement(sql, planner.settings.dialect);
     if (statement.tokens.length === 0) return;

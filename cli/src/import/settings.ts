@@ -15,6 +15,8 @@ interface Assignment {
 const SCOPE = /^(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)$/;
 const REPLICATION_VARIABLE = /^(SQL_LOG_BIN|GTID_\w+|BINLOG_\w+|PSEUDO_\w+|WSREP_\w+)$/;
 const PRIVILEGED_VARIABLE = /^(SQL_REQUIRE_PRIMARY_KEY|SQL_LOG_OFF|MAX_ALLOWED_PACKET)$/;
+const NO_ESCAPES = /NO_BACKSLASH_ESCAPES/i;
+const ANSI_QUOTES = /\bANSI(_QUOTES)?\b/i;
 const OBSOLETE_MODES = new Set(
   `NO_AUTO_CREATE_USER NO_FIELD_OPTIONS NO_KEY_OPTIONS NO_TABLE_OPTIONS DB2 MAXDB MSSQL MYSQL323
   MYSQL40 ORACLE POSTGRESQL EMPTY_STRING_IS_NULL IGNORE_BAD_TABLE_OPTIONS SIMULTANEOUS_ASSIGNMENT
@@ -120,11 +122,22 @@ export class SessionSettings {
 
   apply(statement: Statement): void {
     // The server evaluates every value before it assigns any.
-    const evaluated = assignmentsOf(statement)
-      .filter((assignment) => !assignment.isGlobal)
-      .map((it) => [it.name, this.#evaluate(it, statement.dialect)] as const);
+    const assignments = assignmentsOf(statement).filter((assignment) => !assignment.isGlobal);
+    const evaluated = assignments.map(
+      (it) => [it.name, this.#evaluate(it, statement.dialect)] as const,
+    );
     for (const [name, value] of evaluated) this.#values.set(name, value);
     this.#update();
+    const mode = assignments.findLast(({ name }) => name === 'SQL_MODE');
+    if (mode !== undefined && this.isUncertain) this.#guess(mode.value);
+  }
+
+  /** A dry run cannot ask the server, so it assumes that REPLACE removes modes and all else adds. */
+  #guess(expression: readonly Token[]): void {
+    const text = expression.map((token) => token.text).join(' ');
+    const adds = !expression.some(({ key }) => key === 'REPLACE');
+    if (NO_ESCAPES.test(text)) this.#dialect = { ...this.#dialect, backslashEscapes: !adds };
+    if (ANSI_QUOTES.test(text)) this.#dialect = { ...this.#dialect, ansiQuotes: adds };
   }
 
   #evaluate({ name, value }: Assignment, dialect: Dialect): string | undefined {
@@ -145,9 +158,8 @@ export class SessionSettings {
     this.#dialect = {
       serverVersion: known.serverVersion,
       charset: this.#values.get('CHARACTER_SET_CLIENT')?.toLowerCase() ?? known.charset,
-      backslashEscapes:
-        mode === undefined ? known.backslashEscapes : !/NO_BACKSLASH_ESCAPES/i.test(mode),
-      ansiQuotes: mode === undefined ? known.ansiQuotes : /\bANSI(_QUOTES)?\b/i.test(mode),
+      backslashEscapes: mode === undefined ? known.backslashEscapes : !NO_ESCAPES.test(mode),
+      ansiQuotes: mode === undefined ? known.ansiQuotes : ANSI_QUOTES.test(mode),
     };
   }
 }

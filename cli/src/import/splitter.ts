@@ -90,16 +90,15 @@ export class Splitter {
 
   #findDelimiter(dialect: Dialect): number {
     const text = this.#text;
-    const stops = stopsFor(this.#delimiter, dialect);
+    const ordinary = ordinaryText(this.#delimiter, dialect);
     const settled = text.length - LOOKAHEAD;
-    stops.lastIndex = this.#scanned;
-    while (stops.test(text)) {
-      const at = stops.lastIndex - 1;
+    for (let at = this.#scanned; at >= 0; at = this.#skip(at, dialect)) {
+      ordinary.lastIndex = at;
+      ordinary.test(text);
+      at = ordinary.lastIndex;
+      if (at === text.length) break;
       if (at <= settled) this.#scanned = at;
       if (text.startsWith(this.#delimiter, at)) return at;
-      const next = this.#skip(at, dialect);
-      if (next < 0) break;
-      stops.lastIndex = next;
     }
     return -1;
   }
@@ -175,15 +174,21 @@ function parseDelimiter(command: string, line: number): string {
   );
 }
 
-const STOPS = new Map<string, RegExp>();
+const ORDINARY = new Map<string, RegExp>();
 
-/** Finds the next byte that can start a string, a comment, a client command or the delimiter. */
-function stopsFor(delimiter: string, dialect: Dialect): RegExp {
+/**
+ * Matches a run of text without a comment, a client command or the delimiter. For speed it includes
+ * the common kind of string. The repetitions are bounded to keep the matcher's stack small.
+ */
+function ordinaryText(delimiter: string, dialect: Dialect): RegExp {
+  const isWide = isDoubleByte(dialect);
   const first = delimiter.charCodeAt(0).toString(16);
-  const source = `['"\`#/\\\\\\-\\x${first}${isDoubleByte(dialect) ? '\\x81-\\xfe' : ''}]`;
-  const stops = STOPS.get(source) ?? new RegExp(source, 'g');
-  STOPS.set(source, stops);
-  return stops;
+  const plain = String.raw`[^'"\x60#/\\\-\x${first}${isWide ? '\\x81-\\xfe' : ''}]+`;
+  const string = String.raw`'[^'\\]*(?:\\[^][^'\\]*){0,200}'`;
+  const source = `(?:${plain}${isWide || !dialect.backslashEscapes ? '' : `|${string}`}){0,200}`;
+  const pattern = ORDINARY.get(source) ?? new RegExp(source, 'y');
+  ORDINARY.set(source, pattern);
+  return pattern;
 }
 
 function countLines(text: string): number {

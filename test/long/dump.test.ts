@@ -1,0 +1,234 @@
+/** `radondb dump` against a real mysqld. SEED=n varies the generated rows. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { after, before, describe, it } from 'node:test';
+import fc from 'fast-check';
+import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { finish, openSingleServer } from '../support/single-server.ts';
+
+const mysqld = await findRealMysqld();
+const seed = Number(process.env['SEED'] ?? 22);
+
+const hex = (bytes) => `X'${Buffer.from(bytes).toString('hex')}'`;
+const name = (text) => `\`${text.replaceAll('`', '``')}\``;
+const oneOf = (...literals) => fc.constantFrom(...literals);
+const finite = { noNaN: true, noDefaultInfinity: true };
+const exponential = (value) => (Object.is(value, -0) ? '-0e0' : value.toExponential());
+const fraction = fc.integer().map((it) => it / 7919);
+const double = fc.oneof(fc.double(finite), fraction).map(exponential);
+const binary = (maxLength) => fc.uint8Array({ maxLength }).map(hex);
+const text = fc
+  .oneof(fc.string({ unit: 'binary' }), fc.string({ unit: oneOf(...'\\\'";\0\r\n\x1a %_') }))
+  .map((it) => `_utf8mb4 ${hex(it)}`);
+const digits = (count) => fc.bigInt(0n, 10n ** BigInt(count) - 1n);
+
+/** A column type, and SQL for values of it. */
+const TYPES = [
+  ['FLOAT', fc.oneof(fc.float(finite), fraction).map(exponential)],
+  ['FLOAT(10,2)', fc.oneof(double, oneOf('99999999.99'))],
+  ['DOUBLE', double],
+  ['DOUBLE(30,10)', double],
+  [
+    'DECIMAL(65,30)',
+    fc.tuple(oneOf('', '-'), digits(35), digits(30)).map(([s, a, b]) => `${s}${a}.${b}`),
+  ],
+  ['BIGINT UNSIGNED', fc.bigInt(0n, 2n ** 64n - 1n)],
+  ['INT(8) ZEROFILL', fc.nat()],
+  ['BIT(1)', oneOf(0, 1)],
+  ['BIT(64)', fc.bigInt(0n, 2n ** 64n - 1n)],
+  ['BINARY(6)', binary(6)],
+  ['BLOB', binary(40)],
+  ['TEXT', text],
+  ['CHAR(20) INVISIBLE', text],
+  ['VARCHAR(20) CHARSET latin1', fc.oneof(binary(20), oneOf("'plain'"))],
+  ['VARCHAR(20) CHARSET utf16', text],
+  ['VARCHAR(20) CHARSET cp932', oneOf("X'955C'", "X'8790'", "X'81E0'", "X'5C7E'", "'a'")],
+  ["ENUM('', '2', '1', 'it''s', 'é')", fc.nat(5)],
+  ["SET('2', '1', 'a''b')", fc.nat(7)],
+  ['DATE', oneOf("'0000-00-00'", "'2020-00-00'", "'2021-02-31'", "'9999-12-31'")],
+  ['DATETIME(6)', oneOf("'0000-00-00'", "'1000-01-01 00:00:00.000001'")],
+  ['TIMESTAMP(3) NULL', oneOf('0', "'2021-10-31 02:30:00.123'", "'2038-01-19 03:14:07'")],
+  ['TIME(6)', oneOf("'-838:59:59'", "'-00:00:00.000001'", "'12:00:00'")],
+  ['YEAR', oneOf(0, 1901, 2000, 2155)],
+  [
+    'JSON',
+    fc.oneof(
+      fc
+        .tuple(text, double, double)
+        .map(
+          ([key, a, b]) =>
+            `JSON_OBJECT(${key}, JSON_ARRAY(${key}, ${a}, JSON_OBJECT('', ${b})), 'n', 1.50, 'u', 18446744073709551615)`,
+        ),
+      double.map((it) => `CAST(${it} AS JSON)`),
+      oneOf("'null'", `'"1.5e3"'`, "'[{}, [], 1.0]'", 'JSON_ARRAY(0.12345678901234567890123)'),
+    ),
+  ],
+  ['POINT', fc.tuple(double, double).map(([x, y]) => `POINT(${x}, ${y})`)],
+  ['GEOMETRY', oneOf("ST_GeomFromText('LINESTRING(1.1 2, 3 4)', 4326)", 'GeomCollection()')],
+];
+
+describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
+  let server;
+  before(async () => {
+    server = await openSingleServer(mysqld.installation, ['default-time-zone=+02:00']);
+  });
+  after(() => server?.close());
+
+  const ok = async (args, input) => {
+    const result = await server.radondb(args, input);
+    assert.equal(result.code, 0, result.err);
+    return result;
+  };
+  const dump = async (...names) => (await ok(['dump', 'demo', ...names])).bytes;
+  const load = (bytes, ...options) => ok(['import', 'demo', '-', ...options], bytes);
+  const run = async (...statements) => {
+    for (const statement of statements) await server.sql(statement);
+  };
+
+  it(`round-trips values of every type exactly (seed ${seed})`, async () => {
+    const table = name("we`ird; 'ta.ble' é");
+    const columns = TYPES.map((_, at) => name(`c${at} \`?;é'`));
+    const definitions = TYPES.map(([type], at) => `${columns[at]} ${type}`);
+    await run(
+      "SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES'",
+      'CREATE DATABASE types COLLATE utf8mb4_bin',
+      `CREATE TABLE types.${table} (id INT AUTO_INCREMENT PRIMARY KEY, id2 INT DEFAULT (7), v INT AS (id2 + 1), ${definitions}, s INT AS (id2 * 2) STORED)`,
+    );
+    const row = fc.tuple(...TYPES.map(([, value]) => fc.option(value, { nil: 'NULL' })));
+    const rows = fc.sample(row, { seed, numRuns: 1500 }).map((values, id) => `(${id}, ${values})`);
+    await run(`INSERT INTO types.${table} (id, ${columns}) VALUES ${rows}`);
+    await load(await dump('types'), '--database', 'copy');
+    for (const [at, column] of columns.entries()) {
+      const [type] = TYPES[at];
+      const exact = (side) => {
+        const value = `${side}.${column}`;
+        if (/^(FLOAT|DOUBLE)/.test(type)) return `CAST(CAST(${value} AS DOUBLE) AS BINARY)`;
+        return /^(ENUM|SET)/.test(type) ? `${value} + 0` : `CAST(${value} AS BINARY)`;
+      };
+      const same = type.startsWith('DOUBLE') ? `AND a.${column} <=> b.${column}` : '';
+      const differing = await server.sql(
+        `SELECT a.id, CONVERT(${exact('a')} USING latin1), CONVERT(${exact('b')} USING latin1) FROM types.${table} a LEFT JOIN copy.${table} b USING (id) WHERE NOT (${exact('a')} <=> ${exact('b')} AND a.s <=> b.s ${same}) LIMIT 3`,
+      );
+      assert.deepEqual(differing, [], type);
+    }
+    await run('USE copy');
+    assert.deepEqual(await server.sql('SELECT @@collation_database'), [['utf8mb4_bin']]);
+  });
+
+  it('round-trips views, triggers, routines and events with their settings', async () => {
+    const source = new URL('../support/dumps/source.sql', import.meta.url);
+    await load(readFileSync(source));
+    await run(
+      'USE store',
+      'CREATE TRIGGER z_first AFTER INSERT ON purchase FOR EACH ROW PRECEDES purchase_audit DO 1',
+      "CREATE PROCEDURE odd() SELECT ';;', ';;$' -- comment",
+      'ALTER DATABASE store COLLATE utf8mb4_bin',
+      'CREATE DATABASE reports',
+      'CREATE VIEW reports.a AS SELECT * FROM store.big_spender',
+      'CREATE TABLE reports.only_generated (a INT AS (1))',
+      'INSERT INTO reports.only_generated VALUES (), ()',
+      'CREATE TABLE reports.large (a LONGBLOB)',
+      'INSERT INTO reports.large SELECT REPEAT(RANDOM_BYTES(1024), 1100)',
+    );
+    await load(
+      Buffer.from(
+        "SET NAMES latin1; USE store; CREATE VIEW latin AS SELECT '\xe9' AS `\xe4`; CREATE FUNCTION latin() RETURNS TEXT RETURN '\xe9';",
+        'latin1',
+      ),
+    );
+    const state = async () => [
+      await server.sql(
+        'SELECT TRIGGER_NAME, ACTION_ORDER, ACTION_STATEMENT, SQL_MODE FROM information_schema.TRIGGERS ORDER BY 1',
+      ),
+      await server.sql(
+        "SELECT ROUTINE_NAME, SQL_MODE, CHARACTER_SET_CLIENT, DATABASE_COLLATION FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = 'store' ORDER BY 1",
+      ),
+      await server.sql(
+        'SELECT EVENT_NAME, STATUS, STARTS, TIME_ZONE FROM information_schema.EVENTS ORDER BY 1',
+      ),
+      await server.sql('SELECT name, ä, store.latin() FROM reports.a, store.latin'),
+      await server.sql('SELECT * FROM reports.only_generated'),
+      await server.sql('SELECT SHA2(a, 256) FROM reports.large'),
+    ];
+    const expected = await state();
+    const bytes = await dump('reports', 'store');
+    await run('DROP DATABASE reports', 'DROP DATABASE store', 'USE shop');
+    await load(bytes);
+    assert.deepEqual(await state(), expected);
+    await run('DROP DATABASE reports', 'DROP DATABASE store', 'USE shop');
+    const stock = await server.stock('mysql', [], bytes);
+    assert.equal(stock.code, 0, stock.err);
+    assert.deepEqual(await state(), expected);
+  });
+
+  it('dumps a named table with its triggers, and names a missing one', async () => {
+    const created = String(await dump('store.purchase')).match(
+      /(TABLE|TRIGGER|VIEW|EVENT|FUNCTION) `\w+`/g,
+    );
+    assert.deepEqual(created, [
+      'TABLE `purchase`',
+      'TRIGGER `z_first`',
+      'TRIGGER `purchase_audit`',
+    ]);
+    const { code, out, err } = await server.radondb(['dump', 'demo', 'store.nothing']);
+    assert.deepEqual([code, out], [4, '']);
+    assert.match(err, /`store`.`nothing` does not exist/);
+  });
+
+  it('writes an invalid view as a comment and warns', async () => {
+    await run(
+      'CREATE TABLE gone (a INT)',
+      'CREATE VIEW bad AS SELECT a FROM gone',
+      'DROP TABLE gone',
+    );
+    const { bytes, err } = await ok(['dump', 'demo', 'shop']);
+    assert.match(err, /view `shop`.`bad` is invalid/);
+    await load(bytes, '--database', 'shop2');
+  });
+
+  /** Starts a dump of 48 MB that nobody reads, and waits until the server has to wait for it. */
+  async function startStalled() {
+    const child = server.start('dump', 'demo', 'busy');
+    let id;
+    const sending =
+      "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SELECT `n`%' AND TIME >= 3";
+    await eventually(
+      'a stalled dump',
+      async () => ([id] = await server.sql(sending)).length > 0,
+      60_000,
+    );
+    return { child, id };
+  }
+
+  it('waits for a slow reader, and sees no write that follows its start', async () => {
+    await run(
+      'CREATE DATABASE busy',
+      'CREATE TABLE busy.a (n INT PRIMARY KEY, filler TEXT)',
+      "INSERT INTO busy.a WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 800) SELECT n, REPEAT('x', 60000) FROM s",
+      "CREATE TABLE busy.b (v TEXT) SELECT 'before' AS v",
+    );
+    const { child } = await startStalled();
+    await run("UPDATE busy.b SET v = 'after'", 'SET lock_wait_timeout = 1');
+    await assert.rejects(server.sql('TRUNCATE busy.b'), /Lock wait timeout/);
+    const { code, out } = await finish(child, '');
+    assert.equal(code, 0);
+    assert.match(out.slice(-100), /\('before'\);\n\n-- Dump completed\n$/);
+  });
+
+  it('fails without the trailer when the connection is lost', async () => {
+    const { child, id } = await startStalled();
+    await run(`KILL ${id}`);
+    const { code, out, err } = await finish(child, '');
+    assert.equal(code, 1);
+    assert.match(err, /stopped at table `busy`.`a`.*incomplete/);
+    assert.ok(!out.includes('Dump completed'));
+  });
+
+  it('fails when its reader goes away', async () => {
+    const child = server.start('dump', 'demo', 'busy');
+    await once(child.stdout, 'data');
+    child.stdout.destroy();
+    assert.deepEqual(await once(child, 'exit'), [1, null]);
+  });
+});
