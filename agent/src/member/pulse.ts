@@ -40,14 +40,17 @@ export class Pulse {
   async run(signal: AbortSignal): Promise<void> {
     const looking = setInterval(() => this.#look(), LOOK_EVERY_MS);
     void aborted(signal).then(() => clearInterval(looking));
+    const { clock } = this.#context;
     await Promise.all([
       this.#every(ANSWER_EVERY_MS, signal, async () => {
+        const askedAtMs = clock.monotonicMs();
         const answers = await this.#answers();
-        if (answers !== null) this.#heard(() => (this.#unanswered = !answers));
+        if (answers !== null) this.#heard(() => (this.#unanswered = !answers), askedAtMs);
       }),
       this.#every(WRITE_EVERY_MS, signal, async () => {
+        const askedAtMs = clock.monotonicMs();
         const writes = await this.#writes();
-        if (writes !== null) this.#heard(() => (this.#stalled = !writes));
+        if (writes !== null) this.#heard(() => (this.#stalled = !writes), askedAtMs);
       }),
       this.#every(CLOSING_EVERY_MS, signal, async () => await this.#endClosing()),
     ]);
@@ -146,12 +149,13 @@ export class Pulse {
     }
   }
 
-  #heard(note: () => void): void {
+  #heard(note: () => void, askedAtMs: number | null = null): void {
     const { memory } = this.#context;
     note();
     const hung = this.#unanswered || this.#stalled;
     if (memory.hung === hung) return;
     memory.hung = hung;
+    memory.hungSinceMs = hung ? askedAtMs : null;
     this.#onChange();
   }
 

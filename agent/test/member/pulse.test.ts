@@ -42,6 +42,7 @@ suite('the pulse', () => {
       harness.server.make(verb, 'fails');
       await eventually('hung', () => hangs(harness));
       assert.equal(harness.health().serving, null);
+      assert.equal(typeof harness.health().hungForMs, 'number');
       harness.server.make(verb, 'works');
       await eventually('well', () => harness.health().serving === 2);
     });
