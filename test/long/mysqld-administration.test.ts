@@ -146,7 +146,7 @@ describe('administration without SUPER', { skip }, () => {
     ],
     ['event', 'ON SCHEDULE EVERY 1 DAY DO DO 1', 'SHOW CREATE EVENT axb.o'],
   ]) {
-    it(`an account that defines a ${type} is locked instead of dropped`, async () => {
+    it(`an account that is the definer of one ${type} is locked instead of dropped`, async () => {
       const { primary } = servers();
       await query('SET GLOBAL log_bin_trust_function_creators=ON');
       await settle(MAKER);

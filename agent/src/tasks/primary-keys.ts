@@ -21,11 +21,9 @@ const DDL_COUNT = `SELECT SUM(COUNT_STAR) AS count
  * Reads the data dictionary only and opens no table. COLUMN_KEY is also PRI for a unique key on NOT
  * NULL columns, which serves as the primary key.
  */
-const WITHOUT_KEY = `SELECT t.TABLE_SCHEMA AS db, t.TABLE_NAME AS name FROM information_schema.TABLES t
-  WHERE t.TABLE_TYPE = 'BASE TABLE'
-    AND t.TABLE_SCHEMA NOT IN ('mysql', 'sys', 'performance_schema', 'radondb')
-    AND NOT EXISTS (SELECT /*+ NO_SEMIJOIN() SUBQUERY(INTOEXISTS) */ 1 FROM information_schema.COLUMNS c
-      WHERE c.TABLE_SCHEMA = t.TABLE_SCHEMA AND c.TABLE_NAME = t.TABLE_NAME AND c.COLUMN_KEY = 'PRI')`;
+const WITHOUT_KEY = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES
+  WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'performance_schema', 'radondb')
+  EXCEPT SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS WHERE COLUMN_KEY = 'PRI'`;
 
 export const primaryKeys: BackgroundTask = {
   name: 'primary-keys',
