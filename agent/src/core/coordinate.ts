@@ -90,6 +90,11 @@ export const COORDINATION_TIMES: CoordinationTimes = Object.freeze({
   foundingMs: 20_000,
 });
 
+/** The longest wait for a faster candidate: a former primary may have to stop mysqld to answer. */
+const SLOW_PATIENCE_MS = 5_000;
+/** In one outage, a member is replaced by a faster one at most this often. */
+const MAX_OVERTAKES = 3;
+
 const ALL_IS_WELL: LeaderDecision = { do: 'wait', reason: 'Open', message: 'the primary serves' };
 
 export function coordinate(
@@ -148,7 +153,7 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const isSlow = drainMs > SIGNIFICANT_MS;
   const awaited = expectedSoon(view, planned !== null || isSlow);
   const isTargetComing = planned !== null && awaited.includes(planned.to);
-  const usualMs = isSlow ? Math.min(SIGNIFICANT_MS, Math.round(drainMs / 4)) : times.patienceMs;
+  const usualMs = isSlow ? Math.min(SLOW_PATIENCE_MS, Math.round(drainMs / 4)) : times.patienceMs;
   const patience = isTargetComing ? times.targetPatienceMs : usualMs;
   if (awaited.length > 0 && waited < patience) {
     return {
@@ -210,8 +215,7 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
 
 /**
  * Why the elected is given up while it applies its backlog: another member would open much sooner.
- * A member is given up for this at most once in an outage, so that wrong estimates cannot keep the
- * cluster closed.
+ * The number of attempts is limited, so that wrong estimates cannot keep the cluster closed.
  */
 function overtaken(
   view: LeaderView,
@@ -219,7 +223,8 @@ function overtaken(
   times: CoordinationTimes,
 ): string | null {
   const tries = view.state.lineage.filter((p) => p.barrier === null && p.primary === primary);
-  if (!view.failover.enabled || tries.length > 1 || view.phaseForMs < SIGNIFICANT_MS) return null;
+  if (!view.failover.enabled || tries.length > MAX_OVERTAKES || view.phaseForMs < SIGNIFICANT_MS)
+    return null;
   const current = heard(view, times).filter(({ epoch }) => epoch === view.state.epoch);
   const elected = current.find(({ member }) => member === primary);
   if (elected?.backlog === undefined) return null;

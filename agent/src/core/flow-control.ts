@@ -39,7 +39,7 @@ export const MAX_DELAY_MS = 1_000;
 const MIN_DELAY_MS = 0.2;
 /** Stands for the clients' own time per transaction, and lets the delay grow from zero. */
 const OFFSET_MS = 4;
-/** The delay changes by at most a factor of e to this power in a second. */
+/** In a second, the delay changes by the factor of the rate's error to this power. */
 const GAIN = 1.25;
 /** A step that comes late does not make up for lost time: its measurements are noisy. */
 const MAX_STEP_MS = 600;
@@ -100,7 +100,7 @@ function pacesetter(candidates: readonly Backlog[], limitMs: number): Backlog {
     .reduce((slowest, it) => (it.catchUpMs > slowest.catchUpMs ? it : slowest));
 }
 
-/** From −1 to 1: by what share the write rate is above the rate that is wanted. */
+/** The logarithm of the factor by which the write rate is too high, limited to −1 … 2. */
 function errorOf(backlog: Backlog, targetMs: number): number {
   const { catchUpMs, applyRate, receiveRate, stalledMs } = backlog;
   if (receiveRate === 0) return -1;
@@ -108,5 +108,5 @@ function errorOf(backlog: Backlog, targetMs: number): number {
   const horizonMs = Math.max(HORIZON.minMs, HORIZON.targets * targetMs);
   const share = 1 - (catchUpMs - targetMs / 2) / horizonMs;
   const wanted = applyRate * Math.min(SHARE.max, Math.max(SHARE.min, share));
-  return (receiveRate - wanted) / Math.max(receiveRate, wanted);
+  return Math.min(2, Math.max(-1, Math.log(receiveRate / wanted)));
 }

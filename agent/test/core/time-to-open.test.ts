@@ -68,8 +68,8 @@ suite('the choice of a candidate', () => {
 
   test('waits briefly for the former primary only while the best replica has a backlog', () => {
     const promises = [behind('B', 50), behind('C', 50)];
-    assert.equal(decide(promises, { B: 30_000, C: 40_000 }, 500), 'MoreAnswers');
-    assert.equal(decide(promises, { B: 30_000, C: 40_000 }, 1_000), 'B');
+    assert.equal(decide(promises, { B: 30_000, C: 40_000 }, 4_000), 'MoreAnswers');
+    assert.equal(decide(promises, { B: 30_000, C: 40_000 }, 5_000), 'B');
     assert.equal(decide(promises, { B: 600, C: 40_000 }, 0), 'B');
   });
 });
@@ -101,14 +101,14 @@ suite('an elected member that applies its backlog', () => {
     assert.equal(watch({ members: members({ A: 0, B: 9_000 }), failover }).do, 'wait');
   });
 
-  test('is not given up for that reason twice', () => {
-    const again = anOpenCluster(
-      revoke(2),
-      elect(2, 'B', '1:1-100'),
-      revoke(3),
-      elect(3, 'B', '1:1-100'),
-    );
-    const sights = members({ A: 0, B: 9_000 }, { A: { epoch: 3 }, B: { epoch: 3 } });
-    assert.equal(watch({ state: again, members: sights }).do, 'wait');
+  test('is not given up for that reason without end', () => {
+    const after = (attempts) => {
+      const epochs = Array.from({ length: attempts }, (_, index) => index + 2);
+      const log = epochs.flatMap((epoch) => [revoke(epoch), elect(epoch, 'B', '1:1-100')]);
+      const now = { epoch: epochs.at(-1) };
+      const sights = members({ A: 0, B: 9_000 }, { A: now, B: now });
+      return watch({ state: anOpenCluster(...log), members: sights }).do;
+    };
+    assert.deepEqual([2, 3, 4].map(after), ['revoke', 'revoke', 'wait']);
   });
 });
