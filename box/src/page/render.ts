@@ -1,4 +1,5 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
+import { needsAttention } from '@radondb/api/status/polarity';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
 import { commandName } from '../command-name.ts';
 import { type Html, html } from './html.ts';
@@ -39,12 +40,9 @@ function badges(view: ClusterView): Html {
 }
 
 function problems(view: ClusterView): Html {
-  const bad = (view.cluster.status?.conditions ?? []).filter((it) => {
-    const wanted = ['Stalled', 'Reconciling', 'PendingRestart', 'Paused'].includes(it.type)
-      ? 'False'
-      : 'True';
-    return it.status !== wanted && it.message !== '';
-  });
+  const bad = (view.cluster.status?.conditions ?? []).filter(
+    (it) => needsAttention(it) && it.message !== '',
+  );
   if (bad.length === 0) return html``;
   return html`<ul class="problems">${bad.map(
     (it) => html`<li><b>${it.type}</b> ${it.message} <code>${it.reason}</code></li>`,

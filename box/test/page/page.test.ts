@@ -123,3 +123,13 @@ test('an open page hears of changes', async (t) => {
   assert.match((await reader.read()).value ?? '', /other/);
   await reader.cancel();
 });
+
+test('the page shows a condition that reports a problem by being True', () => {
+  const conditions = [
+    { type: 'Ready', status: 'True', reason: 'AllMembersReady', message: 'All members are up.' },
+    { type: 'TablesEmptied', status: 'True', reason: 'NonInnodbTables', message: 'shop.log' },
+  ];
+  const page = renderClusters([{ ...VIEW, cluster: { ...VIEW.cluster, status: { conditions } } }]);
+  assert.match(page, /TablesEmptied<\/b> shop\.log/);
+  assert.doesNotMatch(page, /All members are up/);
+});

@@ -1,5 +1,6 @@
 /** Why a cluster is not well, most telling first, and what a person does about each. Pure. */
 import type { Condition, MemberStatus, MysqlCluster } from '@radondb/api';
+import { needsAttention } from '@radondb/api/status/polarity';
 import type { Surroundings } from './surroundings.ts';
 
 export interface Complaint {
@@ -69,14 +70,12 @@ function notSeen(
   ];
 }
 
-/** Those that are good when they are False. */
-const GOOD_WHEN_FALSE = new Set(['Stalled', 'Reconciling', 'PendingRestart', 'Paused']);
 /** Told by another one. */
 const ORDER = ['Stalled', 'Available', 'Ready', 'Paused', 'PendingRestart'];
 
 function fromConditions({ metadata, status }: MysqlCluster, words: Words): readonly Complaint[] {
-  const bad = (status?.conditions ?? []).filter(({ type, status: is }) =>
-    GOOD_WHEN_FALSE.has(type) ? is === 'True' && type !== 'Reconciling' : is === 'False',
+  const bad = (status?.conditions ?? []).filter(
+    (it) => it.type !== 'Reconciling' && needsAttention(it),
   );
   const rank = ({ type }: Condition): number =>
     ORDER.includes(type) ? ORDER.indexOf(type) : ORDER.length;
@@ -139,7 +138,7 @@ function fromMembers({ status, metadata }: MysqlCluster, words: Words): readonly
 }
 
 function tells({ type, status, message }: Condition, member: string, why: string): boolean {
-  const isBad = GOOD_WHEN_FALSE.has(type) ? status === 'True' : status === 'False';
+  const isBad = needsAttention({ type, status });
   return isBad && message.includes(member) && message.includes(why.replace(/[.\s]+$/, ''));
 }
 

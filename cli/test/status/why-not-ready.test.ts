@@ -34,6 +34,11 @@ describe('why a cluster is not ready', () => {
     assert.equal(say(aCluster({ conditions, observedGeneration: 2 })), '');
   });
 
+  it('includes a condition that reports a problem by being True', () => {
+    const conditions = [condition('TaskFailing', 'True', 'TaskFailed', 'demo-1: disk error')];
+    assert.match(say(aCluster({ conditions, observedGeneration: 2 })), /demo-1: disk error/);
+  });
+
   it('begins with what needs a person, says one cause once, and names the command to use', () => {
     const quorum = '1 of 3 voters answer: 2 are needed.';
     const conditions = [
