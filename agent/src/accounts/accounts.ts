@@ -196,13 +196,14 @@ const NO_RESTRICTIONS: AccountProblem = {
   code: 'FAILED',
   field: '',
   message:
-    'the server runs with partial_revokes=OFF, where a grant on * would reach the system tables: remove that setting and restart it',
+    'the server runs with partial_revokes=OFF, where a grant on * would include the system tables: remove that setting and restart it',
 };
 
 const NOT_SETTLED: AccountProblem = {
   code: 'FAILED',
   field: '',
-  message: 'the accounts do not stay as they are set: look whether something else changes them',
+  message:
+    'the accounts keep changing after they are set: check whether something else modifies them',
 };
 
 /** Hashing a password is slow on purpose: each is hashed once a request. */

@@ -114,7 +114,7 @@ describe('the accounts of a member', () => {
     );
     const answer = await accounts.apply(DROP, NEVER);
     assert.equal(answer.done, false);
-    assert.match(answer.problems.at(-1)?.message ?? '', /do not stay as they are set/u);
+    assert.match(answer.problems.at(-1)?.message ?? '', /keep changing after they are set/u);
     assert.ok(said < 10);
   });
 

@@ -90,7 +90,7 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     }),
     refused: [
       ...['a fenced or read-only server', 'RESET BINARY LOGS', 'as if it were a member'],
-      ...['access to other accounts', 'past SQL', 'clone everything'],
+      ...['access to other accounts', 'server process and its files', 'clone everything'],
     ].map((message, index) => ({ field: `spec.grants[0].privileges[${index}]`, message })),
   },
   {
@@ -121,13 +121,15 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     name: 'writing to sys',
     good: grant(['SELECT', 'EXECUTE'], { schema: 'sys' }),
     bad: grant(['DELETE'], { schema: 'sys' }),
-    refused: [{ field: 'spec.grants[0].privileges', message: 'on sys, which' }],
+    refused: [{ field: 'spec.grants[0].privileges', message: 'on the system schema sys' }],
   },
   {
     name: 'more than reading performance_schema',
     good: grant(['SELECT'], { schema: 'performance_schema' }),
     bad: grant(['UPDATE'], { schema: 'performance_schema' }),
-    refused: [{ field: 'spec.grants[0].privileges', message: 'on performance_schema, which' }],
+    refused: [
+      { field: 'spec.grants[0].privileges', message: 'on the system schema performance_schema' },
+    ],
   },
   {
     name: 'a table of every schema',

@@ -128,6 +128,12 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.ha.maxLag', message: 'must be at least 1s' }],
   },
   {
+    name: 'a flow control target without a unit',
+    good: { ha: { flowControl: { maxCatchUp: '2s' } } },
+    bad: { ha: { flowControl: { maxCatchUp: '2' } } },
+    refused: [{ field: 'spec.ha.flowControl.maxCatchUp', message: 'must be a duration like 1s' }],
+  },
+  {
     name: 'a flow control target that is too short to measure',
     good: { ha: { flowControl: { enabled: true, maxCatchUp: '500ms' } } },
     bad: { ha: { flowControl: { maxCatchUp: '499ms' } } },
@@ -234,11 +240,11 @@ const NEW: readonly ClusterCase[] = [
       routing: { service: { annotations: { 'a/b/c': 'd' } } },
     },
     refused: [
-      { field: 'spec.pod.labels', message: 'keys must be letters' },
+      { field: 'spec.pod.labels', message: 'keys must be at most 63 letters' },
       { field: 'spec.pod.labels[team]', message: 'must be a label value' },
-      { field: 'spec.pod.annotations', message: 'keys must be letters' },
+      { field: 'spec.pod.annotations', message: 'keys must be at most 63 letters' },
       { field: 'spec.pod.nodeSelector[a]', message: 'must be a label value' },
-      { field: 'spec.routing.service.annotations', message: 'keys must be letters' },
+      { field: 'spec.routing.service.annotations', message: 'keys must be at most 63 letters' },
     ],
   },
   {
@@ -251,9 +257,12 @@ const NEW: readonly ClusterCase[] = [
       ],
     }),
     refused: [
-      { field: 'spec.pod.tolerations[0].key', message: 'must be letters, digits' },
+      { field: 'spec.pod.tolerations[0].key', message: 'must be at most 63 letters' },
       { field: 'spec.pod.tolerations[0].value', message: 'must be a label value' },
-      { field: 'spec.pod.topologySpreadConstraints[0].topologyKey', message: 'must be letters' },
+      {
+        field: 'spec.pod.topologySpreadConstraints[0].topologyKey',
+        message: 'must be at most 63 letters',
+      },
     ],
   },
   {
