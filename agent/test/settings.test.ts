@@ -58,7 +58,7 @@ function theSettings(config, lastGood = config) {
       done.push(`set ${name} ${value?.text ?? 'DEFAULT'}`);
     }
   };
-  const start = async (failure = null) =>
+  const start = async (failure: Error | null = null) =>
     await settings.guard.start(async () => {
       done.push('start');
       if (failure !== null) throw failure;

@@ -6,7 +6,7 @@ import { aMember, eventually } from './fakes/a-member.ts';
 for (const [verb, error, hasData] of [
   ['start', new MysqldStartError('ended', null, ['Unknown locale']), true],
   ['clone', new Error('Clone needs max_allowed_packet 2097152'), false],
-])
+] as const)
   test(`a ${verb} that keeps failing is reported as failed during its retries too`, async (t) => {
     const { promise: released, resolve: release } = Promise.withResolvers();
     t.after(() => release());
