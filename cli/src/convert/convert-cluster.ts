@@ -58,9 +58,9 @@ export function convertCluster(old: OldObject): readonly Plain[] {
   const cluster = {
     ...{ apiVersion: API_VERSION, kind: 'MysqlCluster', metadata: { name, ...where, ...more } },
     spec: without({
-      replicas: old.take('replicas') ?? 3,
+      replicas: numberOf(old.take('replicas')) ?? 3,
       readers: without({
-        replicas: old.take('readonlys.num'),
+        replicas: numberOf(old.take('readonlys.num')),
         resources: resourcesOf(old, 'readonlys.resources'),
       }),
       mysql,
@@ -78,7 +78,12 @@ function maxLagOf(old: OldObject): string | undefined {
     old.version === 'v1alpha1'
       ? old.take('mysqlOpts.maxLagTime')
       : (old.take('maxLagTime') ?? old.take('lag'));
-  return typeof seconds === 'number' && seconds > 0 ? `${seconds}s` : undefined;
+  return Number(seconds) > 0 ? `${Number(seconds)}s` : undefined;
+}
+
+/** A template may have quoted the number. */
+function numberOf(value: unknown): unknown {
+  return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
 }
 
 function configOf(old: OldObject, { config }: Places): Plain {

@@ -46,3 +46,8 @@ it('makes a user without grants of USAGE', () => {
   });
   assert.deepEqual([object.spec.grants, notes], [undefined, '']);
 });
+
+it('reads quoted numbers', () => {
+  const { spec } = converted('v1beta1', 'MysqlCluster', { replicas: '5', maxLagTime: '5' }).object;
+  assert.deepEqual([spec.replicas, spec.ha], [5, { maxLag: '5s' }]);
+});

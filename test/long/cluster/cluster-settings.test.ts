@@ -91,8 +91,8 @@ describe('server settings', { skip }, () => {
       CREATE TABLE quick (a INT PRIMARY KEY) ENGINE=MEMORY; SHOW WARNINGS;
       CREATE TABLE kept (a INT PRIMARY KEY, n INT) ENGINE=MyISAM; SHOW WARNINGS;
       ALTER TABLE kept ENGINE=MyISAM;
-      CREATE FUNCTION one() RETURNS INT RETURN 1;
-      CREATE TRIGGER kept_n BEFORE INSERT ON kept FOR EACH ROW SET NEW.n = one();
+      CREATE FUNCTION unit() RETURNS INT RETURN 1;
+      CREATE TRIGGER kept_n BEFORE INSERT ON kept FOR EACH ROW SET NEW.n = unit();
       SET time_zone = 'UTC'; INSERT INTO kept (a) VALUES (7)`);
     assert.equal(warnings.match(/Using storage engine InnoDB/g)?.length, 3, warnings);
     await demo.whole();
