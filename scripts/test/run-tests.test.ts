@@ -210,7 +210,7 @@ test('the directory decides the tier, and a run names the tiers that it left out
     'test/long/cluster/pods.test.ts': body,
   });
   assert.deepEqual(await listTestFiles(root, 'integration'), ['test/integration/webhook.test.ts']);
-  const long = ['raft/test/long/seeds.test.ts', 'test/long/cluster/pods.test.ts'];
+  const long = ['test/long/cluster/pods.test.ts', 'raft/test/long/seeds.test.ts'];
   assert.deepEqual(await listTestFiles(root, 'long'), long);
   assert.deepEqual(await listTestFiles(root, 'smoke'), ['test/smoke/a.test.ts']);
   assert.deepEqual(await listTestFiles(root, 'unit'), ['raft/test/driver/long/a.test.ts']);

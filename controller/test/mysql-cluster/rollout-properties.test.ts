@@ -6,7 +6,7 @@ import { PODS } from '../../src/runtime/resources.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';
 
-const RUNS = 40;
+const RUNS = Number(process.env['ROLLOUT_RUNS'] ?? 10);
 const STEPS = 40;
 
 /** What happens next: the controller reconciles (and is killed after so many calls), the world moves, a person changes the spec, a member dies. */

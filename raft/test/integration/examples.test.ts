@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 
-const MAIN = path.join(import.meta.dirname, '../examples/key-value/main.ts');
+const MAIN = path.join(import.meta.dirname, '../../examples/key-value/main.ts');
 const DEADLINE_MS = 30_000;
 
 /** A base such that the next three ports are free. */

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
-import { ControlPlaneProcess } from '../src/control-plane/supervise.ts';
-import { temporaryFolder } from './temporary-folder.ts';
-import { waitFor } from './wait-for.ts';
+import { ControlPlaneProcess } from '../../src/control-plane/supervise.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { waitFor } from '../wait-for.ts';
 
-const PROGRAM = fileURLToPath(new URL('../src/control-plane/main.ts', import.meta.url));
+const PROGRAM = fileURLToPath(new URL('../../src/control-plane/main.ts', import.meta.url));
 
 function startIt(folder: string, port: number, signal: AbortSignal) {
   return ControlPlaneProcess.start({

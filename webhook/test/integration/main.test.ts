@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { SECRET_KEYS } from '../src/certificates.ts';
-import { aReview } from './builders.ts';
-import { aSecret, call, callHealth, review, type TestWebhook } from './running.ts';
-import { SecretMount } from './secret-mount.ts';
+import { SECRET_KEYS } from '../../src/certificates.ts';
+import { aReview } from '../builders.ts';
+import { aSecret, call, callHealth, review, type TestWebhook } from '../running.ts';
+import { SecretMount } from '../secret-mount.ts';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
+const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url));
 const children: ChildProcess[] = [];
 
 interface Started {

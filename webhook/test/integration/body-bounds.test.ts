@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { SECRET_KEYS } from '../src/certificates.ts';
-import { hasMoreValues } from '../src/http/body-bounds.ts';
-import { aReview } from './builders.ts';
-import { fc } from './fast-check.ts';
-import { aSecret, call, review, type TestWebhook } from './running.ts';
+import { SECRET_KEYS } from '../../src/certificates.ts';
+import { hasMoreValues } from '../../src/http/body-bounds.ts';
+import { aReview } from '../builders.ts';
+import { fc } from '../fast-check.ts';
+import { aSecret, call, review, type TestWebhook } from '../running.ts';
 
-const MAIN = fileURLToPath(new URL('../src/main.ts', import.meta.url));
-const MANIFEST = new URL('../../manifests/base/webhook.yaml', import.meta.url);
+const MAIN = fileURLToPath(new URL('../../src/main.ts', import.meta.url));
+const MANIFEST = new URL('../../../manifests/base/webhook.yaml', import.meta.url);
 
 describe('the values of a body', () => {
   it('are never fewer than what JSON.parse makes of them', () => {

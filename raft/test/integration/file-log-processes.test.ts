@@ -10,7 +10,7 @@ import { describe, it, type TestContext } from 'node:test';
 import { FileLog, FileLogError } from '@radondb/raft/node';
 
 const clusterId = randomUUID();
-const WRITER = path.join(import.meta.dirname, 'log-writer.ts');
+const WRITER = path.join(import.meta.dirname, '../node/log-writer.ts');
 
 async function temporary(t: TestContext): Promise<string> {
   const directory = await mkdtemp(path.join(tmpdir(), 'raft-log-'));

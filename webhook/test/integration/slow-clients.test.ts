@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import { aReview } from './builders.ts';
-import { handshake, review, runWebhook, stopWebhook, type TestWebhook } from './running.ts';
+import { aReview } from '../builders.ts';
+import { handshake, review, runWebhook, stopWebhook, type TestWebhook } from '../running.ts';
 
 const HEAD = 'POST /validate HTTP/1.1\r\nhost: x\r\ncontent-type: application/json\r\n';
 

@@ -4,18 +4,18 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { SECRET_KEYS } from '../src/certificates/secret-data.ts';
+import { SECRET_KEYS } from '../../src/certificates/secret-data.ts';
 import {
   DEFAULT_CERTIFICATE_TIMES,
   openMountedSecret,
   rotateCertificates,
-} from '../src/certificates.ts';
-import { SILENT } from '../src/log.ts';
-import { startWebhook } from '../src/server.ts';
-import { aReview } from './builders.ts';
-import { MemoryStore } from './certificates/memory-store.ts';
-import { NAMES, review, type TestWebhook } from './running.ts';
-import { SecretMount } from './secret-mount.ts';
+} from '../../src/certificates.ts';
+import { SILENT } from '../../src/log.ts';
+import { startWebhook } from '../../src/server.ts';
+import { aReview } from '../builders.ts';
+import { MemoryStore } from '../certificates/memory-store.ts';
+import { NAMES, review, type TestWebhook } from '../running.ts';
+import { SecretMount } from '../secret-mount.ts';
 
 describe('a rotation of the authority under load', () => {
   it('fails no review, neither on kept connections nor on new ones, and closes none', async () => {

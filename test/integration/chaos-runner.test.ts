@@ -11,7 +11,7 @@ import {
 } from '../chaos/fault-plan.ts';
 import { closingLine, describeRun, failures } from '../chaos/report.ts';
 import { type RunResult, runChaos } from '../chaos/runner.ts';
-import { seededRandom } from './random.ts';
+import { seededRandom } from '../checker/random.ts';
 
 const SEED = 7;
 const PACE: Pace = {

@@ -12,26 +12,26 @@ import {
 } from '@radondb/controller/runtime/index';
 import { connectByKubeconfig } from '@radondb/controller/runtime/kube/kubeconfig-connection';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
-import { type Box, startBox } from '../src/box.ts';
-import { keepAppliedSpec } from '../src/cluster/applied.ts';
-import { checkApplied } from '../src/cluster/check-applied.ts';
-import { isTrue } from '../src/cluster/cluster-view.ts';
-import { readLocalState } from '../src/cluster/local-state.ts';
-import { connectBox } from '../src/control/client.ts';
-import { boxLayout, clusterLayout, memberLayout } from '../src/data-folder/layout.ts';
-import { openDataFolder } from '../src/data-folder/open.ts';
+import { type Box, startBox } from '../../src/box.ts';
+import { keepAppliedSpec } from '../../src/cluster/applied.ts';
+import { checkApplied } from '../../src/cluster/check-applied.ts';
+import { isTrue } from '../../src/cluster/cluster-view.ts';
+import { readLocalState } from '../../src/cluster/local-state.ts';
+import { connectBox } from '../../src/control/client.ts';
+import { boxLayout, clusterLayout, memberLayout } from '../../src/data-folder/layout.ts';
+import { openDataFolder } from '../../src/data-folder/open.ts';
 import {
   BoxFailedError,
   HeldError,
   NotFoundError,
   PortInUseError,
   SpecRefusedError,
-} from '../src/errors.ts';
-import { findOrphans } from '../src/processes/orphans.ts';
-import { temporaryFolder } from './temporary-folder.ts';
-import { waitFor } from './wait-for.ts';
+} from '../../src/errors.ts';
+import { findOrphans } from '../../src/processes/orphans.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { waitFor } from '../wait-for.ts';
 
-const FAKE_AGENT = fileURLToPath(new URL('./fake-agent.ts', import.meta.url));
+const FAKE_AGENT = fileURLToPath(new URL('../fake-agent.ts', import.meta.url));
 
 const aCluster = (name = 'demo', replicas = 3): MysqlCluster => ({
   apiVersion: 'radondb.com/v1',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { aCluster, aReview } from './builders.ts';
-import { fc } from './fast-check.ts';
+import { aCluster, aReview } from '../builders.ts';
+import { fc } from '../fast-check.ts';
 import {
   type Answer,
   call,
@@ -9,7 +9,7 @@ import {
   runWebhook,
   stopWebhook,
   type TestWebhook,
-} from './running.ts';
+} from '../running.ts';
 
 /** What kube-apiserver can read: a review that answers the uid, or a Status with the HTTP code in it. */
 function assertWellFormed(answer: Answer, uid?: unknown): void {
