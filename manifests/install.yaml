@@ -3237,7 +3237,7 @@ spec:
   validations:
     - expression: >-
         has(oldObject.metadata.annotations) && 'radondb.com/allow-deletion' in oldObject.metadata.annotations && oldObject.metadata.annotations['radondb.com/allow-deletion'] == 'true'
-      message: "with the kinds of radondb.com every MysqlCluster would be deleted, protected or not: if that is what you want, annotate them first (kubectl annotate crd NAME radondb.com/allow-deletion=true)"
+      message: "deleting the radondb.com CRDs deletes every MysqlCluster, even protected ones: to confirm, annotate it first (kubectl annotate crd NAME radondb.com/allow-deletion=true)"
       reason: Forbidden
 ---
 apiVersion: admissionregistration.k8s.io/v1

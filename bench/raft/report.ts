@@ -68,7 +68,7 @@ function measuredOn(part: {
   readonly realTime?: boolean;
 }): string {
   const [before, after] = part.load.map((load) => places(load, 1));
-  return `Measured on ${part.date}: ${part.machine}; load of the machine before and after: ${before}, ${after}${part.realTime === true ? '; what was measured had real-time priority before that' : ''}.`;
+  return `Measured on ${part.machine}; load of the machine before and after: ${before}, ${after}${part.realTime === true ? '; what was measured had real-time priority before that' : ''}.`;
 }
 
 function memoryRow(row: MemoryRow): string[] {

@@ -4,7 +4,7 @@
 #   kubectl create secret generic reports --from-literal=password="$(openssl rand -hex 16)"
 #   kubectl apply -f manifests/samples/account.yaml
 #
-# Change the Secret, and the account has the new password. In an app of Argo CD they come after the cluster, which is in wave 0.
+# Updating a Secret changes the password. In Argo CD, these objects sync after the cluster (wave 0).
 apiVersion: radondb.com/v1
 kind: MysqlDatabase
 metadata:

@@ -1,8 +1,8 @@
-# Three MySQL servers that look like one: one of them, the primary, takes writes; the other two
-# follow it. When the primary is lost, another one takes over in about a second, and no write that
-# MySQL has confirmed is lost.
+# Three MySQL servers: one primary and two replicas. If the primary fails, a replica is promoted
+# automatically, and no acknowledged write is lost. Every field is described in
+# docs/reference/api.md and by `kubectl explain myc.spec`.
 #
-#   npm start                                      on a laptop (this file is what it starts)
+#   radondb up                                     on this machine (this is the default file)
 #   kubectl apply -f manifests/samples/cluster.yaml
 apiVersion: radondb.com/v1
 kind: MysqlCluster
@@ -12,19 +12,19 @@ spec:
   # An odd number, 1 to 7. 3 survive the loss of any one, 5 of any two.
   replicas: 3
   mysql:
-    # The series of MySQL: "9.7" or "8.4". In quotes, or YAML reads a number.
+    # The MySQL release series, "9.7" or "8.4". Quote it, or YAML reads a number.
     version: "9.7"
-    # Settings of mysqld, as in my.cnf. Those that would put confirmed writes at risk are refused,
-    # with the reason. Leave the whole section out to take MySQL's own values.
+    # Server settings, as in my.cnf. Settings that could endanger acknowledged writes are
+    # rejected. Omit this section to use the defaults.
     config:
       max_connections: 200
       long_query_time: 1
   ha:
     failover:
-      # false: nobody takes over until a person says so.
+      # false disables automatic failover.
       enabled: true
-      # How long the primary must be gone before another one takes over.
+      # How long the primary must be unavailable before a failover starts.
       delay: 0s
-    # standard: a confirmed write survives the loss of any one of three members.
-    # strict: it also survives a power cut of all of them at once; every write is a little slower.
+    # standard: an acknowledged write survives the loss of any one of three members.
+    # strict: it also survives losing one disk in a power loss of all members. Commits are slower.
     durability: standard

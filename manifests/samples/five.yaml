@@ -1,5 +1,5 @@
-# Five MySQL servers: any two may be lost at once, and a confirmed write is then still there.
-# `strict` makes replicas sync to disk before they confirm, so it survives a power cut of all, too.
+# Five MySQL servers: an acknowledged write survives the loss of any two.
+# `strict` makes replicas sync to disk before they acknowledge, which protects against power loss.
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:

@@ -1,4 +1,4 @@
-# Three MySQL servers as one would run them: sized, spread over zones, protected from deletion.
+# A production cluster: sized, spread over zones, and protected from deletion.
 # Every field: docs/reference/api.md, or `kubectl explain myc.spec`.
 apiVersion: radondb.com/v1
 kind: MysqlCluster
@@ -7,7 +7,7 @@ metadata:
   labels:
     team: shop
   annotations:
-    # Argo CD: after the operator (wave -1), before accounts (wave 1). It asks a person before it prunes or deletes a database.
+    # Argo CD: after the operator (wave -1), before accounts (wave 1). Pruning or deleting it needs confirmation.
     argocd.argoproj.io/sync-wave: "0"
     argocd.argoproj.io/sync-options: SkipDryRunOnMissingResource=true,Prune=confirm,Delete=confirm
 spec:
@@ -30,10 +30,10 @@ spec:
     # The volumes stay when the cluster is deleted.
     reclaimPolicy: Retain
   ha:
-    # An acknowledged write survives a power cut of all members at once, too.
+    # Replicas sync each transaction to disk before they acknowledge it.
     durability: strict
   accounts:
-    # MysqlUsers and MysqlDatabases of these namespaces may name this cluster, beside those of its own.
+    # MysqlUsers and MysqlDatabases of these namespaces can also refer to this cluster.
     namespaces:
       from: Selector
       selector:

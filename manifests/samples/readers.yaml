@@ -1,5 +1,5 @@
-# Three members that vote, and two that only read: for reports, or more reads than replicas can take.
-# A copy of an hour ago instead, to get back what somebody deletes: delay: 1h. It is in no Service; connect to reports-reader-0.
+# Three voters and two read replicas, for reporting or read scaling.
+# For delayed replicas, set delay: 1h. They are not behind a Service: connect to reports-reader-0.
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:
@@ -9,10 +9,10 @@ spec:
   readers:
     replicas: 2
     delay: 0s
-    # Default: those of the others.
+    # Defaults to mysql.resources.
     resources:
       limits:
         memory: 2Gi
   ha:
-    # Whoever is further behind is not read from through the Services until it has caught up.
+    # A replica that lags more is removed from the read Services until it catches up.
     maxLag: 10s

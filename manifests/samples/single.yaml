@@ -1,5 +1,5 @@
-# One MySQL server: the smallest cluster. It comes back by itself after a crash, but while it is
-# away nobody stands in for it. It can grow at any time: kubectl scale myc single --replicas=3
+# One MySQL server: the smallest cluster. It restarts after a crash, but there is no failover.
+# You can add members at any time: kubectl scale myc single --replicas=3
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:

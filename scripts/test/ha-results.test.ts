@@ -126,7 +126,7 @@ describe('the results of chaos runs', () => {
       kept,
       /\(`kill-mysqld`\) \| p50 ≤ 200, p99 ≤ 500 \| 200 \/ 500 \/ 500 \(n = 3\) \| yes \| 226 \/ 278 \/ 278 \(n = 3\) \|/,
     );
-    assert.match(kept, /on 2026-12-18 on 2 cores at load 1\.0 to 3\.0\./);
+    assert.match(kept, /on 2 cores at load 1\.0 to 3\.0\./);
     assert.match(kept, /\(`kill-all`\) \| p99 ≤ 8000 \| not measured \| +\|/);
     for (const [third, worst] of [
       [501, '501'],

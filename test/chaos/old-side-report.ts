@@ -6,7 +6,7 @@ import type { OldSide } from './old-side.ts';
 const READS_GOAL_MS = 500;
 /**
  * Whose agent is there to shut clients out. Nobody else can: while an agent stands still its mysqld answers whoever is connected to it directly, and
- * proxies and Services lead to the next primary (docs/design/states.md).
+ * proxies and Services lead to the next primary (docs/limitations.md).
  */
 const ISOLATED: readonly FaultKind[] = ['isolate-primary', 'mute-primary', 'deaf-primary'];
 /** On a machine that is shared an agent can be late itself. */

@@ -173,7 +173,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(unknown.code, 1);
     assert.match(
       unknown.stderr,
-      /refused, nothing was changed\. demo-7 is no member.*demo-0, demo-1, demo-2/,
+      /refused, nothing was changed\. demo-7 is not a member.*demo-0, demo-1, demo-2/,
     );
     assert.match((await ok(['pause', 'demo'])).stdout, /demo: paused\./);
     const paused = await radondb(['switchover', 'demo']);

@@ -183,10 +183,10 @@ function unsoundness({ file, config, cluster }: MemberContext): readonly Finding
   if (typeof unsound !== 'string') return [];
   const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
   const advice = isPrimary
-    ? 'Its binlogs have them: save those, then switch over, and it takes a clone'
+    ? 'The rows are in its binlogs: save those, then switch over, and it is rebuilt'
     : unsound.startsWith(LOST_BY_CLONE)
-      ? 'It takes another one later: end what is prepared on the primary (XA RECOVER)'
-      : 'It takes a clone as soon as no write depends on it, unless the primary has lost some too';
+      ? 'It is cloned again later: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
+      : 'It is rebuilt as soon as no write depends on it, unless the primary has lost rows too';
   const message = `${config.member}: ${unsound}. ${advice}`;
   const reason = unsound.startsWith('recovery')
     ? 'XaRolledBack'

@@ -1,6 +1,6 @@
 /**
  * How a planned operation is asked for without the cluster's keys: an annotation of the MysqlCluster, which the controller carries out
- * through the agents and answers in `status.operations`. Whoever may patch the object may ask. docs/reference/cli.md documents them.
+ * through the agents and answers in `status.operations`. Whoever may patch the object may ask. docs/reference/annotations.md documents them.
  */
 export const OPERATION_ANNOTATIONS = Object.freeze({
   /** `ID [to=MEMBER] [timeout=DURATION]`: the primary hands over, once for each ID. */

@@ -1,12 +1,12 @@
-# Every value, with its default. What may stand here: values.schema.json, which helm checks.
+# All values with their defaults. Helm validates them against values.schema.json.
 
 images:
   # registry.invalid never resolves: load the images onto the nodes, or name your own registry.
-  # tag: empty is the chart's appVersion. digest: sha256:…, and then the tag does not matter.
+  # An empty tag means the chart's appVersion. A digest (sha256:…) overrides the tag.
   operator: { repository: registry.invalid/mysql-operator, tag: "", digest: "", pullPolicy: "" }
   # Pods copy their agent from this image. A new image takes effect at each cluster's next restart.
   agent: { repository: registry.invalid/mysql-agent, tag: "", digest: "" }
-  # Of clusters that name none; written into each new cluster, so that another one here changes none that is there.
+  # Default MySQL images. Each new cluster pins its image, so a change here affects no existing one.
   mysql:
     "8.4": mysql:8.4
     "9.7": mysql:9.7
@@ -35,14 +35,14 @@ webhook:
   tolerations: []
 
 priorityClass:
-  # Of the operator's pods; create: false to name one that is there.
+  # For the operator's pods. Set create: false to use an existing PriorityClass.
   name: radondb-operator
   create: true
 
 networkPolicies:
-  # Who may reach the operator's pods.
+  # Restricts access to the operator's pods.
   enabled: true
 
 crds:
-  # The kinds: an upgrade changes them, and an uninstall leaves them (and so every cluster) where they are.
+  # An upgrade updates the CRDs. An uninstall keeps them, and therefore every cluster.
   install: true

@@ -38,7 +38,7 @@ export function renderCosts(cost: CostRun, proxy: ProxyRun): string {
   return [
     '## Costs',
     '',
-    `On ${cost.cores} cores that members and clients share: [waiting for a replica](../../ha/README.md), ${cost.startedAt.slice(0, 10)}, and [the proxy](../../proxy/README.md), ${proxy.startedAt.slice(0, 10)}. The last column is the same without the part that is ours.`,
+    `On ${cost.cores} cores that members and clients share: [waiting for a replica](../../ha/README.md) and [the proxy](../../proxy/README.md). The last column is the baseline.`,
     '',
     '| what | goal | measured | met | without agents; a pipe that only copies |',
     '| --- | --- | --- | --- | --- |',

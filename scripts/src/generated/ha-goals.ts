@@ -40,7 +40,7 @@ export function renderGoals(runs: readonly HaRun[], bare: BareRun): string {
   return [
     '## Goals',
     '',
-    `${from} against what was aimed at, in milliseconds. The last column is what [the same SQL steps take on bare servers](../../ha/README.md), driven by a script, on ${bare.startedAt.slice(0, 10)} on ${bare.cores} cores at load ${bare.load.map((it) => it.toFixed(1)).join(' to ')}.`,
+    `${from} compared with the goals, in milliseconds. The last column is what [the same SQL steps take on bare servers](../../ha/README.md), driven by a script, on ${bare.cores} cores at load ${bare.load.map((it) => it.toFixed(1)).join(' to ')}.`,
     '',
     '| what | goal | measured: p50 / p99 / max | met | bare servers: p50 / p99 / max |',
     '| --- | --- | --- | --- | --- |',

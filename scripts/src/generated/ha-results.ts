@@ -12,10 +12,10 @@ import {
 } from './ha-run.ts';
 
 const HEAD = `<!-- Generated from bench/results/ha/*.json by npm run generate. -->
-# How long writes are away, and whether any is lost
+# Chaos run results
 
-Milliseconds from the last write answered before a fault to the first one after it, as a client sees it that writes every 10 ms through the primary's endpoint.
-What the faults are, what is measured and what is checked: [test/chaos/README.md](../../../test/chaos/README.md). With fewer than 100 faults p99 is the maximum.
+Times are write outages in milliseconds, seen by a client that writes every 10 ms through the primary endpoint.
+[Chaos runs](../../../test/chaos/README.md) describes the faults and checks. With fewer than 100 faults p99 is the maximum.
 `;
 
 /** What was measured beside the chaos runs. */
@@ -55,7 +55,7 @@ function renderRun(run: HaRun): string {
     '',
     `\`${commandOf(run)}\``,
     '',
-    `${run.startedAt.slice(0, 10)}, MySQL ${run.result.mysqlVersion}, Node ${run.node}, ${String(run.options['replicas'])} members and their clients on ${start.cores} cores; load ${start.load1.toFixed(1)} at the start, ${end.load1.toFixed(1)} at the end; ${disk}. Every fault: ${filesOf(run)}.`,
+    `MySQL ${run.result.mysqlVersion}, Node ${run.node}, ${String(run.options['replicas'])} members and their clients on ${start.cores} cores; load ${start.load1.toFixed(1)} at the start, ${end.load1.toFixed(1)} at the end; ${disk}. Every fault: ${filesOf(run)}.`,
     '',
     '| fault | n | p50 | p95 | p99 | max | all members back, p50 |',
     '| --- | --- | --- | --- | --- | --- | --- |',

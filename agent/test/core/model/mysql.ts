@@ -1,5 +1,5 @@
 /**
- * A model of one mysqld and its files, as far as the protocol rests on it (docs/design/failover.md, "MySQL facts"): a binlog whose tail is only prepared until W
+ * A model of one mysqld and its files, as far as the protocol rests on it (docs/design/mysql-facts.md): a binlog whose tail is only prepared until W
  * acknowledgements are there, engine commits, a relay log of which the end is not synced, a receiver, an applier.
  */
 import { collectGtids, type GtidSet } from '@radondb/api';
