@@ -64,12 +64,12 @@ describe('the agent protocol', () => {
       problemsOf(() => parseMemberReport(throughJson(report))),
       {
         raft: 'is missing: add it',
-        member: 'must be a string, not 7',
+        member: 'must be a string, not 7: quote it, as in "7"',
         state:
           'must be one of "starting", "closed", "catching-up", "rewinding", "cloning", "following", "promoting", ' +
           '"primary", "fenced", "down", "failed", not "follow"',
         promise: 'must be 0 or more, not -1',
-        'log.voters[1]': 'must be a string, not 1',
+        'log.voters[1]': 'must be a string, not 1: quote it, as in "1"',
         'mysql.lagMs': 'must be a number, 0 or more, or null, not "long"',
       },
     );

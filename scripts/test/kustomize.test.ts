@@ -49,7 +49,9 @@ test('a text that is given takes the place of the file on disk', async (t) => {
   const root = await aFolder(t);
   await writeFile(join(root, 'kustomization.yaml'), 'resources: [a.yaml]\n');
   await writeFile(join(root, 'a.yaml'), 'kind: Old\n');
-  const built = await buildFolder(root, async () => await Promise.resolve('kind: New\n'));
+  const built = await buildFolder(root, async (path) =>
+    path.endsWith('/a.yaml') ? 'kind: New\n' : 'resources: [a.yaml]\n',
+  );
   assert.equal(renderDocuments(built), 'kind: New\n');
 });
 

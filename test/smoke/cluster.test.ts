@@ -78,7 +78,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
       const connection = await mysql.createConnection({ uri, user, password, database });
       const [rows] = await connection
         .query('SELECT n FROM steady ORDER BY n')
-        .finally(() => connection.end());
+        .finally(() => connection.destroy());
       const present = new Set(rows.map((row) => row.n));
       const lost = acknowledged.filter((n) => !present.has(n));
       assert.deepEqual(lost, [], `${name} lacks acknowledged rows`);

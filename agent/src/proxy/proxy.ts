@@ -362,7 +362,7 @@ class RoutedProxy implements TcpProxy {
     const what = this.#options.kind === 'primary' ? 'primary' : 'replica or primary';
     if (open) return `no ${what} is reachable (epoch ${epoch})`;
     const who = primary === null ? 'one is being elected' : `${primary.member} is not open yet`;
-    return `no ${what} is open (epoch ${epoch}): ${who}`;
+    return `no ${what} is available (epoch ${epoch}): ${who}`;
   }
 
   #warn(message: string, fields: object): void {

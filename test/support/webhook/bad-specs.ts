@@ -150,7 +150,7 @@ const CLUSTERS: readonly Omit<BadSpec, 'kind'>[] = [
   },
   {
     name: 'settings that shut the agent out',
-    spec: config({ port: 3307, skip_networking: '1', require_secure_transport: 'OFF' }),
+    spec: config({ port: 3307, skip_networking: '1', require_secure_transport: 'ON' }),
     fields: at('port', 'skip_networking', 'require_secure_transport'),
   },
   {

@@ -70,7 +70,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 512,
     within: 300,
   },
-  'I5: the elected drops its relay log without applying it': { from: 109, within: 300 },
+  'I5: the elected drops its relay log without applying it': { from: 171, within: 300 },
   'I5: a promise drops the relay log': { from: 4, within: 300 },
   'I5: a relay log with void content is applied': {
     world: { voters: 5, faults: HOLDERS_FAIL },
@@ -107,7 +107,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'X4: only whole voters count, no disk does alone': { from: 1, within: 300 },
   'X5: lineage of opened epochs': { from: 1, within: 300 },
-  'X5: lineage of elected epochs': { from: 16, within: 300 },
+  'X5: lineage of elected epochs': { from: 25, within: 300 },
   'X6: a leaver goes on acknowledging': { world: VOTERS_CHANGE, from: 7, within: 300 },
   'liveness: what was void for the last elected is no candidate for ever': {
     world: { voters: 5, faults: HOLDERS_FAIL },
