@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import fc from 'fast-check';
 import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { finish, openSingleServer } from '../support/single-server.ts';
+import { finish, openSingleServer, type SingleServer } from '../support/single-server.ts';
 
 const mysqld = await findRealMysqld();
 const seed = Number(process.env['SEED'] ?? 22);
@@ -69,7 +69,7 @@ const TYPES = [
 ];
 
 describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
-  let server;
+  let server: SingleServer;
   before(async () => {
     server = await openSingleServer(mysqld.installation, ['default-time-zone=+02:00']);
   });
@@ -162,6 +162,18 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
     assert.deepEqual(await state(), expected);
   });
 
+  it('keeps the members and defaults that SHOW CREATE TABLE prints inexactly', async () => {
+    await run(
+      'CREATE DATABASE inexact',
+      "CREATE TABLE inexact.t (f FLOAT UNSIGNED NOT NULL DEFAULT 1.2345678, g FLOAT DEFAULT 1.5, e ENUM('🐬', 'it''s?', '🐟') DEFAULT '🐟', s SET('🐬', 'a', '🐟'), l ENUM('é?', '') CHARSET latin1)",
+      "INSERT INTO inexact.t (e, s, l) VALUES ('🐬', 'a,🐟', 'é?'), (2, 1, '')",
+    );
+    await load(await dump('inexact'), '--database', 'exact');
+    await run('INSERT INTO inexact.t () VALUES ()', 'INSERT INTO exact.t () VALUES ()');
+    const rows = (schema) => server.sql(`SELECT CAST(f AS DOUBLE), t.*, l + 0 FROM ${schema}.t`);
+    assert.deepEqual(await rows('exact'), await rows('inexact'));
+  });
+
   it('dumps a named table with its triggers, and names a missing one', async () => {
     const created = String(await dump('store.purchase')).match(
       /(TABLE|TRIGGER|VIEW|EVENT|FUNCTION) `\w+`/g,
@@ -190,14 +202,10 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
   /** Starts a dump of 48 MB that nobody reads, and waits until the server has to wait for it. */
   async function startStalled() {
     const child = server.start('dump', 'demo', 'busy');
-    let id;
     const sending =
       "SELECT ID FROM information_schema.PROCESSLIST WHERE INFO LIKE 'SELECT `n`%' AND TIME >= 3";
-    await eventually(
-      'a stalled dump',
-      async () => ([id] = await server.sql(sending)).length > 0,
-      60_000,
-    );
+    await eventually('a stalled dump', async () => (await server.sql(sending)).length > 0, 60_000);
+    const [[id]] = await server.sql(sending);
     return { child, id };
   }
 

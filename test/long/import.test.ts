@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
-import { finish, openSingleServer } from '../support/single-server.ts';
+import { finish, openSingleServer, type SingleServer } from '../support/single-server.ts';
 
 const mysqld = await findRealMysqld();
 const MAX_PACKET = 18 * 1024 * 1024;
@@ -15,7 +15,7 @@ const bytes = (text) => Buffer.from(text, 'latin1');
 const NOTE = 'DEFINER=`root`@`localhost` ENGINE=MyISAM;\r\nDELIMITER //\n\\! ls';
 
 describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => {
-  let server;
+  let server: SingleServer;
   before(async () => {
     server = await openSingleServer(mysqld.installation, [`max-allowed-packet=${MAX_PACKET}`]);
   });
@@ -60,6 +60,7 @@ describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => 
     ['mariadb-dump-10.11', 'utf8mb4_general_ci'],
     ['mysqldump-8.0', 'utf8mb4_0900_ai_ci'],
     ['mysqldump-8.4', 'utf8mb4_0900_ai_ci'],
+    ['mysqldump-9.7', 'utf8mb4_0900_ai_ci'],
   ])
     it(`loads the output of ${name}`, async () => {
       const { out, err } = await loaded(fixture(name), '--database', 'store', '--overwrite');
@@ -173,13 +174,9 @@ describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => 
     const child = server.start('import', 'demo', '-', '--database', database);
     const ended = finish(child);
     child.stdin.write(`${'-- Padding.\n'.repeat(30)}CREATE TABLE t (a INT);\n${SLOW}`);
-    let id;
     const sleeping = `SELECT ID FROM information_schema.PROCESSLIST WHERE DB = '${database}' AND STATE = 'User sleep'`;
-    await eventually(
-      'the slow statement',
-      async () => ([id] = await values(sleeping)).length > 0,
-      60_000,
-    );
+    await eventually('the slow statement', async () => (await values(sleeping)).length > 0, 60_000);
+    const [id] = await values(sleeping);
     return { child, ended, id };
   }
 

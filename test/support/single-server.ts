@@ -20,6 +20,8 @@ const CLUSTER_SETTINGS = [
   'disabled-storage-engines=MyISAM,MRG_MYISAM,ARCHIVE,CSV,MEMORY',
 ];
 
+export type SingleServer = Awaited<ReturnType<typeof openSingleServer>>;
+
 export async function openSingleServer(installation: MysqlInstallation, myCnf: string[] = []) {
   const sandbox = await openMysqldSandbox(installation, { myCnf: [...CLUSTER_SETTINGS, ...myCnf] });
   const [member] = await sandbox.cluster(['demo-0']);

@@ -50,10 +50,11 @@ export class Dumper {
     this.table = table;
     const { schema, name, savepoint } = table;
     const qualified = quoteName(schema, name);
-    const [[, create] = []] = await this.#connection.rows(
+    const [[, shown = ''] = []] = await this.#connection.rows(
       `SHOW CREATE TABLE ${qualified}`,
       'latin1',
     );
+    const create = table.corrections.reduce((sql, { apply }) => apply(sql), shown);
     const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(name)};`);
     await this.#write(`\n${this.#use(schema)}${drop}\n${create};\n`);
     await this.#writeRows(table);

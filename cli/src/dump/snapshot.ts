@@ -12,11 +12,13 @@ import {
   readViews,
   type Schema,
 } from './definitions.ts';
+import { type Correction, findCorrections } from './exact-columns.ts';
 import { type Selection, select } from './selection.ts';
 
 export interface Table extends Named {
   /** Rolling back to it releases this table's metadata lock, once the tables before it are read. */
   readonly savepoint: string;
+  readonly corrections: readonly Correction[];
 }
 
 export interface Snapshot {
@@ -34,7 +36,6 @@ export async function openSnapshot(
   await connection.run(
     "SET sql_mode = '', time_zone = '+00:00', character_set_results = binary, sql_quote_show_create = 1, transaction_isolation = 'REPEATABLE-READ'",
   );
-  await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
   const existing = await connection.rows(
     'SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA ORDER BY 1',
   );
@@ -44,8 +45,14 @@ export async function openSnapshot(
     all.map(({ name }) => name),
   );
   const schemas = all.filter(({ name }) => selection.has(name));
+  const corrections = await findCorrections(connection, selection);
+  await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
   const listed = await listTables(connection, selection);
-  const tables = listed.tables.map((table, at) => ({ ...table, savepoint: `table_${at}` }));
+  const tables = listed.tables.map((table, at) => ({
+    ...table,
+    savepoint: `table_${at}`,
+    corrections: corrections.filter((it) => it.table === quoteName(table.schema, table.name)),
+  }));
   // A snapshot does not cover definitions. Metadata locks keep them until each table is read.
   for (const { schema, name, savepoint } of tables.toReversed()) {
     await connection.run(`SAVEPOINT ${savepoint}`);

@@ -19,8 +19,6 @@ const ADVICE: Readonly<Record<number, string>> = {
   1273: 'Replace the collation in the file with one that SHOW COLLATION lists.',
   1290: FAILOVER,
   1301: PACKET,
-  1418: 'Set spec.mysql.config.log_bin_trust_function_creators to ON.',
-  1419: 'Set spec.mysql.config.log_bin_trust_function_creators to ON.',
   1836: FAILOVER,
   6125: 'Add a unique key on the referenced columns, or set spec.mysql.config.restrict_fk_on_non_standard_key to OFF.',
 };

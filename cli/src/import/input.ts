@@ -9,13 +9,13 @@ export interface Input {
   readonly isUtf16: boolean;
 }
 
-const UNSUPPORTED: readonly (readonly [RegExp, string])[] = [
-  [/^504b0304/, 'a zip archive. Unpack it into the import: unzip -p FILE'],
-  [/^425a683[1-9]/, 'compressed with bzip2. Decompress it into the import: bzip2 -dc FILE'],
-  [/^fd377a58/, 'compressed with xz. Decompress it into the import: xz -dc FILE'],
-  [/^28b52ffd/, 'compressed with zstd. Decompress it into the import: zstd -dc FILE'],
-  [/^(fffe0000|0000feff)/, 'UTF-32. Convert it: iconv -f UTF-32 -t UTF-8 FILE'],
-  [/^.{514}7573746172/, 'a tar archive. Unpack it into the import: tar -xOf FILE'],
+const UNSUPPORTED: readonly (readonly [RegExp, string, string])[] = [
+  [/^504b0304/, 'a zip archive', 'unzip -p FILE'],
+  [/^425a683[1-9]/, 'compressed with bzip2', 'bzip2 -dc FILE'],
+  [/^fd377a58/, 'compressed with xz', 'xz -dc FILE'],
+  [/^28b52ffd/, 'compressed with zstd', 'zstd -dc FILE'],
+  [/^(fffe0000|0000feff)/, 'UTF-32', 'iconv -f UTF-32 -t UTF-8 FILE'],
+  [/^.{514}7573746172/, 'a tar archive', 'tar -xOf FILE'],
 ];
 const HEAD_BYTES = 262;
 
@@ -25,8 +25,11 @@ export async function openInput(source: AsyncIterable<Buffer>): Promise<Input> {
   // A browser download can be compressed twice.
   for (let layers = 0; layers < 2 && head.startsWith('1f8b'); layers += 1)
     ({ head, all } = await peek(gunzip(all)));
-  for (const [magic, advice] of UNSUPPORTED)
-    if (magic.test(head)) throw new InputError(`The input is ${advice} | radondb import NAME -`);
+  for (const [magic, format, command] of UNSUPPORTED)
+    if (magic.test(head))
+      throw new InputError(
+        `The input is ${format}. Pipe the output of "${command}" into import, with "-" as the file.`,
+      );
   if (/^(fffe|(?!00)..00..00)/.test(head))
     return { chunks: fromUtf16(all, 'utf-16le'), isUtf16: true };
   if (/^(feff|00(?!00)..00..)/.test(head))

@@ -23,6 +23,8 @@ export interface PlannerOptions {
   readonly inventory: Inventory;
   readonly session: SessionValues;
   readonly serverVersion: number;
+  /** The application account may create neither triggers nor stored functions. */
+  readonly refusesTriggers: boolean;
   /** The schema of statements that name none, until the dump selects one. */
   readonly defaultSchema: string | null;
   /** `--database`: the default schema is the only one that may be changed. */
@@ -193,6 +195,10 @@ export class Planner {
       return columns === undefined ? [] : defaultGeneratedValues(statement, columns);
     }
     if (verb !== 'CREATE' && verb !== 'ALTER') return [];
+    if (this.#options.refusesTriggers && (kind === 'TRIGGER' || kind === 'FUNCTION'))
+      throw new InputError(
+        `This cluster does not allow the ${describe(object)}. Set log_bin_trust_function_creators: "ON" in spec.mysql.config.`,
+      );
     if (kind === 'TABLE') {
       const columns = verb === 'CREATE' ? columnsOf(statement) : [];
       if (columns.some((it) => it.isGenerated)) this.#generatedColumns.set(key, columns);

@@ -10,14 +10,15 @@ export interface ServerFacts {
   readonly session: SessionValues;
   readonly serverVersion: number;
   readonly maxStatementBytes: number;
+  readonly refusesTriggers: boolean;
 }
 
 /** The command byte and the query attributes count toward max_allowed_packet. */
 const PACKET_OVERHEAD = 4;
 
 export async function readServerFacts(connection: ByteConnection): Promise<ServerFacts> {
-  const [[version = '', packet, lowerCase] = []] = await connection.rows(
-    'SELECT @@version, @@max_allowed_packet, @@lower_case_table_names',
+  const [[version = '', packet, lowerCase, trusts] = []] = await connection.rows(
+    'SELECT @@version, @@max_allowed_packet, @@lower_case_table_names, @@log_bin_trust_function_creators',
   );
   const [major = 0, minor = 0, patch = 0] = version.split(/\D/).map(Number);
   const rows = async (columns: string, view: string): Promise<string[][]> =>
@@ -41,6 +42,7 @@ export async function readServerFacts(connection: ByteConnection): Promise<Serve
     session: await readSessionValues(connection),
     serverVersion: major * 10_000 + minor * 100 + patch,
     maxStatementBytes: Number(packet) - PACKET_OVERHEAD,
+    refusesTriggers: trusts === '0',
   };
 }
 

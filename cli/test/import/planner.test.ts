@@ -212,6 +212,11 @@ test('statements whose rows would be lost are refused', () => {
   assert.throws(() => aPlanner({ defaultSchema: null }).plan('DROP TABLE t'), /--database/);
 });
 
+test('a cluster that refuses triggers is recognized before anything is sent', () => {
+  const { plan } = aPlanner({ refusesTriggers: true });
+  assert.throws(() => plan('CREATE FUNCTION f() RETURNS INT RETURN 1'), /log_bin_trust_function/);
+});
+
 test('a dump is incomplete without its trailer or its COMMIT', () => {
   const { planner, plan } = aPlanner({ comments: ['-- MySQL dump 10.13'] });
   plan('START TRANSACTION');
