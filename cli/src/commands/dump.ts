@@ -2,7 +2,7 @@ import type { Login } from '@radondb/box';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { limitGarbage } from '../transfer/memory.ts';
 import { printable, quoteName } from '../transfer/names.ts';
 import { count, megabytes, withProgress } from '../transfer/progress.ts';
@@ -15,7 +15,7 @@ export function dumpCommand(context: Context): Command {
       .argument('<name>', 'name of the cluster')
       .argument('[db[.table]...]', 'databases or tables (default: all but the system schemas)'),
   ).action(async (name: string, names: readonly string[], options: KubeOptions) => {
-    limitGarbage();
+    limitGarbage(isKube(context, options));
     await withEndpoint(context, options, { name, endpoint: 'primary' }, (login) =>
       runDump(context, login, names),
     );

@@ -4,7 +4,7 @@ import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import type { Source } from '../import/importer.ts';
 import { findSource } from '../import/source.ts';
-import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { limitGarbage } from '../transfer/memory.ts';
 import { isSystemSchema } from '../transfer/names.ts';
 import { withProgress } from '../transfer/progress.ts';
@@ -28,7 +28,7 @@ export function importCommand(context: Context): Command {
     const { database } = options;
     if (database !== undefined && (database === '' || isSystemSchema(database)))
       throw new UsageError('--database must name a database other than the system schemas.');
-    limitGarbage();
+    limitGarbage(isKube(context, options));
     const source = await findSource(file);
     await withEndpoint(context, options, { name, endpoint: 'primary' }, (login) =>
       runImport(context, login, source, options),

@@ -5,13 +5,17 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 
-const COLLECT_EVERY_BYTES = 12_000_000;
+const INTERVAL_BYTES = 12_000_000;
+/** The Kubernetes client takes 60 MiB, and a forwarded port copies each byte several more times. */
+const FORWARDED_INTERVAL_BYTES = 4_000_000;
 
 let collect = (): void => {};
+let intervalBytes = INTERVAL_BYTES;
 let bytesSinceCollection = 0;
 
 /** Changes the settings of the whole process, so only a command calls it. */
-export function limitGarbage(): void {
+export function limitGarbage(isForwarded: boolean): void {
+  if (isForwarded) intervalBytes = FORWARDED_INTERVAL_BYTES;
   setFlagsFromString('--semi-space-growth-factor=1');
   setFlagsFromString('--expose-gc');
   collect = runInNewContext('gc');
@@ -20,7 +24,7 @@ export function limitGarbage(): void {
 /** Counts transferred bytes toward the next collection. */
 export function noteGarbage(bytes: number): void {
   bytesSinceCollection += bytes;
-  if (bytesSinceCollection < COLLECT_EVERY_BYTES) return;
+  if (bytesSinceCollection < intervalBytes) return;
   bytesSinceCollection = 0;
   collect();
 }
