@@ -90,8 +90,14 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     }),
     refused: [
       ...['a fenced or read-only server', 'RESET BINARY LOGS', 'as if it were a member'],
-      ...['access to other accounts', 'server process and its files', 'clone everything'],
+      ...['access to other accounts', 'server process and its files', 'clone all data'],
     ].map((message, index) => ({ field: `spec.grants[0].privileges[${index}]`, message })),
+  },
+  {
+    name: 'CONNECTION_ADMIN in place of KILL_SESSION',
+    good: grant(['KILL_SESSION'], { schema: '*' }),
+    bad: grant(['CONNECTION_ADMIN'], { schema: '*' }),
+    refused: [{ field: 'spec.grants[0].privileges[0]', message: 'use KILL_SESSION' }],
   },
   {
     name: 'a privilege twice',
