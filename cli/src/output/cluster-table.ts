@@ -43,7 +43,7 @@ export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
   const has = (reason: string): boolean =>
     cluster.status?.conditions?.some((it) => it.reason === reason) === true;
   if (has(CONDITION_REASONS.applierStopped))
-    return terminal.paint('red', 'takes writes, replication has stopped');
+    return terminal.paint('red', 'accepts writes, replication has stopped');
   if (!isTrue(cluster, 'Ready'))
     return terminal.paint('yellow', 'accepts writes, not all members are ready');
   return has(CONDITION_REASONS.replicaLagging)
