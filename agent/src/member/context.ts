@@ -15,6 +15,8 @@ import type { StoppedApplier } from '../core/repair.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
 import { CommitDelay } from '../mysqld/commit-delay.ts';
+import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
 import type {
   Clock,
   Logger,
@@ -76,6 +78,8 @@ export interface ToldByPrimary {
 /** Lost with the agent, on purpose: after a restart everything is found out anew. */
 export class MemberMemory {
   hasData = false;
+  /** A clone has left tables of other engines than InnoDB empty here. */
+  hasEmptiedTables = false;
   prepared: PreparedEpoch | null = null;
   serving: ForThisStart | null = null;
   /** Clients may be in: from before mysqld was told to open until it has proved that they are out, or has ended. `serving` is only what was wanted (I7). */
@@ -265,6 +269,8 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
   // `hadData` again: the agent may have died between an initialise or clone and saying so.
   if (file.record.stoppedAndSynced || !file.record.hadData)
     await file.update({ stoppedAndSynced: false, hadData: true });
+  const emptied = await readEmptiedTables(mysqldLayout(context.config.directory).data);
+  memory.hasEmptiedTables = emptied.length > 0;
   await server.start(signal, {
     onLoss: async () => {
       const amnesiaSinceEpoch = Math.max(file.record.promise, file.record.amnesiaSinceEpoch ?? 0);

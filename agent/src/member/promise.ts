@@ -138,7 +138,8 @@ export async function answerPromise(
 
 /** As primary it would take no writes, lack some, or end at once: not out of the question, others may have less. */
 function isLastResort({ memory, file }: MemberContext): boolean {
-  const isImpaired = Boolean(file.record.unsound) || memory.stoppedApplier !== null;
+  const isImpaired =
+    Boolean(file.record.unsound) || memory.stoppedApplier !== null || memory.hasEmptiedTables;
   return memory.space === 'none' || memory.leaving || isImpaired;
 }
 

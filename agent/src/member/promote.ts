@@ -15,6 +15,7 @@ import { type MemberContext, settle, shutOut, startServer, type TimedStep } from
 import { withForceApply } from './force-apply.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
+import { cancelRepair } from './stopped-applier.ts';
 import { stopThrottling } from './throttle.ts';
 
 /** This member cannot open the epoch it was elected for: another one must follow. */
@@ -62,6 +63,7 @@ export async function prepareEpoch(
       `its relay log holds ${formatGtidSet(unapplied)} beyond what it was elected for`,
     );
   }
+  await cancelRepair(context);
   done('drained');
   mustStillBe(context, epoch, signal);
   const lost = file.record.amnesiaSinceEpoch;

@@ -16,6 +16,8 @@ import { otherReplicaOf } from './rebuild.ts';
 const RETRY_MS = { permanent: 10_000, other: 300_000 } as const;
 /** Each rebuild within this time of the previous one doubles the wait, up to this time. */
 const BACK_OFF_MS = 3_600_000;
+/** Begins `unsound` in the member file, also as earlier releases wrote it. */
+const MARK = 'its applier';
 const ASK_EVERY_MS = 2_000;
 const ASK_MS = 1_000;
 
@@ -68,7 +70,7 @@ export class ApplierWatch {
     if (rebuiltBefore(self, others) !== null) return;
     if (cluster.state.epoch !== epoch || memory.stoppedApplier?.sinceMs !== stopped.sinceMs) return;
     this.#rebuilds = { count: count + 1, lastAtMs: clock.monotonicMs() };
-    const unsound = `its applier has stopped with error ${Number.parseInt(stopped.error, 10)}`;
+    const unsound = `${MARK} has stopped with error ${Number.parseInt(stopped.error, 10)}`;
     await file.update({ unsound });
     log.warn({ unsound }, 'this replica will be rebuilt from the primary');
   }
@@ -79,4 +81,12 @@ export function whyCannotApply(context: MemberContext): string | null {
   const error = context.memory.stoppedApplier?.error;
   if (error === undefined || !isPermanent(error) || mayForceApply(context)) return null;
   return `its replication applier has stopped (${error})`;
+}
+
+/**
+ * Called on the elected member once it has applied its relay log. No replica would accept a clone
+ * from a primary that kept the mark.
+ */
+export async function cancelRepair({ file }: MemberContext): Promise<void> {
+  if (file.record.unsound?.startsWith(MARK) === true) await file.update({ unsound: null });
 }

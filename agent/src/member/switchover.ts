@@ -76,6 +76,7 @@ export async function planSwitchover(
       r !== null &&
       r.leaving !== true &&
       r.state === 'following' &&
+      r.applierStopped === undefined &&
       r.mysql?.ioRunning === true &&
       r.mysql.sqlRunning,
   );
@@ -89,10 +90,15 @@ export async function planSwitchover(
     problems.push('no other voter is in sync: see `radondb status`');
   if (problems.length > 0)
     throw new SwitchoverRefusedError(`switchover refused: ${problems.join('; ')}`, problems);
-  const byLag = [...fit].sort((a, b) => lagOf(a) - lagOf(b));
+  const byLag = [...fit].sort((a, b) => lacksRows(a) - lacksRows(b) || lagOf(a) - lagOf(b));
   const to = request.to ?? byLag[0]?.member ?? others[0] ?? '';
   await prepareWhileOpen(context, to, Math.min(PREPARE_DEADLINE_MS, request.timeoutMs / 2));
   return to;
+}
+
+/** A sort key: 1 for a member whose tables a clone has emptied. */
+function lacksRows(report: MemberReport | null): number {
+  return report?.findings?.some(({ type }) => type === 'TablesEmptied') ? 1 : 0;
 }
 
 /** Unknown until it has once been up to date: the last to choose. */

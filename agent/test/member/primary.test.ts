@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
 import { suite, test } from 'node:test';
 import { isReadable } from '../../src/member/describe.ts';
+import { recordEmptiedTables } from '../../src/mysqld/emptied-tables.ts';
+import { mysqldLayout } from '../../src/mysqld/layout.ts';
 import { elect, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {
   aMember,
@@ -136,6 +139,26 @@ suite('the elected', () => {
     raft.commit(elect(3, 'A', '1:1-9'));
     await rests('primary');
     assert.equal(file.record.unsound, 'XA transactions are missing');
+  });
+
+  test('is no longer scheduled for a rebuild once it has applied its whole relay log', async (t) => {
+    const record = { unsound: 'its applier has stopped with error 1032' };
+    const { raft, rests, file } = await aMember(t, { log: REVOKED_2, record });
+    await rests('closed');
+    raft.commit(elect(2, 'B', '1:1-9'));
+    await rests('primary');
+    assert.equal(file.record.unsound, null, 'other replicas would refuse to clone it');
+  });
+
+  test('is elected last if a clone has emptied some of its tables', async (t) => {
+    const { rests, ask, context, server } = await aMember(t, { log: REVOKED_2 });
+    await rests('closed');
+    assert.equal((await ask(2)).priority, 0);
+    const { data } = mysqldLayout(context.config.directory);
+    await mkdir(data, { recursive: true });
+    await recordEmptiedTables({ rows: async () => [{ name: 'app.kept' }] }, data);
+    await server.kill();
+    await eventually('is a last resort', async () => (await ask(2)).priority < 0);
   });
 
   for (const [what, prepare, why] of [
