@@ -121,7 +121,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(JSON.parse(stdout).status.primary, 'demo-0');
     const missing = await radondb(['status', 'other']);
     assert.equal(missing.code, 4);
-    assert.match(missing.stderr, /no MysqlCluster other in namespace shop: there are demo/);
+    assert.match(missing.stderr, /no MysqlCluster other in namespace shop: found demo/);
   });
 
   it('moves the primary once, waits for it and says how long writes were shut', async () => {
@@ -454,7 +454,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       const { code, stderr } = await radondb(args, 'least');
       assert.equal(code, 8, `${args.join(' ')}: ${stderr}`);
       assert.match(stderr, right);
-      assert.match(stderr, /docs\/kubectl\.md/);
+      assert.match(stderr, /docs\/reference\/cli\.md/);
     }
     assert.equal((await cluster()).metadata.resourceVersion, before);
     const nobody = await kubectl(plane, ['radondb', 'status', '-n', NAMESPACE], {

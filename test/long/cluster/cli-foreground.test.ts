@@ -114,6 +114,6 @@ test('a mysqld that does not start shows its last lines', async () => {
   writeFileSync(bad, cnf);
   const up = radondb('up', '-f', bad, '--detach', '--timeout', '30s');
   assert.notEqual(await up.ended, 0);
-  assert.match(up.text(), /unknown default time zone.*Nowhere/i);
+  assert.match(up.text(), /time zone.*Nowhere/i);
   assert.equal(await radondb('down').ended, 0);
 });

@@ -55,7 +55,7 @@ describeLocalKubernetes({
       assert.deepEqual(await findOrphans(demo().data), []);
       const { code, err } = await demo().run('up', '--detach');
       assert.equal(code, 7, err);
-      assert.match(err, /was begun with --kube/);
+      assert.match(err, /was created with --kube/);
       await demo().ok('up', '--detach', '--kube');
       assert.equal(await demo().sql('select i from app.kept'), '7');
     });
