@@ -169,6 +169,20 @@ describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => 
     assert.match(open.err, /without COMMIT/);
   });
 
+  it('fails when mysqldump has replaced a member of an ENUM with "?"', async () => {
+    const { code, err } = await load(
+      "SET sql_mode = ''; CREATE TABLE vote (v ENUM('?', 'ok')); INSERT INTO vote VALUES ('👍');",
+    );
+    assert.equal(code, 1);
+    assert.match(err, /did not store a value as the dump has it/);
+  });
+
+  it('does not advise --overwrite alone when rows went into a table that existed', async () => {
+    await loaded('CREATE TABLE filled (a INT);');
+    const { err } = await load('INSERT INTO filled VALUES (1);\nINSERT INTO absent VALUES (1);');
+    assert.match(err, /first remove the imported rows from `app`\.`filled`/);
+  });
+
   const SLOW = 'INSERT INTO t SELECT SLEEP(3);\nINSERT INTO t VALUES (2);\n';
   async function startSlow(database) {
     const child = server.start('import', 'demo', '-', '--database', database);

@@ -49,7 +49,7 @@ export function describeFailure(importer: Importer, error: Error, isInterrupted:
     lines.push(printable(`The table ${quoteName(last.schema, last.name)} may be incomplete.`));
   if (report.hasUncommittedRows && !isUnknown)
     lines.push('The rows of the open transaction were rolled back.');
-  lines.push('To start over, run the import again with --overwrite.');
+  lines.push(report.howToStartOver());
   return lines.join('\n');
 }
 

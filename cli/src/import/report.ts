@@ -13,6 +13,8 @@ export class Report {
   /** The table that last received rows. */
   lastTable: SchemaObject | null = null;
   hasUncommittedRows = false;
+  /** Tables that received rows and were not created by the import: `--overwrite` keeps those. */
+  readonly #filled = new Set<string>();
   #rows = 0;
   #uncommittedRows = 0;
   #warningCount = 0;
@@ -30,6 +32,8 @@ export class Report {
   inserted(table: SchemaObject, rows: number): void {
     this.#schemas.add(table.schema);
     this.lastTable = table;
+    if (!this.#created.has(`TABLE\0${table.schema}\0${table.name}`))
+      this.#filled.add(quoteName(table.schema, table.name));
     this.#uncommittedRows += rows;
   }
 
@@ -65,6 +69,14 @@ export class Report {
     const what = objects.length === 0 ? rows : `${objects.join(', ')} and ${rows}`;
     const schemas = [...this.#schemas].map((name) => quoteName(name));
     return printable(schemas.length === 0 ? what : `${what} into ${abridge(schemas)}`);
+  }
+
+  howToStartOver(): string {
+    return this.#filled.size === 0
+      ? 'To start over, run the import again with --overwrite.'
+      : printable(
+          `To start over, first remove the imported rows from ${abridge([...this.#filled])}: --overwrite does not empty a table that the dump does not create.`,
+        );
   }
 
   changeLines(): string[] {

@@ -99,13 +99,16 @@ export async function readWarnings(
   }));
 }
 
-/** An ENUM's error value, a FLOAT(M,D) at its limit and a generated value warn but are unchanged. */
+/**
+ * An ENUM's error value, a FLOAT(M,D) at its limit and a generated value warn but are unchanged.
+ * An ENUM with "?" is not exempt: mysqldump writes that for an emoji, whose rows then fit nowhere.
+ */
 async function columnsThatWarnOnReload(
   connection: ByteConnection,
   { schema, name }: SchemaObject,
 ): Promise<string[]> {
   const rows = await connection.rows(
-    `SELECT COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND (DATA_TYPE = 'enum' OR DATA_TYPE IN ('float', 'double') AND NUMERIC_SCALE IS NOT NULL OR GENERATION_EXPRESSION <> '')`,
+    `SELECT COLUMN_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND (DATA_TYPE = 'enum' AND COLUMN_TYPE NOT LIKE '%?%' OR DATA_TYPE IN ('float', 'double') AND NUMERIC_SCALE IS NOT NULL OR GENERATION_EXPRESSION <> '')`,
   );
   return rows.flat();
 }
