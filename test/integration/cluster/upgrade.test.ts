@@ -1,7 +1,7 @@
 /** A real cluster that the released code created: opened, upgraded and run by the current code. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { join } from 'node:path';
@@ -9,6 +9,7 @@ import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { takeFreePort } from '@radondb/box/ports/free-port';
 import { type Programs, preparePrograms } from '@radondb/box/programs';
 import mysql from 'mysql2/promise';
 import { pino } from 'pino';
@@ -23,7 +24,6 @@ const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 const OURS = '/apis/radondb.com/v1/namespaces/default';
 const CORE = '/api/v1/namespaces/default';
-const UP = ['up', '--detach', '--timeout', '220s'];
 const DEFAULTS = 'SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines';
 
 describe('a cluster that the released code created', { skip }, () => {
@@ -34,6 +34,21 @@ describe('a cluster that the released code created', { skip }, () => {
   let writer: SteadyWriter;
   /** What the released code had stored when it stopped. */
   let stored: Awaited<ReturnType<typeof contents>>;
+
+  async function up() {
+    await demo.ok('up', '--detach', '--timeout', '220s');
+    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+  }
+
+  /** While this cluster is stopped, any other local cluster would take the default ports. */
+  async function leaveDefaultPorts() {
+    const file = join(demo.data, 'clusters/demo/state.json');
+    const state = JSON.parse(await readFile(file, 'utf8'));
+    const taken = new Set<number>();
+    for (const endpoint of ['primary', 'replicas'])
+      state.ports[endpoint] = await takeFreePort(randomInt(14_000, 17_000), taken);
+    await writeFile(file, JSON.stringify(state));
+  }
 
   const use = (root) => {
     demo.main = join(root, 'cli/src/main.ts');
@@ -81,7 +96,7 @@ describe('a cluster that the released code created', { skip }, () => {
       users: await list(`${OURS}/mysqlusers`, 'spec'),
       databases: await list(`${OURS}/mysqldatabases`, 'spec'),
       secrets: await list(`${CORE}/secrets`, 'data'),
-      login: JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json')),
+      login: [login.user, login.password, login.database],
       grants: await query(orders, 'SHOW GRANTS'),
       rows: await query(orders, 'SELECT * FROM orders ORDER BY id'),
       defaults: await query({}, DEFAULTS),
@@ -150,8 +165,7 @@ describe('a cluster that the released code created', { skip }, () => {
     await mkdir(join(demo.folder, 'current'));
     programs = await preparePrograms(join(demo.folder, 'current'), pino({ level: 'silent' }));
     use(released);
-    await demo.ok(...UP);
-    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    await up();
     for (const name of ['orders', 'reports']) {
       const data = { password: btoa(randomUUID()) };
       const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data };
@@ -171,6 +185,7 @@ describe('a cluster that the released code created', { skip }, () => {
     await demo.eventually('user reports is Ready', () => isReady(`${OURS}/mysqlusers/reports`));
     stored = await contents();
     await demo.ok('down');
+    await leaveDefaultPorts();
     // The folder contains its own path, so the copy is later moved back to the same place.
     execFileSync('cp', ['-a', '--sparse=always', demo.data, `${demo.data}.released`]);
   });
@@ -182,7 +197,7 @@ describe('a cluster that the released code created', { skip }, () => {
   it('opens with the current code, with all data, accounts and objects', async () => {
     use(CURRENT_ROOT);
     try {
-      await demo.ok(...UP);
+      await up();
       assert.equal(stored.rows.length, 2);
       assert.deepEqual(await contents(), stored);
       assert.ok((await agents()).every(({ version }) => version === 'current'));
@@ -196,7 +211,7 @@ describe('a cluster that the released code created', { skip }, () => {
     await rm(demo.data, { recursive: true });
     await rename(`${demo.data}.released`, demo.data);
     use(released);
-    await demo.ok(...UP);
+    await up();
     writer = await steadyWriter(login);
     const earlier = await agents();
     assert.ok(earlier.every(({ version }) => version === 'released'));
