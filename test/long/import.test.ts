@@ -180,7 +180,7 @@ describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => 
   it('does not advise --overwrite alone when rows went into a table that existed', async () => {
     await loaded('CREATE TABLE filled (a INT);');
     const { err } = await load('INSERT INTO filled VALUES (1);\nINSERT INTO absent VALUES (1);');
-    assert.match(err, /first remove the imported rows from `app`\.`filled`/);
+    assert.match(err, /first remove the imported rows from `shop`\.`filled`/);
   });
 
   const SLOW = 'INSERT INTO t SELECT SLEEP(3);\nINSERT INTO t VALUES (2);\n';
