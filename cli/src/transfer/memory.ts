@@ -9,7 +9,7 @@ const INTERVAL_BYTES = 12_000_000;
 /** The Kubernetes client takes 60 MiB, and a forwarded port copies each byte several more times. */
 const FORWARDED_INTERVAL_BYTES = 4_000_000;
 
-let collect = (): void => {};
+let collect = (_options?: { flavor: 'last-resort' }): void => {};
 let intervalBytes = INTERVAL_BYTES;
 let bytesSinceCollection = 0;
 
@@ -19,6 +19,8 @@ export function limitGarbage(isForwarded: boolean): void {
   setFlagsFromString('--semi-space-growth-factor=1');
   setFlagsFromString('--expose-gc');
   collect = runInNewContext('gc');
+  // Returns the memory that start-up has used to the system, before the Kubernetes client loads.
+  if (isForwarded) collect({ flavor: 'last-resort' });
 }
 
 /** Counts transferred bytes toward the next collection. */
