@@ -164,7 +164,7 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
 
   it('keeps the members and defaults that SHOW CREATE TABLE prints inexactly', async () => {
     await run(
-      'CREATE DATABASE inexact',
+      'CREATE DATABASE inexact CHARSET utf8mb4',
       "CREATE TABLE inexact.t (f FLOAT UNSIGNED NOT NULL DEFAULT 1.2345678, g FLOAT DEFAULT 1.5, e ENUM('🐬', 'it''s?', '🐟') DEFAULT '🐟', s SET('🐬', 'a', '🐟'), l ENUM('é?', '') CHARSET latin1)",
       "INSERT INTO inexact.t (e, s, l) VALUES ('🐬', 'a,🐟', 'é?'), (2, 1, '')",
     );
