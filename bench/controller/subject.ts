@@ -1,5 +1,4 @@
 /** The process that is measured: reflectors over a whole fleet and a controller that writes status. Talks to main.ts by IPC. */
-// biome-ignore lint/correctness/noUndeclaredDependencies: the logger that the runtime takes
 import { pino } from 'pino';
 import { changedBeyondStatus, keysFrom } from '../../controller/src/runtime/keys-from.ts';
 import { createKubeClient } from '../../controller/src/runtime/kube/kube-client.ts';

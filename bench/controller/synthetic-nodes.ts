@@ -4,7 +4,6 @@
  */
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
-// biome-ignore lint/correctness/noUndeclaredDependencies: the logger that the runtime takes
 import type { Logger } from 'pino';
 import { MEMBER_PORTS } from '../../api/src/cluster-config.ts';
 import { ROLE_LABEL } from '../../api/src/names.ts';

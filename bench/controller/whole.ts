@@ -9,7 +9,6 @@ import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-// biome-ignore lint/correctness/noUndeclaredDependencies: the logger that the runtime takes
 import { pino } from 'pino';
 import { clientOf } from '../../box/src/control-plane/connection.ts';
 import { installDefinitions } from '../../box/src/control-plane/definitions.ts';
