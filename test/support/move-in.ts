@@ -1,7 +1,7 @@
 /** An existing application moves into a default local cluster, whose primary then dies under load. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
@@ -9,12 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { boxLayout, clusterLayout } from '@radondb/box';
 import { findMysqld, findOnPath } from '@radondb/scripts';
 import mysql from 'mysql2/promise';
-import { parse, stringify } from 'yaml';
 import { DemoCluster } from './radondb-command.ts';
 import { CLI, finish } from './single-server.ts';
 import { steadyWriter } from './steady-writer.ts';
 
-const SAMPLE = new URL('../../manifests/samples/cluster.yaml', import.meta.url);
 const DUMP = fileURLToPath(new URL('dumps/mysqldump-8.0.sql', import.meta.url));
 
 /** Why the scenario cannot run, or false. */
@@ -40,16 +38,11 @@ function* endlessDump(): Generator<string> {
 export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promise<string> {
   const demo = new DemoCluster(env);
   t.after(() => demo.close());
-  const { version, mysqldump } = await findMysqld({
+  const { mysqldump } = await findMysqld({
     env: { ...process.env, ...env },
     fetch: 'never',
   });
-  // The default cluster, on the series of this machine's mysqld.
-  const cluster = parse(readFileSync(SAMPLE, 'utf8'));
-  cluster.spec.mysql = { ...cluster.spec.mysql, version: version.replace(/\.\d+$/, '') };
-  const manifest = join(demo.folder, 'cluster.yaml');
-  writeFileSync(manifest, stringify(cluster));
-  await demo.ok('up', '--detach', '--file', manifest, '--timeout', '200s');
+  await demo.ok('up', '--detach', '--timeout', '200s');
   const credentials = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
   const { host, port, user, password } = credentials;
   const login = { host, port, user, password, database: 'store' };

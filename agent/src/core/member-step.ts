@@ -1,6 +1,6 @@
 /**
  * What a member does next with its own mysqld, from the cluster log and what it knows about itself. Pure; one step at a
- * time, each idempotent; the shell (agent/src/member.ts) performs it and asks again.
+ * time, each idempotent; the shell (agent/src/member/member.ts) performs it and asks again.
  */
 import type { MemberState } from '@radondb/api';
 import {

@@ -1,17 +1,14 @@
 import { resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { messageOf } from '@radondb/box';
 import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { EXIT, ExitError, exitCodeOf } from '../exit-codes.ts';
-import { readClusterFile } from '../manifest-file.ts';
+import { clustersToStart, SAMPLE } from '../up/clusters-to-start.ts';
 import { daemonReporter, tell } from '../up/daemon-reporter.ts';
 import { startDetached } from '../up/detached.ts';
 import { runForeground } from '../up/foreground.ts';
 import { liveReporter, plainReporter } from '../up/reporter.ts';
-
-const SAMPLE = fileURLToPath(new URL('../../../manifests/samples/cluster.yaml', import.meta.url));
 
 interface Options extends DataOption {
   readonly file: string;
@@ -44,7 +41,7 @@ export function upCommand(context: Context): Command {
 }
 
 async function up(context: Context, options: Options): Promise<number> {
-  const { clusters, warnings } = await readClusterFile(options.file);
+  const { clusters, warnings } = await clustersToStart(options.file, context.env);
   for (const warning of warnings) context.terminal.err(`warning: ${warning}\n`);
   const layout = layoutOf(context, options);
   const { timeout: timeoutMs } = options;
@@ -76,7 +73,7 @@ async function up(context: Context, options: Options): Promise<number> {
 /** The process that stays. What goes wrong is told to the command that waits, and stands in the log. */
 async function asDaemon(context: Context, options: Options): Promise<number> {
   try {
-    const { clusters } = await readClusterFile(options.file);
+    const { clusters } = await clustersToStart(options.file, context.env);
     return await runForeground(context, {
       layout: layoutOf(context, options),
       clusters,
