@@ -18,8 +18,8 @@ it('doctor warns of tables without a primary key in a cluster that is Ready', as
   ]);
   assert.deepEqual(
     findings.map(({ level }) => level),
-    ['ok', 'warning'],
+    ['warning'],
   );
-  assert.equal(findings[1].message, 'shop.tag');
-  assert.match(findings[1].todo, /Add a primary key/u);
+  assert.match(findings[0].message, /shop\.tag/u);
+  assert.match(findings[0].todo, /Add a primary key/u);
 });

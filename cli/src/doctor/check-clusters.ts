@@ -12,25 +12,8 @@ export async function checkClusters(
 ): Promise<readonly Finding[]> {
   if (clusters.length === 0)
     return [ok('clusters', 'There is no MysqlCluster here: see manifests/samples for examples.')];
-  const findings = clusters.map(async (cluster) => [
-    ...(await checkCluster(access, cluster)),
-    ...schemaWarnings(cluster),
-  ]);
+  const findings = clusters.map((cluster) => checkCluster(access, cluster));
   return (await Promise.all(findings)).flat();
-}
-
-/** Conditions that are a problem when True and do not affect Ready, each with what to do. */
-const SCHEMA_ADVICE: ReadonlyMap<string, string> = new Map([
-  ['TablesWithoutPrimaryKey', 'see "Add a primary key" in docs/guides/administration.md'],
-  ['EventsSuspended', 'see "Scheduled events" in docs/guides/administration.md'],
-]);
-
-function schemaWarnings({ metadata, status }: MysqlCluster): readonly Finding[] {
-  const check = `cluster ${metadata.namespace ?? 'default'}/${metadata.name}`;
-  return (status?.conditions ?? []).flatMap(({ type, status: is, message }) => {
-    const advice = SCHEMA_ADVICE.get(type);
-    return advice !== undefined && is === 'True' ? [warning(check, message, advice)] : [];
-  });
 }
 
 async function checkCluster(

@@ -114,6 +114,12 @@ function todoOf(reason: string, name: string, { command, place }: Words): string
       return logs;
     case 'ReplicationError':
       return `${logs}; if this persists: ${command} rebuild ${name} MEMBER${place}`;
+    case 'ApplierStopped':
+      return 'see docs/guides/stopped-replication.md';
+    case 'PrimaryKeyMissing':
+      return 'see "Add a primary key" in docs/guides/administration.md';
+    case 'EventStatusNotRestored':
+      return 'see "Scheduled events" in docs/guides/administration.md';
     case 'TooFewMembers':
       return `${command} scale ${name} 3${place}`;
     default:
