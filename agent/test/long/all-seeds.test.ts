@@ -3,4 +3,5 @@ process.env['MODEL_RUNS'] ??= '1000';
 process.env['PROTOCOL_RUNS'] ??= '20';
 await import('../core/model.test.ts');
 await import('../core/model-voters.test.ts');
+await import('../core/model-repair.test.ts');
 await import('../core/protocol.test.ts');

@@ -24,8 +24,10 @@ it('a stopped process that goes on writes nothing before it is elected again', {
   /** Identity → writes that arrived while it held the lease, and while it did not. */
   const rightful = new Map<string, number>();
   const wrongful: string[] = [];
+  let onNextWrite = (): void => {};
   server.onRequest = ({ verb, query }) => {
     if (verb !== 'apply') return;
+    onNextWrite();
     const writer = query.get('fieldManager') ?? '';
     if (holderOf(server) === writer) rightful.set(writer, (rightful.get(writer) ?? 0) + 1);
     else wrongful.push(writer);
@@ -44,7 +46,11 @@ it('a stopped process that goes on writes nothing before it is elected again', {
     a.stdout?.once('data', () => {
       aLost = true;
     });
-    a.kill('SIGSTOP');
+    // While it waits for an answer: no lease can hold back a write that has passed the check.
+    onNextWrite = () => {
+      onNextWrite = () => {};
+      a.kill('SIGSTOP');
+    };
     await eventually('b writes', () => writesOf('b') > 20, DEADLINE_MS);
     const before = writesOf('a');
     a.kill('SIGCONT');

@@ -153,7 +153,7 @@ describe('the package', () => {
       };
       problems: object;
     };
-    assert.deepEqual(Object.keys(analysis.entrypoints), ['.', '../core', '../node', '../testing']);
+    assert.deepEqual(Object.keys(analysis.entrypoints), ['.', './core', './node', './testing']);
     assert.ok(problems !== undefined);
     // `node10` knows no exports, and `node16-cjs` is for require: the package is ESM.
     const real = analysis.problems.filter(
