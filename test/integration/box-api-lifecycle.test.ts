@@ -253,6 +253,13 @@ describe("the box's API server", () => {
     await create(server, map('after'));
   });
 
+  it('answers a request whose warning is not ASCII', async () => {
+    const body = { ...map('warned'), '表…': 1 };
+    const { code, warning } = await ask(server, 'POST /api/v1/namespaces/default/configmaps', body);
+    assert.equal(code, 201);
+    assert.match(warning ?? '', /unknown field.*\?\.\.\./);
+  });
+
   it('gives a pod that runs somewhere time to end', async () => {
     const pods = '/api/v1/namespaces/default/pods';
     const pod = (name: string, node?: string) => ({

@@ -19,7 +19,7 @@ export const warnOfDegrade: WarningRule = ({ spec: { ha } }) =>
         {
           field: 'spec.ha.quorumLossPolicy',
           message: ha.failover.enabled
-            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is lost, the cluster recovers from the data of one member, and force-deleted pods that are still running would serve clients beside it; remove this field to wait for the majority instead`
+            ? `acknowledged writes can be lost: ${ha.quorumLossTimeout} after the majority is lost, the cluster recovers from one member, even if force-deleted pods still serve clients; remove this field to wait for the majority`
             : 'has no effect while spec.ha.failover.enabled is false',
         },
       ];

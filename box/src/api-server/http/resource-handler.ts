@@ -116,9 +116,14 @@ function writeRequest(source: WriteSource): WriteRequest {
     fieldManager: query['fieldManager'] ?? (isApply ? '' : agent),
     fieldValidation: validation === 'Strict' || validation === 'Ignore' ? validation : 'Warn',
     warn: (text) => {
-      if (!response.headersSent) response.append('Warning', `299 - ${JSON.stringify(text)}`);
+      if (!response.headersSent) response.append('Warning', `299 - ${quotedAscii(text)}`);
     },
   };
+}
+
+/** Node refuses a header with characters beyond Latin-1, which would fail the whole request. */
+function quotedAscii(text: string): string {
+  return JSON.stringify(text.replaceAll('…', '...').replaceAll(/[^ -~]/gu, '?'));
 }
 
 async function onCollection(call: Call): Promise<void> {
