@@ -1,49 +1,58 @@
-/** The alerts of manifests/monitoring are expressions that Prometheus reads, about metrics that the agent has. */
+/** What can be checked without Prometheus. integration/alert-rules.test.ts evaluates the cases. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import { parser } from '@prometheus-io/lezer-promql';
-import { METRICS } from '@radondb/agent/metrics/names';
-import { parse } from 'yaml';
+import { FEATURES, labelsOf, ROOT, readIfPresent } from './support/monitoring/alert-cases.ts';
 
-interface Rule {
-  readonly alert: string;
-  readonly expr: string;
-  readonly annotations: Readonly<Record<string, string>>;
-}
+const source = globSync('{agent,controller,webhook}/src/**/*.ts', { cwd: ROOT })
+  .map(readIfPresent)
+  .join('');
 
-const FILE = new URL('../manifests/monitoring/rules.yaml', import.meta.url);
-const rules: readonly Rule[] = parse(readFileSync(FILE, 'utf8')).spec.groups.flatMap(
-  ({ rules: of }: { readonly rules: readonly Rule[] }) => of,
-);
-const known = new Set<string>(Object.values(METRICS).map(([name]) => name));
-
-suite('alerts', () => {
-  test('there are some, each once, and the documentation has them all', () => {
-    const names = rules.map(({ alert }) => alert);
-    assert.ok(names.length > 5 && new Set(names).size === names.length);
-    const docs = readFileSync(new URL('../docs/guides/monitor.md', import.meta.url), 'utf8');
-    assert.deepEqual(
-      names.filter((name) => !docs.includes(`\`${name}\``)),
-      [],
-    );
-  });
-  for (const { alert, expr, annotations } of rules) {
-    test(`${alert} is PromQL, asks for metrics that exist, and says what to do`, () => {
-      const problems: string[] = [];
-      parser.parse(expr).iterate({
-        enter: (node) => {
-          if (node.type.isError)
-            problems.push(`at ${node.from}: ${expr.slice(node.from, node.to + 20)}`);
-        },
-      });
-      assert.deepEqual(problems, []);
-      const asked = expr.match(/radondb_\w+/gu) ?? [];
-      assert.deepEqual(
-        asked.filter((name) => !known.has(name)),
-        [],
-      );
-      assert.ok((annotations['description'] ?? '').length > 20);
-    });
-  }
+test('names of alerts and of groups are unique', () => {
+  const alerts = FEATURES.flatMap(({ rules }) => rules.map(({ alert }) => alert));
+  const groups = FEATURES.flatMap((feature) => feature.groups.map(({ name }) => name));
+  assert.ok(alerts.length > 5);
+  assert.deepEqual(alerts, [...new Set(alerts)]);
+  assert.deepEqual(groups, [...new Set(groups)]);
 });
+
+for (const { feature, rules, cases } of FEATURES) {
+  suite(`alerts of ${feature}`, () => {
+    const runbook = readIfPresent(`docs/runbook/${feature}.md`);
+    const names = rules.map(({ alert }) => alert);
+
+    test('the runbook has an entry for each alert, in order, and no others', () => {
+      const entries = [...runbook.matchAll(/^## (.+)\n\n[^#]{80}/gm)].map(([, name]) => name);
+      assert.deepEqual(entries, names);
+    });
+
+    test('every case belongs to an alert', () => {
+      assert.deepEqual(Object.keys(cases).toSorted(), names.toSorted());
+    });
+
+    for (const { alert, expr, labels, annotations } of rules) {
+      test(`${alert} is valid PromQL over metrics that exist`, () => {
+        parser.parse(expr).iterate({
+          enter: ({ type, from }) => assert.ok(!type.isError, `error at: ${expr.slice(from)}`),
+        });
+        for (const name of expr.match(/radondb_\w+/g) ?? [])
+          assert.ok(source.includes(`'${name}'`), `no source file defines ${name}`);
+      });
+
+      test(`${alert} has a firing and a quiet case`, () => {
+        const outcomes = (cases[alert] ?? []).map(({ fires }) => fires.length > 0);
+        assert.deepEqual(new Set(outcomes), new Set([true, false]));
+      });
+
+      test(`${alert} has a severity, and its text uses only labels that it has`, () => {
+        assert.match(labels.severity, /^(critical|warning|info)$/);
+        assert.ok(annotations.summary.length > 10 && annotations.description.length > 20);
+        const used = Object.values(annotations).join(' ');
+        for (const fired of (cases[alert] ?? []).flatMap(({ fires }) => fires))
+          for (const [, label] of used.matchAll(/\$labels\.(\w+)/g))
+            assert.ok(label in labelsOf(fired), `${fired} has no label ${label}`);
+      });
+    }
+  });
+}

@@ -1,4 +1,4 @@
-# Every member of every cluster. The agent's port for it has no secret and changes nothing.
+# Every member of every cluster. The metrics port is read-only and exposes no secrets.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -20,3 +20,44 @@ spec:
           targetLabel: cluster
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_reader]
           targetLabel: reader
+---
+# The sidecars that spec.monitoring.exporter adds. They are a separate job, so that a running
+# exporter does not count as an agent that answers.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: radondb-exporters
+  labels:
+    app.kubernetes.io/name: radondb-mysql
+spec:
+  namespaceSelector:
+    any: true
+  selector:
+    matchExpressions:
+      - key: radondb.com/cluster
+        operator: Exists
+  podMetricsEndpoints:
+    - port: exporter
+      interval: 30s
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
+          targetLabel: cluster
+---
+# The controller and the webhook.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: radondb-operator
+  labels:
+    app.kubernetes.io/name: radondb-mysql
+spec:
+  selector:
+    matchExpressions:
+      - key: app.kubernetes.io/name
+        operator: In
+        values: [radondb-controller, radondb-webhook]
+  podMetricsEndpoints:
+    - port: health
+      interval: 30s
+      # A series about a cluster keeps that cluster's namespace instead of the operator's.
+      honorLabels: true

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { customResourceDefinition, KINDS, renderApiReference } from '@radondb/api/crd';
 import { renderDockerfile } from '../images/dockerfile.ts';
+import { monitoringGenerators } from '../monitoring/generators.ts';
 import { renderArgoConfigMap } from './argocd-config-map.ts';
 import type { Generator } from './generator.ts';
 import { renderPlot } from './ha-plot.ts';
@@ -122,5 +123,6 @@ export const GENERATORS: readonly Generator[] = [
   ...regions,
   ...chart,
   install,
+  ...monitoringGenerators(ROOT),
   { output: 'package.json', produce: async () => await renderRootPackage(ROOT) },
 ];
