@@ -59,7 +59,12 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     forceApply: async (request) => allowForceApply(context, request),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
-    ...(settings && { configure: (request) => settings.apply(request, context.server) }),
+    ...(settings && {
+      configure: (request) => settings.apply(request, context.server),
+      setSites: ({ sites }) => {
+        settings.sites = sites ?? undefined;
+      },
+    }),
   };
 }
 

@@ -3,6 +3,7 @@
  * own part by the member's name. Nothing secret is in it.
  */
 import { Type } from 'typebox';
+import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
@@ -94,6 +95,8 @@ export interface ClusterConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: the cluster has no `spec.sites`. */
+  readonly sites?: SiteSettings;
   /** Names everything that an agent reads once, when it starts; it reports which it has read. */
   readonly restartRevision: string;
   /** Names the settings that are applied without a restart; an agent reports which it has applied. */
@@ -176,6 +179,7 @@ const clusterConfigSchema = Type.Object({
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
+  sites: Type.Optional(siteSettingsSchema),
   restartRevision: Type.String(),
   dynamicRevision: Type.String(),
   mysql: Type.Object({

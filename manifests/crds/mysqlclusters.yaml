@@ -104,6 +104,10 @@ spec:
                   message: "cannot be removed, because the newest series would be used: restore the previous version"
                   reason: FieldValueRequired
                   fieldPath: .mysql.version
+                - rule: has(self.sites) || !has(oldSelf.sites) || oldSelf.sites.active == oldSelf.sites.self
+                  message: "cannot be removed from a standby: promote this site first, or delete the MysqlCluster"
+                  reason: FieldValueRequired
+                  fieldPath: .sites
               properties:
                 replicas:
                   type: integer
@@ -551,6 +555,144 @@ spec:
                           type: object
                           maxProperties: 64
                           description: Annotations for the Services, for example to configure a cloud load balancer.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
+                sites:
+                  type: object
+                  required:
+                    - self
+                    - peer
+                    - secretName
+                    - active
+                    - term
+                  description: "Disaster recovery: pairs this cluster with a cluster at another site."
+                  x-kubernetes-validations:
+                    - rule: self.peer.name != self.self
+                      message: "must differ from spec.sites.self: each site needs its own name"
+                      reason: FieldValueInvalid
+                      fieldPath: .peer.name
+                    - rule: self.active == self.self || self.active == self.peer.name
+                      message: must be spec.sites.self or spec.sites.peer.name
+                      reason: FieldValueInvalid
+                      fieldPath: .active
+                    - rule: "!has(self.force) || self.force.term <= self.term"
+                      message: must not be greater than spec.sites.term
+                      reason: FieldValueInvalid
+                      fieldPath: .force.term
+                    - rule: "!has(self.discard) || self.discard.term <= self.term"
+                      message: must not be greater than spec.sites.term
+                      reason: FieldValueInvalid
+                      fieldPath: .discard.term
+                    - rule: self.self == oldSelf.self
+                      message: cannot be changed, because the link certificate and the stored data carry this name
+                      reason: FieldValueForbidden
+                      fieldPath: .self
+                    - rule: self.term >= oldSelf.term
+                      message: "cannot be lowered: to switch back, keep the previous spec.sites.active and raise the term again"
+                      reason: FieldValueForbidden
+                      fieldPath: .term
+                    - rule: self.active == oldSelf.active || self.term != oldSelf.term
+                      message: can be changed only together with a higher spec.sites.term
+                      reason: FieldValueForbidden
+                      fieldPath: .active
+                  properties:
+                    self:
+                      type: string
+                      maxLength: 40
+                      description: Name of this site. It cannot be changed.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                          message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
+                          reason: FieldValueInvalid
+                    peer:
+                      type: object
+                      required:
+                        - name
+                      description: The other site.
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 40
+                          description: Name of the other site.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                              message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
+                              reason: FieldValueInvalid
+                        address:
+                          type: string
+                          maxLength: 260
+                          description: Address of the other site's Service NAME-link, as HOST:PORT. Omit it until that Service has an address.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?|\\[[0-9A-Fa-f:.]+\\]):([1-9][0-9]{0,3}|[1-5][0-9]{4}|6[0-4][0-9]{3}|65[0-4][0-9]{2}|655[0-2][0-9]|6553[0-5])$")
+                              message: must be HOST:PORT, such as shop-link.west.example.com:7443
+                              reason: FieldValueInvalid
+                    secretName:
+                      type: string
+                      maxLength: 253
+                      description: Secret with the keys ca.crt, tls.crt, tls.key and shared.key, as written by radondb site pair.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                          message: must be lower case letters, digits, "-" and "."
+                          reason: FieldValueInvalid
+                    active:
+                      type: string
+                      maxLength: 40
+                      description: The site that accepts writes. Both sites must name the same one.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                          message: 'must be a DNS label of at most 40 characters: lower case letters, digits and "-"'
+                          reason: FieldValueInvalid
+                    term:
+                      type: integer
+                      minimum: 1
+                      maximum: 2147483647
+                      description: Raise it on both sites whenever you change active. It can never be lowered.
+                    token:
+                      type: string
+                      maxLength: 65536
+                      description: status.sites.token of the other site. Needed only to finish a switch when the link cannot carry the token.
+                    force:
+                      type: object
+                      required:
+                        - term
+                      description: Promotes this site without the consent of the other. Writes that have not arrived here are lost.
+                      properties:
+                        term:
+                          type: integer
+                          minimum: 1
+                          maximum: 2147483647
+                          description: The request applies only while spec.sites.term has this value.
+                    discard:
+                      type: object
+                      required:
+                        - term
+                      description: Allows this site to drop its diverged transactions and to clone the active site.
+                      properties:
+                        term:
+                          type: integer
+                          minimum: 1
+                          maximum: 2147483647
+                          description: The request applies only while spec.sites.term has this value.
+                    service:
+                      type: object
+                      description: The Service NAME-link, which the other site connects to.
+                      properties:
+                        type:
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          type: string
+                          description: "Type of the Service. Default: ClusterIP."
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for the Service, for example for a load balancer.
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
@@ -1792,6 +1934,91 @@ spec:
                     term:
                       type: integer
                       description: Raft term of the surviving members. The timeout restarts when it changes.
+                sites:
+                  type: object
+                  required:
+                    - role
+                    - active
+                    - term
+                    - link
+                  description: State of disaster recovery. Set only for a cluster that is one of two sites.
+                  properties:
+                    role:
+                      enum:
+                        - Active
+                        - Standby
+                      type: string
+                      description: Role of this site, as agreed by its members.
+                    active:
+                      type: string
+                      description: The site that this cluster regards as active.
+                    term:
+                      type: integer
+                      description: The term that this site has reached.
+                    lead:
+                      type: string
+                      description: "On a standby: the member that replicates from the active site."
+                    link:
+                      enum:
+                        - Up
+                        - Down
+                      type: string
+                      description: Whether the other site answers.
+                    via:
+                      enum:
+                        - link
+                        - archive
+                      type: string
+                      description: "On a standby: where transactions come from. Omitted while none arrive."
+                    lagSeconds:
+                      type: number
+                      description: How far the standby is behind. Omitted while the link is down.
+                    lagTransactions:
+                      type: integer
+                      description: Transactions that the standby has not applied. Omitted while the link is down.
+                    token:
+                      type: string
+                      description: "After this site has given up the active role: the token for the other site."
+                    loss:
+                      type: object
+                      required:
+                        - term
+                        - gtids
+                        - transactions
+                        - exact
+                      description: Transactions that the latest forced promotion left behind.
+                      properties:
+                        term:
+                          type: integer
+                          description: Term of the forced promotion.
+                        gtids:
+                          type: string
+                          description: GTID set of the lost transactions.
+                        transactions:
+                          type: integer
+                          description: Number of lost transactions.
+                        exact:
+                          type: boolean
+                          description: False while this is a lower bound. It becomes exact when the former active site returns.
+                        heardAt:
+                          type: string
+                          description: When the former active site was last heard from (RFC 3339).
+                    diverged:
+                      type: object
+                      required:
+                        - gtids
+                        - transactions
+                      description: Set while this site waits for spec.sites.discard.
+                      properties:
+                        gtids:
+                          type: string
+                          description: GTID set that this site has and the active site lacks.
+                        transactions:
+                          type: integer
+                          description: Number of these transactions.
+                        evidence:
+                          type: string
+                          description: Member and directory where their binlogs were saved.
                 endpoints:
                   type: object
                   required:

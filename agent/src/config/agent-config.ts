@@ -1,4 +1,5 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
+import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 
 /** A program and the arguments that always come first (a private root needs its own loader, see scripts). */
 export interface CommandSpec {
@@ -94,7 +95,19 @@ export interface AgentConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
+  /** `spec.sites`. It changes while the agent runs, so read it each time. */
+  readonly sites?: SiteSettings | undefined;
+  /** Absent in a pod that was created before the cluster had `spec.sites`. */
+  readonly link?: LinkConfig;
   readonly times: HaTimes;
+}
+
+export interface LinkConfig {
+  readonly listen: ListenAddress;
+  /** The mounted link Secret. Its files may be missing or appear later. */
+  readonly folder: string;
+  /** A JSON file of host name → address that stands in for cluster DNS in a local cluster. */
+  readonly hostsFile?: string;
 }
 
 /** The content of `credentialsFile`. */

@@ -2,7 +2,8 @@
 import { join } from 'node:path';
 import { DEFAULT_MYSQL_CLUSTER_SPEC, renderMyCnf, withoutRefusedLater } from '@radondb/api';
 import type { ClusterConfig, ClusterConfigMember } from '@radondb/api/cluster-config';
-import { type AgentConfig, HA_TIMES, type PeerConfig } from './agent-config.ts';
+import { LINK_PORT } from '@radondb/api/sites';
+import { type AgentConfig, HA_TIMES, type LinkConfig, type PeerConfig } from './agent-config.ts';
 
 /** What differs from pod to pod, and where things are mounted. */
 export interface PodPlace {
@@ -28,6 +29,7 @@ export interface PodPlace {
   readonly loopbackHost: string;
   /** Member → address, where cluster DNS does not give one; else the names in the cluster's file are used. */
   readonly addresses: Readonly<Record<string, string>>;
+  readonly link?: Omit<LinkConfig, 'listen'>;
 }
 
 /** @throws RangeError when the cluster's file does not name the member. */
@@ -67,6 +69,8 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
     failover: cluster.failover,
     ...(cluster.maxLagMs === undefined ? {} : { maxLagMs: cluster.maxLagMs }),
     ...(cluster.flowControl && { flowControl: cluster.flowControl }),
+    ...(cluster.sites && { sites: cluster.sites }),
+    ...(place.link && { link: { ...place.link, listen: at(LINK_PORT) } }),
     times: HA_TIMES,
   };
 }

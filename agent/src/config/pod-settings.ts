@@ -86,7 +86,14 @@ export function podPlace(env: NodeJS.ProcessEnv): PodPlace {
     listenHost: env['RADONDB_LISTEN_HOST'] ?? '0.0.0.0',
     loopbackHost: env['RADONDB_LOOPBACK_HOST'] ?? '127.0.0.1',
     addresses,
+    ...linkPlace(env),
   };
+}
+
+function linkPlace(env: NodeJS.ProcessEnv): Pick<PodPlace, 'link'> {
+  const { RADONDB_LINK_DIR: folder, RADONDB_HOSTS_FILE: hostsFile } = env;
+  if (folder === undefined) return {};
+  return { link: { folder, ...(hostsFile !== undefined && { hostsFile }) } };
 }
 
 function podIdentity(env: NodeJS.ProcessEnv): PodIdentity | null {

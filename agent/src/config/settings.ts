@@ -1,6 +1,7 @@
 /** The settings that an agent and its mysqld take without a restart, in a pod: all members read one file, and each applies its own part. */
 import { checkConfig, type Finding } from '@radondb/api';
 import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol/configure';
+import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 import type { ClusterConfig } from '@radondb/api/cluster-config';
 import {
   type Config,
@@ -62,6 +63,8 @@ export interface SettingsDeps {
 }
 
 export class Settings {
+  /** The latest `spec.sites` that this agent has been given. */
+  sites: SiteSettings | undefined;
   readonly #deps: SettingsDeps;
   /** What needs a restart stays what the agent has started with. */
   readonly #restart: ClusterConfig['mysql']['config'];
@@ -76,6 +79,7 @@ export class Settings {
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
     this.#deps = deps;
+    this.sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
     this.#revision = dynamicRevision;
     this.#ha = {
@@ -187,5 +191,6 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     failover: { enumerable: true, get: () => settings.ha.failover },
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
+    sites: { enumerable: true, get: () => settings.sites },
   });
 }

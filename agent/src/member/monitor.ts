@@ -58,7 +58,8 @@ export class Monitor implements MetricsAppDeps {
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision } = settings;
     findings.push(...settings.findings);
-    return { ...report, findings, restartRevision, configRevision: revision };
+    const siteSettings = settings.sites ?? null;
+    return { ...report, findings, restartRevision, configRevision: revision, siteSettings };
   }
 
   health(): ReturnType<MetricsAppDeps['health']> {

@@ -13,6 +13,7 @@ import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
 import { parseRebuildRequest } from './rebuild.ts';
+import { parseSitesRequest } from './site-settings.ts';
 import {
   type AppliedRequest,
   parseAppliedRequest,
@@ -138,6 +139,8 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseConfigureRequest,
   },
+  /** Replaces the agent's copy of `spec.sites`. */
+  setSites: { method: 'POST', path: '/v1/sites', callers: OPERATORS, request: parseSitesRequest },
   /** Blocks or allows client connections to a replica. */
   fence: { method: 'POST', path: '/v1/fence', callers: OPERATORS, request: parseFenceRequest },
   /** Reserved: no agent has a handler for it, so it answers 404. */

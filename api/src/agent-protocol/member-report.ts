@@ -13,6 +13,7 @@ import {
   textOrNull,
 } from './parts.ts';
 import { refusing } from './protocol-error.ts';
+import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 
 /**
  * What a member is doing. `closed`: mysqld runs, clients are shut out, waiting for the cluster log;
@@ -181,6 +182,8 @@ export interface MemberReport {
   readonly backlog?: Backlog;
   /** What flow control adds to each group commit. Absent while it is not active. */
   readonly throttleDelayMs?: number;
+  /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
+  readonly siteSettings?: SiteSettings | null;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   readonly rssBytes: number;
@@ -308,6 +311,7 @@ const memberReportSchema = Type.Object({
   commitsHang: Type.Optional(flag),
   backlog: Type.Optional(backlogSchema),
   throttleDelayMs: Type.Optional(amount),
+  siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   capabilities: Type.Optional(Type.Array(text)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,

@@ -3,6 +3,7 @@ import type { LabelSelector } from '../v1/label-selector.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
 import type { Resources } from '../v1/resources.ts';
+import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE } from '../v1/storage.ts';
 import type { ConfigValue } from '../v1/values.ts';
 
@@ -66,6 +67,7 @@ export interface CompleteMysqlClusterSpec {
     readonly topologySpreadConstraints: readonly TopologySpread[];
     readonly priorityClassName?: string | undefined;
   };
+  readonly sites?: Sites;
   readonly paused: boolean;
   readonly deletionProtection: boolean;
 }
@@ -150,6 +152,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     accounts: { namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces } },
     routing: { service: { ...routing.service, ...spec.routing?.service } },
     pod: { ...pod, ...spec.pod },
+    ...(spec.sites && { sites: spec.sites }),
     paused: spec.paused ?? top.paused,
     deletionProtection: spec.deletionProtection ?? top.deletionProtection,
   };

@@ -5,6 +5,7 @@ import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
 import { resourcesSchema } from './resources.ts';
 import { routingSchema } from './routing.ts';
+import { STANDBY_KEEPS_SITES, sitesSchema } from './sites.ts';
 import { DEFAULT_STORAGE_SIZE, storageSchema } from './storage.ts';
 import { closed, rules } from './structural.ts';
 import { configSchema, DURATION_PATTERN, durationSchema, MYSQL_VERSIONS } from './values.ts';
@@ -147,6 +148,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     ha: Type.Optional(haSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
+    sites: Type.Optional(sitesSchema),
     pod: Type.Optional(podSchema),
     paused: Type.Optional(
       Type.Boolean({
@@ -186,6 +188,7 @@ export const mysqlClusterSpecSchema = Type.Object(
         reason: 'FieldValueRequired',
         fieldPath: '.mysql.version',
       },
+      STANDBY_KEEPS_SITES,
     ),
   },
 );

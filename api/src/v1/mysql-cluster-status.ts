@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
+import { sitesStatusSchema } from './sites-status.ts';
 import { listAtomic, listMap } from './structural.ts';
 
 const text = (description: string) => Type.String({ description });
@@ -160,6 +161,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     lastFailover: Type.Optional(lastFailoverSchema),
     estimatedFailover: Type.Optional(estimatedFailoverSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
+    sites: Type.Optional(sitesStatusSchema),
     endpoints: Type.Optional(
       Type.Object(
         {

@@ -19,6 +19,7 @@ import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources } from './resources.ts';
 import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
+import { checkSites, checkSitesUpdate, warnOfForcedSite } from './sites.ts';
 import { checkStorageKept, checkStorageSize } from './storage.ts';
 
 const PROBLEM_RULES: readonly ProblemRule[] = [
@@ -35,6 +36,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkPodKeys,
   checkTolerations,
   checkSpread,
+  checkSites,
 ];
 const WARNING_RULES: readonly WarningRule[] = [
   warnOfEvenReplicas,
@@ -43,6 +45,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfFixedSettings,
   warnOfBufferPool,
   warnOfRiskySettings,
+  warnOfForcedSite,
 ];
 
 /** Everything that there is to say about a cluster. */
@@ -89,6 +92,7 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ...checkImageFollows(old, now),
     ...checkFixedSettings(before, after),
     ...checkStorageKept(old, now),
+    ...checkSitesUpdate(before, after),
   ];
   if (changes.length === 0) return validation;
   return { ...validation, cluster: null, problems: [...validation.problems, ...changes] };

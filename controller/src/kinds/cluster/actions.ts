@@ -2,6 +2,7 @@
 import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
+import type { SitesRequest } from '@radondb/api/agent-protocol/site-settings';
 import type { CertificateDecision } from '../../certificates/decide.ts';
 import type { ObjectToWrite, OwnerReference } from '../../runtime/kube-object.ts';
 import type { OperationOrder } from './operations/operation.ts';
@@ -99,6 +100,11 @@ export type Action =
   | { readonly do: 'configure'; readonly member: string; readonly request: ConfigureRequest }
   /** Who should vote: kept in the members' own log, carried out by them. */
   | { readonly do: 'set-members'; readonly member: string; readonly request: MembersRequest }
+  | {
+      readonly do: 'set-sites';
+      readonly members: readonly string[];
+      readonly request: SitesRequest;
+    }
   | { readonly do: 'switchover'; readonly from: string }
   | { readonly do: 'fence'; readonly member: string; readonly fenced: boolean }
   /** `status.operations`: requests that were taken up, or have ended. */

@@ -28,6 +28,7 @@ export const FIELD_MANAGER = 'radondb-controller';
 const SWITCHOVER_MS = 20_000;
 /** Milliseconds for all settings of one member. */
 const CONFIGURE_MS = 10_000;
+const SET_SITES_MS = 2_000;
 
 export interface ApplyDeps {
   readonly client: KubeWriter & Pick<KubeReader, 'get'>;
@@ -108,6 +109,8 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return await configure(step, action);
     case 'set-members':
       return await setMembers(step, action);
+    case 'set-sites':
+      return await setSites(step, action);
     case 'switchover':
       return await switchover(step, action.from);
     case 'fence':
@@ -296,6 +299,16 @@ async function setMembers(
       note: `Retrying: ${error instanceof Error ? error.message : String(error)}`,
     });
   }
+}
+
+/** All members are told at once. One that fails is told again by the next plan. */
+async function setSites(
+  { deps, observation, signal }: Step,
+  { members, request }: Extract<Action, { do: 'set-sites' }>,
+): Promise<void> {
+  const targets = members.flatMap((member) => targetOf(observation, member) ?? []);
+  const options = { signal, timeoutMs: SET_SITES_MS };
+  await Promise.allSettled(targets.map((it) => deps.members.setSites(it, request, options)));
 }
 
 /** As with settings: who does not take it is asked again with the next plan. */

@@ -138,7 +138,7 @@ export function settingsInUse(observation: Observation, asked: Config): Config {
   return readConfig(observation)?.mysql.config ?? (hasOpened(observation) ? asked : {});
 }
 
-function readConfig({ cluster, objects }: Observation): ClusterConfig | null {
+export function readConfig({ cluster, objects }: Observation): ClusterConfig | null {
   const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
   try {
     return parseClusterConfig(JSON.parse(String(recordOf(map?.['data'])[CLUSTER_CONFIG_FILE])));

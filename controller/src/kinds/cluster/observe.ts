@@ -14,6 +14,7 @@ import {
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
+import { linkServiceName } from '@radondb/api/sites';
 import type {
   MemberClient,
   MemberTarget,
@@ -113,9 +114,13 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
     [resources.CONFIG_MAPS, [configMapName(name)]],
     [
       resources.SERVICES,
-      [membersServiceName, primaryServiceName, replicasServiceName, anyServiceName].map((of) =>
-        of(name),
-      ),
+      [
+        membersServiceName,
+        primaryServiceName,
+        replicasServiceName,
+        anyServiceName,
+        linkServiceName,
+      ].map((of) => of(name)),
     ],
     [
       resources.SECRETS,

@@ -18,6 +18,7 @@ import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { planClaims, planObjects } from './plan-objects.ts';
 import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
+import { planSites } from './plan-sites.ts';
 import { planVoters } from './plan-voters.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
@@ -143,7 +144,7 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
   const { digests } = secrets;
   const model = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
   const objects = planObjects(observation, model);
-  const actions = [...secrets.actions, ...objects.actions];
+  const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
   const asked = askedToRestart(observation.cluster);
   const started = pods

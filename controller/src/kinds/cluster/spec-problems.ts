@@ -4,20 +4,23 @@ import { readQuantity } from '@radondb/api/quantity';
 import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
 import type { Kept } from './kept.ts';
 import { type Observation, objectKey, recordOf, staying } from './observation.ts';
+import { checkKeptSites } from './plan-sites.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
 
 export function keptProblems(
   observation: Observation,
-  { spec }: CompleteMysqlCluster,
+  cluster: CompleteMysqlCluster,
   kept: Kept | null,
 ): readonly FieldProblem[] {
   if (kept === null) return [];
+  const { spec } = cluster;
   return [
     ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
     ...checkSize(observation, spec.storage.size, kept),
     ...checkPasswords(observation),
     ...checkAuthority(observation, spec.replicas),
+    ...checkKeptSites(observation, cluster),
   ];
 }
 

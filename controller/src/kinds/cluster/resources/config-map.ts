@@ -6,6 +6,7 @@ import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
 import { readQuantity } from '@radondb/api/quantity';
 import { contentDigest } from '../../../content-digest.ts';
 import { CONFIG_MAPS } from '../../../runtime/resources.ts';
+import { siteSettings } from './link.ts';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, ContainerResources, DesiredObject } from './model.ts';
 
@@ -43,6 +44,7 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     ports: MEMBER_PORTS,
     ...haSettings(model),
     durability: model.durability,
+    ...(model.sites && { sites: siteSettings(model.sites) }),
     dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
     mysql: {
       version: model.mysql.version,
@@ -79,6 +81,7 @@ export function restartConfig(model: ClusterModel): unknown {
     failover: _f,
     maxLagMs: _l,
     flowControl: _w,
+    sites: _s,
     mysql,
     ...rest
   } = withoutRevision(model);

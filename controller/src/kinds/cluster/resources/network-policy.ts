@@ -1,6 +1,7 @@
 import { statefulSetName } from '@radondb/api';
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
 import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
+import { linkIngress } from './link.ts';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
@@ -31,6 +32,7 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
           { ports: portsOf('mysql', 'primaryProxy', 'replicasProxy', 'metrics') },
           { from: [members], ports: portsOf('raft') },
           { from: [members, controller], ports: portsOf('api') },
+          ...linkIngress(model),
         ],
       },
     },

@@ -1,6 +1,7 @@
 /** Everything that exists for a cluster but its Secrets, in the order in which it is made. */
 import { anyService } from './any-service.ts';
 import { configMap } from './config-map.ts';
+import { linkService } from './link.ts';
 import { membersService } from './members-service.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { networkPolicy } from './network-policy.ts';
@@ -23,6 +24,7 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
     primaryService(model),
     replicasService(model),
     anyService(model),
+    ...linkService(model),
     podDisruptionBudget(model),
     networkPolicy(model),
     statefulSet(model),

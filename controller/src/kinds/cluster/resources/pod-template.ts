@@ -10,6 +10,7 @@ import {
 import { CLUSTER_CONFIG_FILE, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
+import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
 import type { ClusterModel, ContainerResources } from './model.ts';
 
@@ -74,6 +75,7 @@ function templateOf(model: ClusterModel, part: Part) {
     annotations,
     config: restartConfig(model),
     secrets: model.secrets,
+    ...(model.sites && { link: model.sites.secretName }),
   });
   return {
     metadata: {
@@ -140,6 +142,7 @@ const MALLOC = [
 ];
 
 function mysql(model: ClusterModel, resources: ContainerResources) {
+  const link = linkPodParts(model);
   return {
     name: MYSQL_CONTAINER,
     image: model.mysql.image,
@@ -161,8 +164,9 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       { name: 'RADONDB_CLUSTER_ID', value: model.clusterId },
       { name: 'RADONDB_MYSQLD', value: '/usr/sbin/mysqld' },
       ...MALLOC,
+      ...link.env,
     ],
-    ports: Object.entries(MEMBER_PORTS)
+    ports: Object.entries({ ...MEMBER_PORTS, ...link.ports })
       .filter(([name]) => name !== 'admin')
       .map(([name, containerPort]) => ({ name: portName(name), containerPort, protocol: 'TCP' })),
     resources: withRequests(resources),
@@ -176,6 +180,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       { name: 'tls', mountPath: MOUNTED.RADONDB_TLS_DIR, readOnly: true },
       { name: 'internal', mountPath: MOUNTED.RADONDB_INTERNAL_DIR, readOnly: true },
       { name: 'credentials', mountPath: MOUNTED.RADONDB_CREDENTIALS_DIR, readOnly: true },
+      ...link.volumeMounts,
     ],
   };
 }
@@ -239,6 +244,7 @@ function volumes(model: ClusterModel) {
     secret('tls', tlsSecretName(model.name)),
     secret('internal', internalSecretName(model.name)),
     secret('credentials', credentialsSecretName(model.name)),
+    ...linkPodParts(model).volumes,
   ];
 }
 

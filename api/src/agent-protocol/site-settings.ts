@@ -1,0 +1,41 @@
+import { Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { count, orNull, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+/**
+ * `spec.sites` as the agents get it. It is a request, and it can be stale after a restart: the
+ * cluster log decides which site is active.
+ */
+export interface SiteSettings {
+  readonly self: string;
+  /** `address` is HOST:PORT, and absent until the user has set it. */
+  readonly peer: { readonly name: string; readonly address?: string };
+  readonly active: string;
+  readonly term: number;
+  readonly token?: string;
+  /** `force.term` and `discard.term`. Each applies only while it equals `term`. */
+  readonly forceTerm?: number;
+  readonly discardTerm?: number;
+}
+
+/** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
+export interface SitesRequest {
+  readonly sites: SiteSettings | null;
+}
+
+export const siteSettingsSchema = Type.Object({
+  self: text,
+  peer: Type.Object({ name: text, address: Type.Optional(text) }),
+  active: text,
+  term: count,
+  token: Type.Optional(text),
+  forceTerm: Type.Optional(count),
+  discardTerm: Type.Optional(count),
+});
+
+/** @throws ProtocolError listing everything that is wrong. */
+export const parseSitesRequest: (value: unknown) => SitesRequest = makeParser(
+  Type.Object({ sites: orNull(siteSettingsSchema) }),
+  refusing('SitesRequest'),
+);

@@ -1,0 +1,66 @@
+import { type Static, Type } from 'typebox';
+
+const text = (description: string) => Type.String({ description });
+const count = (description: string) => Type.Integer({ description });
+
+const lossSchema = Type.Object(
+  {
+    term: count('Term of the forced promotion.'),
+    gtids: text('GTID set of the lost transactions.'),
+    transactions: count('Number of lost transactions.'),
+    exact: Type.Boolean({
+      description:
+        'False while this is a lower bound. It becomes exact when the former active site returns.',
+    }),
+    heardAt: Type.Optional(text('When the former active site was last heard from (RFC 3339).')),
+  },
+  { description: 'Transactions that the latest forced promotion left behind.' },
+);
+
+const divergedSchema = Type.Object(
+  {
+    gtids: text('GTID set that this site has and the active site lacks.'),
+    transactions: count('Number of these transactions.'),
+    evidence: Type.Optional(text('Member and directory where their binlogs were saved.')),
+  },
+  { description: 'Set while this site waits for spec.sites.discard.' },
+);
+
+/** `status.sites`. */
+export const sitesStatusSchema = Type.Object(
+  {
+    role: Type.Enum(['Active', 'Standby'], {
+      type: 'string',
+      description: 'Role of this site, as agreed by its members.',
+    }),
+    active: text('The site that this cluster regards as active.'),
+    term: count('The term that this site has reached.'),
+    lead: Type.Optional(text('On a standby: the member that replicates from the active site.')),
+    link: Type.Enum(['Up', 'Down'], {
+      type: 'string',
+      description: 'Whether the other site answers.',
+    }),
+    via: Type.Optional(
+      Type.Enum(['link', 'archive'], {
+        type: 'string',
+        description: 'On a standby: where transactions come from. Omitted while none arrive.',
+      }),
+    ),
+    lagSeconds: Type.Optional(
+      Type.Number({
+        description: 'How far the standby is behind. Omitted while the link is down.',
+      }),
+    ),
+    lagTransactions: Type.Optional(
+      count('Transactions that the standby has not applied. Omitted while the link is down.'),
+    ),
+    token: Type.Optional(
+      text('After this site has given up the active role: the token for the other site.'),
+    ),
+    loss: Type.Optional(lossSchema),
+    diverged: Type.Optional(divergedSchema),
+  },
+  { description: 'State of disaster recovery. Set only for a cluster that is one of two sites.' },
+);
+
+export type SitesStatus = Static<typeof sitesStatusSchema>;

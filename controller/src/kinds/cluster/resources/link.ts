@@ -1,0 +1,53 @@
+/** What `spec.sites` adds to a cluster's resources. Without it, each function returns nothing. */
+import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
+import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
+import type { Sites } from '@radondb/api/v1/sites';
+import { SERVICES } from '../../../runtime/resources.ts';
+import { memberSelector, objectOf } from './metadata.ts';
+import type { ClusterModel, DesiredObject } from './model.ts';
+
+const LINK_FOLDER = '/etc/radondb/link';
+
+/** Includes pods that are not ready: a site that is seeding or has diverged must still answer. */
+export function linkService(model: ClusterModel): readonly DesiredObject[] {
+  if (model.sites === undefined) return [];
+  const { type = 'ClusterIP', annotations = {} } = model.sites.service ?? {};
+  const spec = {
+    type,
+    publishNotReadyAddresses: true,
+    selector: memberSelector(model),
+    ports: [{ name: 'link', port: LINK_PORT, targetPort: LINK_PORT, protocol: 'TCP' }],
+  };
+  const name = linkServiceName(model.name);
+  return [objectOf({ resource: SERVICES, model, name, annotations, fields: { spec } })];
+}
+
+/** The other site's address is not known in advance. The port requires a client certificate. */
+export function linkIngress({ sites }: ClusterModel) {
+  return sites === undefined ? [] : [{ ports: [{ protocol: 'TCP', port: LINK_PORT }] }];
+}
+
+/** The Secret is optional, so that the database starts even if the Secret was pruned. */
+export function linkPodParts({ sites }: ClusterModel) {
+  if (sites === undefined) return { env: [], ports: {}, volumeMounts: [], volumes: [] };
+  const secret = { secretName: sites.secretName, defaultMode: 0o440, optional: true };
+  return {
+    env: [{ name: 'RADONDB_LINK_DIR', value: LINK_FOLDER }],
+    ports: { link: LINK_PORT },
+    volumeMounts: [{ name: 'link', mountPath: LINK_FOLDER, readOnly: true }],
+    volumes: [{ name: 'link', secret }],
+  };
+}
+
+export function siteSettings(sites: Sites): SiteSettings {
+  const { self, peer, active, term, token = '', force, discard } = sites;
+  return {
+    self,
+    peer,
+    active,
+    term,
+    ...(token.trim() !== '' && { token: token.trim() }),
+    ...(force && { forceTerm: force.term }),
+    ...(discard && { discardTerm: discard.term }),
+  };
+}
