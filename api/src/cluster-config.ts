@@ -4,6 +4,7 @@
  */
 import { Type } from 'typebox';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
+import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
@@ -97,6 +98,8 @@ export interface ClusterConfig {
   readonly flowControl?: { readonly maxCatchUpMs: number };
   /** Absent: the cluster has no `spec.sites`. */
   readonly sites?: SiteSettings;
+  /** Absent: the cluster has no `spec.backup`. */
+  readonly backup?: BackupConfig;
   /** Names everything that an agent reads once, when it starts; it reports which it has read. */
   readonly restartRevision: string;
   /** Names the settings that are applied without a restart; an agent reports which it has applied. */
@@ -180,6 +183,7 @@ const clusterConfigSchema = Type.Object({
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),
+  backup: Type.Optional(backupConfigSchema),
   restartRevision: Type.String(),
   dynamicRevision: Type.String(),
   mysql: Type.Object({

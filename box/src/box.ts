@@ -10,6 +10,7 @@ import type { Logger } from 'pino';
 import { keepAppliedSpec } from './cluster/applied.ts';
 import { checkApplied } from './cluster/check-applied.ts';
 import type { ClusterView } from './cluster/cluster-view.ts';
+import { withLocalBackups } from './cluster/local-backups.ts';
 import type { LocalCluster } from './cluster/local-cluster.ts';
 import { LocalClusters } from './cluster/local-clusters.ts';
 import { type BoxInfo, type ControlServer, serveControl } from './control/server.ts';
@@ -165,9 +166,12 @@ class RunningBox implements Box {
     const { client, close } = clientOf(api);
     this.#closeClient = close;
     this.#page = await serveKeptPage(layout, () => this.views());
-    for (const cluster of clusters)
-      if (applied.changed.includes(cluster) || !(await this.#isThere(client, cluster)))
-        await this.#apply(client, cluster);
+    for (const cluster of clusters) {
+      const stored = await this.#stored(client, cluster);
+      if (stored !== null && !applied.changed.includes(cluster)) continue;
+      await this.#apply(client, withLocalBackups(cluster, stored, env));
+      await keepAppliedSpec(layout, cluster);
+    }
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);
     await this.#run(client, { api, issueToken, addresses, tools, programs });
     this.#phase = 'running';
@@ -216,13 +220,13 @@ class RunningBox implements Box {
   }
 
   /** It may have been deleted while nobody looked. */
-  async #isThere(client: KubeClient, { metadata }: MysqlCluster): Promise<boolean> {
+  async #stored(client: KubeClient, { metadata }: MysqlCluster): Promise<MysqlCluster | null> {
     const { signal } = this.#options;
     try {
-      await client.get(MYSQL_CLUSTERS, { namespace: 'default', ...metadata }, { signal });
-      return true;
+      const name = { namespace: 'default', ...metadata };
+      return (await client.get(MYSQL_CLUSTERS, name, { signal })) as unknown as MysqlCluster;
     } catch (error) {
-      if (isNotFound(error)) return false;
+      if (isNotFound(error)) return null;
       throw error;
     }
   }
@@ -245,7 +249,6 @@ class RunningBox implements Box {
         cause: error,
       });
     }
-    await keepAppliedSpec(this.layout, cluster);
   }
 
   #changed(): void {

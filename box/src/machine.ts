@@ -1,6 +1,7 @@
 /** This machine as a node: where pods' files are, and what pods need to run here. */
 import { join } from 'node:path';
 import { clusterOfMember, possibleMembers } from '@radondb/api';
+import { LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
 import type { KubeClient, KubeObject } from '@radondb/controller/runtime/index';
 import type { Logger } from 'pino';
 import { localName } from './cluster/cluster-folders.ts';
@@ -42,7 +43,9 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
         join(layout.node, 'pods', metadata.namespace ?? '', metadata.name, metadata.uid),
       claim: (namespace, claim) =>
         memberFolder(layout, namespace, /^data-(.+-\d+)$/.exec(claim)?.[1]) ??
-        join(layout.node, 'volumes', namespace, claim),
+        (claim === LOCAL_STORE_CLAIM
+          ? layout.backups
+          : join(layout.node, 'volumes', namespace, claim)),
       log: ({ metadata }, container) => {
         const { namespace = 'default', name } = metadata;
         const folder = memberFolder(layout, namespace, name) ?? join(layout.node, 'logs', name);

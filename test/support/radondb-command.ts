@@ -30,9 +30,9 @@ export class DemoCluster {
   readonly #env: NodeJS.ProcessEnv;
   readonly #guard: CleanUpGuard;
 
-  /** @param env beside that of this process */
+  /** @param env beside that of this process; RADONDB_LOCAL_BACKUPS: 'on' or 'manual' adds backups */
   constructor(env: NodeJS.ProcessEnv = {}) {
-    this.#env = { ...process.env, RADONDB_DATA: this.data, ...env };
+    this.#env = { ...process.env, RADONDB_DATA: this.data, RADONDB_LOCAL_BACKUPS: 'off', ...env };
     const down = [process.execPath, SOURCE, MAIN, 'down', '--delete'];
     this.#guard = new CleanUpGuard(this.folder, down, this.#env);
   }

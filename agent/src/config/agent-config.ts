@@ -1,5 +1,6 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
 import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
+import type { BackupConfig } from '@radondb/api/backup-config';
 
 /** A program and the arguments that always come first (a private root needs its own loader, see scripts). */
 export interface CommandSpec {
@@ -95,6 +96,8 @@ export interface AgentConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
+  /** Absent: the cluster has no `spec.backup`. The mounts are named by RADONDB_STORE_*_DIR. */
+  readonly backup?: BackupConfig;
   /** `spec.sites`. It changes while the agent runs, so read it each time. */
   readonly sites?: SiteSettings | undefined;
   /** Absent in a pod that was created before the cluster had `spec.sites`. */

@@ -18,8 +18,11 @@ export function asStarted(now: ClusterConfig, started: ClusterConfig | null): Cl
     ...splitConfig(now.mysql.config).dynamic,
   };
   const memory = readers === undefined ? {} : { memoryBytes: readers.memoryBytes };
+  // The store is mounted when the pod is created, so a later one cannot be used in this pod.
+  const { backup: _newest, ...rest } = now;
   return {
-    ...now,
+    ...rest,
+    ...(started.backup && { backup: started.backup }),
     ...{ durability, ports, restartRevision },
     mysql: { ...mysql, config },
     ...(now.readers === undefined ? {} : { readers: { ...now.readers, ...memory } }),

@@ -1,4 +1,5 @@
 import type { Affinity } from '../v1/affinity.ts';
+import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
@@ -67,6 +68,7 @@ export interface CompleteMysqlClusterSpec {
     readonly topologySpreadConstraints: readonly TopologySpread[];
     readonly priorityClassName?: string | undefined;
   };
+  readonly backup?: ClusterBackupSpec;
   readonly sites?: Sites;
   readonly paused: boolean;
   readonly deletionProtection: boolean;
@@ -152,6 +154,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     accounts: { namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces } },
     routing: { service: { ...routing.service, ...spec.routing?.service } },
     pod: { ...pod, ...spec.pod },
+    ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites }),
     paused: spec.paused ?? top.paused,
     deletionProtection: spec.deletionProtection ?? top.deletionProtection,

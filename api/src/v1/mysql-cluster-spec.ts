@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { accountsSchema } from './accounts.ts';
+import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
 import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
@@ -148,6 +149,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     ha: Type.Optional(haSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
+    backup: Type.Optional(clusterBackupSchema),
     sites: Type.Optional(sitesSchema),
     pod: Type.Optional(podSchema),
     paused: Type.Optional(

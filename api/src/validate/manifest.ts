@@ -1,4 +1,5 @@
 import { KINDS } from '../crd/kinds.ts';
+import { LOCAL_STORE } from '../local-store.ts';
 import { isRecord } from '../record.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '../v1/mysql-cluster.ts';
@@ -37,7 +38,7 @@ export function parseManifest(documents: readonly unknown[]): Manifest {
       problems.push(...foreign.map((item) => ({ ...item, ...place })));
       continue;
     }
-    const result = validateMysqlCluster(asWritten(value));
+    const result = validateMysqlCluster(withLocalStore(asWritten(value)));
     problems.push(...result.problems.map((item) => ({ ...item, ...place })));
     warnings.push(...result.warnings.map((item) => ({ ...item, ...place })));
     if (result.cluster === null) continue;
@@ -51,6 +52,14 @@ export function parseManifest(documents: readonly unknown[]): Manifest {
     seen.add(key);
   }
   return { clusters, problems, warnings };
+}
+
+/** Locally, `spec.backup` needs no store. */
+function withLocalStore(value: unknown): unknown {
+  if (!isRecord(value) || !isRecord(value['spec'])) return value;
+  const { spec } = value;
+  if (!isRecord(spec['backup'])) return value;
+  return { ...value, spec: { ...spec, backup: { store: LOCAL_STORE, ...spec['backup'] } } };
 }
 
 function* objectsOf(documents: readonly unknown[]): Iterable<[ManifestPlace, unknown]> {

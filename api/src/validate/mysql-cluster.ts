@@ -5,6 +5,7 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { checkAccountNamespaces } from './account-namespaces.ts';
 import { checkBufferPool, warnOfBufferPool } from './buffer-pool.ts';
+import { checkBackup } from './cluster-backup.ts';
 import { checkConfigOf } from './config.ts';
 import { warnOfEvenReplicas } from './even-replicas.ts';
 import { checkFailoverDelay } from './failover-delay.ts';
@@ -36,6 +37,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkPodKeys,
   checkTolerations,
   checkSpread,
+  checkBackup,
   checkSites,
 ];
 const WARNING_RULES: readonly WarningRule[] = [

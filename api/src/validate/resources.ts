@@ -6,13 +6,13 @@ import type { ProblemRule } from './rule.ts';
 const LEAST_MEMORY = '512Mi';
 
 export const checkResources: ProblemRule = ({ spec }) => [
-  ...checkPart('spec.mysql.resources', spec.mysql.resources),
+  ...checkAmounts('spec.mysql.resources', spec.mysql.resources),
   ...(spec.readers.resources === undefined
     ? []
-    : checkPart('spec.readers.resources', spec.readers.resources)),
+    : checkAmounts('spec.readers.resources', spec.readers.resources)),
 ];
 
-function checkPart(
+export function checkAmounts(
   path: string,
   { requests, limits }: CompleteMysqlCluster['spec']['mysql']['resources'],
 ): readonly FieldProblem[] {

@@ -19,6 +19,8 @@ export interface BoxLayout {
   /** Addresses of pods and Services. */
   readonly addressesFile: string;
   readonly clusters: string;
+  /** The backup store of local clusters. It stays when a MysqlCluster is deleted. */
+  readonly backups: string;
   readonly logs: string;
   /** What a detached box prints. */
   readonly boxLog: string;
@@ -72,6 +74,7 @@ export function boxLayout(dataFolder: string): BoxLayout {
     node: join(root, 'node'),
     addressesFile: join(root, 'addresses.json'),
     clusters: join(root, 'clusters'),
+    backups: join(root, 'backups'),
     logs: join(root, 'logs'),
     boxLog: join(root, 'logs/box.log'),
     controlPlaneLog: join(root, 'logs/control-plane.log'),

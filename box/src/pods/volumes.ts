@@ -1,7 +1,7 @@
 /** Makes the folders that stand for a pod's volumes, and keeps those of ConfigMaps and Secrets as their objects are. */
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubeClient, KubeObject } from '@radondb/controller/runtime/index';
+import { isNotFound, type KubeClient, type KubeObject } from '@radondb/controller/runtime/index';
 import { CONFIG_MAPS, SECRETS } from '@radondb/controller/runtime/resources';
 import { podSpecOf, type Volume } from './pod-spec.ts';
 
@@ -70,8 +70,13 @@ async function filesOf(
     return decoded(object['data'], 'utf8');
   }
   if (secret === undefined) return null;
-  const object = await client.get(SECRETS, { ...inNamespace, name: secret.secretName }, { signal });
-  return decoded(object['data'], 'base64');
+  try {
+    const name = { ...inNamespace, name: secret.secretName };
+    return decoded((await client.get(SECRETS, name, { signal }))['data'], 'base64');
+  } catch (error) {
+    if (secret.optional === true && isNotFound(error)) return new Map();
+    throw error;
+  }
 }
 
 function decoded(data: unknown, encoding: 'utf8' | 'base64'): ReadonlyMap<string, Buffer> {

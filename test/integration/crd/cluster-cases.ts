@@ -1,3 +1,4 @@
+import { BACKUP_STORE_CASES } from './backup-store-cases.ts';
 import type { RuleCase, Spec } from './case.ts';
 
 type ClusterCase = Omit<RuleCase, 'kind'>;
@@ -423,7 +424,9 @@ const CHANGES: readonly ClusterCase[] = [
   },
 ];
 
-export const CLUSTER_CASES: readonly RuleCase[] = [...NEW, ...CHANGES].map((it) => ({
-  ...it,
-  kind: 'MysqlCluster',
-}));
+export const CLUSTER_CASES: readonly RuleCase[] = [...NEW, ...CHANGES, ...BACKUP_STORE_CASES].map(
+  (it) => ({
+    ...it,
+    kind: 'MysqlCluster',
+  }),
+);

@@ -566,6 +566,296 @@ spec:
                           additionalProperties:
                             type: string
                             maxLength: 16384
+                backup:
+                  type: object
+                  required:
+                    - store
+                  description: Backups and point-in-time recovery. Adding this field, or changing store, serviceAccountAnnotations, archive or the recipients, causes a rolling restart.
+                  properties:
+                    store:
+                      type: object
+                      description: Where backups and archived binary logs are stored.
+                      x-kubernetes-validations:
+                        - rule: has(self.s3) != has(self.volume)
+                          message: must have exactly one of s3 and volume
+                          reason: FieldValueInvalid
+                      properties:
+                        s3:
+                          type: object
+                          required:
+                            - bucket
+                          description: A bucket of Amazon S3 or a compatible service.
+                          x-kubernetes-validations:
+                            - rule: "!has(self.kmsKeyId) || !has(self.serverSideEncryption) || self.serverSideEncryption == 'aws:kms'"
+                              message: "requires serverSideEncryption: aws:kms"
+                              reason: FieldValueForbidden
+                              fieldPath: .kmsKeyId
+                          properties:
+                            bucket:
+                              type: string
+                              maxLength: 63
+                              description: Name of an existing bucket.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$")
+                                  message: 'must be a bucket name, without s3:// or a path: 3 to 63 lower case letters, digits, "-", "_" and "."'
+                                  reason: FieldValueInvalid
+                            prefix:
+                              type: string
+                              maxLength: 256
+                              description: Prefix of all keys. Several clusters can share one.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                  message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                  reason: FieldValueInvalid
+                            endpoint:
+                              type: string
+                              maxLength: 256
+                              description: URL of an S3-compatible service. Omit it for Amazon S3.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$")
+                                  message: must be a URL without a path or credentials, such as https://minio.example.com:9000
+                                  reason: FieldValueInvalid
+                            region:
+                              type: string
+                              maxLength: 64
+                              description: Region of the bucket. Defaults to us-east-1.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9_-]*$")
+                                  message: must be a region such as eu-central-1
+                                  reason: FieldValueInvalid
+                            pathStyle:
+                              type: boolean
+                              description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
+                            credentialsSecret:
+                              type: string
+                              maxLength: 253
+                              description: Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. New values are used without a restart. Omit it to use workload identity.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                  message: must be lower case letters, digits, "-" and "."
+                                  reason: FieldValueInvalid
+                            caSecret:
+                              type: string
+                              maxLength: 253
+                              description: Secret whose ca.crt holds the CA certificates of the endpoint.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                  message: must be lower case letters, digits, "-" and "."
+                                  reason: FieldValueInvalid
+                            serverSideEncryption:
+                              enum:
+                                - AES256
+                                - aws:kms
+                              type: string
+                              description: Server-side encryption to request. Defaults to aws:kms when kmsKeyId is set, and otherwise to the setting of the bucket.
+                            kmsKeyId:
+                              type: string
+                              maxLength: 256
+                              description: KMS key for server-side encryption.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9:/_.-]*$")
+                                  message: must be the ID, alias or ARN of a KMS key
+                                  reason: FieldValueInvalid
+                        volume:
+                          type: object
+                          required:
+                            - claimName
+                          description: A shared volume, such as NFS.
+                          properties:
+                            claimName:
+                              type: string
+                              maxLength: 253
+                              description: An existing ReadWriteMany PersistentVolumeClaim that user 999 can write to. Members cannot start while it cannot be mounted.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                  message: must be lower case letters, digits, "-" and "."
+                                  reason: FieldValueInvalid
+                            path:
+                              type: string
+                              maxLength: 256
+                              description: Directory in the volume. Several clusters can share one.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$")
+                                  message: must be a relative path such as mysql/production, made of letters, digits, "_", "-", "=" and "."
+                                  reason: FieldValueInvalid
+                    serviceAccountAnnotations:
+                      type: object
+                      maxProperties: 64
+                      description: Annotations for the ServiceAccount of the members and backup Jobs, such as eks.amazonaws.com/role-arn for workload identity.
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                          reason: FieldValueInvalid
+                      additionalProperties:
+                        type: string
+                        maxLength: 16384
+                    archive:
+                      type: object
+                      description: The binary log archive.
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                          description: Whether binary logs are archived continuously. Point-in-time recovery requires it.
+                        interval:
+                          type: string
+                          maxLength: 32
+                          default: 500ms
+                          description: How often new transactions are uploaded. Losing all members loses about this much.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 500ms, 10s or 1m
+                              reason: FieldValueInvalid
+                            - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('100ms') && duration(self) <= duration('1m')"
+                              message: must be between 100ms and 1m
+                              reason: FieldValueInvalid
+                    encryption:
+                      type: object
+                      required:
+                        - recipients
+                      description: Encrypts backups and the archive before they are uploaded.
+                      properties:
+                        recipients:
+                          type: array
+                          minItems: 1
+                          maxItems: 8
+                          x-kubernetes-list-type: set
+                          description: age public keys. The private key of any one of them can decrypt.
+                          items:
+                            type: string
+                            maxLength: 128
+                            x-kubernetes-validations:
+                              - rule: self.matches("^age1[02-9ac-hj-np-z]{58}$")
+                                message: "must be an age public key: the line of age-keygen that has age1…"
+                                reason: FieldValueInvalid
+                        identitySecret:
+                          type: string
+                          maxLength: 253
+                          description: Secret whose key "identity" holds a private key. Verification requires it; taking backups does not.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                              message: must be lower case letters, digits, "-" and "."
+                              reason: FieldValueInvalid
+                    job:
+                      type: object
+                      description: Settings for the Jobs that take and verify backups.
+                      properties:
+                        resources:
+                          type: object
+                          description: CPU and memory of a backup Job, which runs a temporary MySQL server.
+                          x-kubernetes-validations:
+                            - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
+                              message: must be at most limits.cpu
+                              reason: FieldValueInvalid
+                              fieldPath: .requests.cpu
+                            - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
+                              message: must be at most limits.memory
+                              reason: FieldValueInvalid
+                              fieldPath: .requests.memory
+                          properties:
+                            requests:
+                              type: object
+                              description: Resources reserved for each member. Without a request or limit, 250m CPU and 512Mi memory are requested.
+                              x-kubernetes-validations:
+                                - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
+                                  message: "must be at least 512Mi: MySQL and its agent do not start with less"
+                                  reason: FieldValueInvalid
+                                  fieldPath: .memory
+                              properties:
+                                cpu:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 2 or 500m.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 2Gi. At least 512Mi.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                            limits:
+                              type: object
+                              description: Maximum resources of each member.
+                              x-kubernetes-validations:
+                                - rule: "!has(self.memory) || !isQuantity(string(self.memory)) || quantity(string(self.memory)).compareTo(quantity('512Mi')) >= 0"
+                                  message: "must be at least 512Mi: MySQL and its agent do not start with less"
+                                  reason: FieldValueInvalid
+                                  fieldPath: .memory
+                              properties:
+                                cpu:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 2 or 500m.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 2Gi. At least 512Mi.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                        storageClassName:
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                          description: StorageClass of the temporary volume, which has the size of spec.storage. Defaults to the class of spec.storage.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                              message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
+                              reason: FieldValueInvalid
+                        maxBandwidth:
+                          type: string
+                          maxLength: 32
+                          description: Maximum bytes per second that a backup reads from a member, such as 50Mi. Unlimited by default.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: must be an amount of bytes like 500Mi or 20Gi
+                              reason: FieldValueInvalid
+                            - rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Mi')) >= 0"
+                              message: must be at least 1Mi
+                              reason: FieldValueInvalid
+                    automatic:
+                      type: boolean
+                      default: true
+                      description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive."
+                    maxAge:
+                      type: string
+                      maxLength: 32
+                      default: 26h
+                      description: BackupRecent is False when the newest backup is older than this.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 2h, 26h or 170h
+                          reason: FieldValueInvalid
                 sites:
                   type: object
                   required:

@@ -1,5 +1,6 @@
 import { configMapName } from '@radondb/api';
 import type { HaSettings } from '@radondb/api/agent-protocol/configure';
+import { backupConfigOf } from '@radondb/api/backup-config';
 import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
@@ -44,6 +45,7 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     ports: MEMBER_PORTS,
     ...haSettings(model),
     durability: model.durability,
+    ...(model.backup && { backup: backupConfigOf(model.backup, model.namespace) }),
     ...(model.sites && { sites: siteSettings(model.sites) }),
     dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
     mysql: {

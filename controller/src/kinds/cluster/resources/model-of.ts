@@ -82,6 +82,7 @@ export function modelOf(options: {
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
     service: spec.routing.service,
+    ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',

@@ -1,6 +1,7 @@
 /** Everything that the objects of a cluster are made from: the complete spec, what was decided once and is kept, and the operator's own settings. */
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
+import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
 import type { Sites } from '@radondb/api/v1/sites';
 import type { ObjectToWrite, Resource } from '../../../runtime/kube-object.ts';
 
@@ -61,6 +62,7 @@ export interface ClusterModel {
     readonly annotations: Readonly<Record<string, string>>;
   };
   readonly sites?: Sites;
+  readonly backup?: ClusterBackupSpec;
   readonly pod: CompleteMysqlClusterSpec['pod'];
   /** Value of the annotation that asks for a restart of all members in turn; empty: none was asked for. */
   readonly restart: string;

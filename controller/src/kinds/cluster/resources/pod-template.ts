@@ -13,6 +13,7 @@ import { restartConfig } from './config-map.ts';
 import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
 import type { ClusterModel, ContainerResources } from './model.ts';
+import { storeAccess } from './store-access.ts';
 
 /** Says what was asked for when a pod was made: a pod of which something else is asked today is restarted in its turn. */
 export const REVISION_ANNOTATION = 'radondb.com/revision';
@@ -21,9 +22,17 @@ export const DATA_VOLUME = 'data';
 
 /** The user and group `mysql` of MySQL's images. */
 const MYSQL_ID = 999;
+export const POD_SECURITY = {
+  runAsNonRoot: true,
+  runAsUser: MYSQL_ID,
+  runAsGroup: MYSQL_ID,
+  fsGroup: MYSQL_ID,
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+};
 /** A primary hands over, then mysqld writes out what it holds in memory. Seconds. */
 const STOP_SECONDS = 120;
-const PAYLOAD = '/radondb';
+export const PAYLOAD = '/radondb';
 const CONFIG = '/etc/radondb/config';
 const MOUNTED = {
   RADONDB_DATA_DIR: '/var/lib/radondb',
@@ -34,10 +43,10 @@ const MOUNTED = {
   RADONDB_POD_DIR: '/tmp',
 } as const;
 /** The files belong to root and the pod's group: nobody else reads them. */
-const SECRET_MODE = 0o440;
+export const SECRET_MODE = 0o440;
 
 /** What every container of a namespace with the Pod Security Standard `restricted` must say. */
-const RESTRICTED = {
+export const RESTRICTED = {
   allowPrivilegeEscalation: false,
   capabilities: { drop: ['ALL'] },
   readOnlyRootFilesystem: true,
@@ -75,6 +84,8 @@ function templateOf(model: ClusterModel, part: Part) {
     annotations,
     config: restartConfig(model),
     secrets: model.secrets,
+    // Workload identity is injected only when a pod is created.
+    ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
     ...(model.sites && { link: model.sites.secretName }),
   });
   return {
@@ -99,15 +110,8 @@ function podSpec(model: ClusterModel, { resources, selector }: Part) {
     // Variables of every Service of the namespace would be in the environment, and one named after us misread.
     enableServiceLinks: false,
     terminationGracePeriodSeconds: STOP_SECONDS,
-    securityContext: {
-      runAsNonRoot: true,
-      runAsUser: MYSQL_ID,
-      runAsGroup: MYSQL_ID,
-      fsGroup: MYSQL_ID,
-      fsGroupChangePolicy: 'OnRootMismatch',
-      seccompProfile: { type: 'RuntimeDefault' },
-    },
-    initContainers: [installer(model)],
+    securityContext: POD_SECURITY,
+    initContainers: [installer(model.operator.agentImage)],
     containers: [mysql(model, resources)],
     volumes: volumes(model),
     ...(pod.topologySpreadConstraints.length === 0
@@ -120,10 +124,10 @@ function podSpec(model: ClusterModel, { resources, selector }: Part) {
   };
 }
 
-function installer(model: ClusterModel) {
+export function installer(agentImage: string) {
   return {
     name: 'install-agent',
-    image: model.operator.agentImage,
+    image: agentImage,
     command: ['/radondb/node', '/radondb/install.mjs', PAYLOAD_TARGET],
     resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } },
     securityContext: RESTRICTED,
@@ -143,6 +147,7 @@ const MALLOC = [
 
 function mysql(model: ClusterModel, resources: ContainerResources) {
   const link = linkPodParts(model);
+  const store = storeAccess(model.backup?.store);
   return {
     name: MYSQL_CONTAINER,
     image: model.mysql.image,
@@ -165,6 +170,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       { name: 'RADONDB_MYSQLD', value: '/usr/sbin/mysqld' },
       ...MALLOC,
       ...link.env,
+      ...store.env,
     ],
     ports: Object.entries({ ...MEMBER_PORTS, ...link.ports })
       .filter(([name]) => name !== 'admin')
@@ -181,6 +187,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       { name: 'internal', mountPath: MOUNTED.RADONDB_INTERNAL_DIR, readOnly: true },
       { name: 'credentials', mountPath: MOUNTED.RADONDB_CREDENTIALS_DIR, readOnly: true },
       ...link.volumeMounts,
+      ...store.volumeMounts,
     ],
   };
 }
@@ -191,7 +198,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
  */
 const REQUESTS = { cpu: '250m', memory: '512Mi' } as const;
 
-function withRequests({ requests, limits }: ClusterModel['resources']) {
+export function withRequests({ requests, limits }: ClusterModel['resources']) {
   const { cpu, memory } = REQUESTS;
   const asked = {
     ...(limits.cpu === undefined ? { cpu } : {}),
@@ -245,6 +252,7 @@ function volumes(model: ClusterModel) {
     secret('internal', internalSecretName(model.name)),
     secret('credentials', credentialsSecretName(model.name)),
     ...linkPodParts(model).volumes,
+    ...storeAccess(model.backup?.store).volumes,
   ];
 }
 

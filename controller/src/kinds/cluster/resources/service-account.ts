@@ -9,6 +9,7 @@ export function serviceAccount(model: ClusterModel): DesiredObject {
     resource: SERVICE_ACCOUNTS,
     model,
     name: statefulSetName(model.name),
+    annotations: model.backup?.serviceAccountAnnotations ?? {},
     fields: { automountServiceAccountToken: false },
   });
 }

@@ -1,0 +1,136 @@
+import { type Static, Type } from 'typebox';
+import { backupStoreSchema, referenceSchema } from './backup-store.ts';
+import { storageSizeOptions } from './quantity.ts';
+import { resourcesSchema } from './resources.ts';
+import { storageSchema } from './storage.ts';
+import { closed, listSet, rules } from './structural.ts';
+import { textMap } from './text-map.ts';
+import { DURATION_PATTERN } from './values.ts';
+
+export const DEFAULT_ARCHIVE_INTERVAL = '500ms';
+/** A daily backup, with two hours to finish. */
+export const DEFAULT_BACKUP_MAX_AGE = '26h';
+/** Key of the Secret that holds an age private key. */
+export const IDENTITY_SECRET_KEY = 'identity';
+
+const archiveSchema = Type.Object(
+  {
+    enabled: Type.Optional(
+      Type.Boolean({
+        default: true,
+        description:
+          'Whether binary logs are archived continuously. Point-in-time recovery requires it.',
+      }),
+    ),
+    interval: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        default: DEFAULT_ARCHIVE_INTERVAL,
+        description:
+          'How often new transactions are uploaded. Losing all members loses about this much.',
+        'x-radondb-message': 'must be a duration like 500ms, 10s or 1m',
+        ...rules({
+          rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('100ms') && duration(self) <= duration('1m')`,
+          message: 'must be between 100ms and 1m',
+          reason: 'FieldValueInvalid',
+        }),
+      }),
+    ),
+  },
+  { ...closed, description: 'The binary log archive.' },
+);
+
+const jobSchema = Type.Object(
+  {
+    resources: Type.Optional(
+      Type.Object(resourcesSchema.properties, {
+        ...resourcesSchema,
+        description: 'CPU and memory of a backup Job, which runs a temporary MySQL server.',
+      }),
+    ),
+    storageClassName: Type.Optional(
+      Type.String({
+        ...storageSchema.properties.storageClassName,
+        description:
+          'StorageClass of the temporary volume, which has the size of spec.storage. Defaults to the class of spec.storage.',
+      }),
+    ),
+    maxBandwidth: Type.Optional(
+      Type.String({
+        ...storageSizeOptions,
+        description:
+          'Maximum bytes per second that a backup reads from a member, such as 50Mi. Unlimited by default.',
+        ...rules({
+          rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Mi')) >= 0",
+          message: 'must be at least 1Mi',
+          reason: 'FieldValueInvalid',
+        }),
+      }),
+    ),
+  },
+  { ...closed, description: 'Settings for the Jobs that take and verify backups.' },
+);
+
+const encryptionSchema = Type.Object(
+  {
+    recipients: Type.Array(
+      Type.String({
+        maxLength: 128,
+        pattern: '^age1[02-9ac-hj-np-z]{58}$',
+        'x-radondb-message': 'must be an age public key: the line of age-keygen that has age1…',
+      }),
+      {
+        minItems: 1,
+        maxItems: 8,
+        ...listSet,
+        description: 'age public keys. The private key of any one of them can decrypt.',
+      },
+    ),
+    identitySecret: Type.Optional(
+      referenceSchema(
+        'Secret whose key "identity" holds a private key. Verification requires it; taking backups does not.',
+      ),
+    ),
+  },
+  { ...closed, description: 'Encrypts backups and the archive before they are uploaded.' },
+);
+
+/** `MysqlCluster.spec.backup`. */
+export const clusterBackupSchema = Type.Object(
+  {
+    store: backupStoreSchema,
+    serviceAccountAnnotations: Type.Optional(
+      textMap(
+        'annotations',
+        'Annotations for the ServiceAccount of the members and backup Jobs, such as eks.amazonaws.com/role-arn for workload identity.',
+      ),
+    ),
+    archive: Type.Optional(archiveSchema),
+    encryption: Type.Optional(encryptionSchema),
+    job: Type.Optional(jobSchema),
+    automatic: Type.Optional(
+      Type.Boolean({
+        default: true,
+        description:
+          'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive.',
+      }),
+    ),
+    maxAge: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        default: DEFAULT_BACKUP_MAX_AGE,
+        description: 'BackupRecent is False when the newest backup is older than this.',
+        'x-radondb-message': 'must be a duration like 2h, 26h or 170h',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Backups and point-in-time recovery. Adding this field, or changing store, serviceAccountAnnotations, archive or the recipients, causes a rolling restart.',
+  },
+);
+
+export type ClusterBackupSpec = Static<typeof clusterBackupSchema>;

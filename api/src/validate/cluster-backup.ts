@@ -1,0 +1,26 @@
+import { parseDurationMs } from '../duration.ts';
+import { parseQuantity } from '../quantity.ts';
+import type { FieldProblem } from '../schema/field-problem.ts';
+import { DEFAULT_ARCHIVE_INTERVAL } from '../v1/cluster-backup.ts';
+import { checkStore } from './backup-store.ts';
+import { checkAmounts } from './resources.ts';
+import type { ProblemRule } from './rule.ts';
+
+export const checkBackup: ProblemRule = ({ spec: { backup } }) => {
+  if (backup === undefined) return [];
+  const { store, archive, job } = backup;
+  const intervalMs = parseDurationMs(archive?.interval ?? DEFAULT_ARCHIVE_INTERVAL);
+  const isTooSlow = parseQuantity(job?.maxBandwidth ?? '1Mi') < parseQuantity('1Mi');
+  return [
+    ...checkStore(store, 'spec.backup.store'),
+    ...checkAmounts('spec.backup.job.resources', { requests: {}, limits: {}, ...job?.resources }),
+    ...(intervalMs < 100 || intervalMs > 60_000
+      ? [invalid('archive.interval', 'must be between 100ms and 1m')]
+      : []),
+    ...(isTooSlow ? [invalid('job.maxBandwidth', 'must be at least 1Mi')] : []),
+  ];
+};
+
+function invalid(field: string, message: string): FieldProblem {
+  return { field: `spec.backup.${field}`, reason: 'FieldValueInvalid', message };
+}

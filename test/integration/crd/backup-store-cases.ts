@@ -1,0 +1,52 @@
+import type { RuleCase, Spec } from './case.ts';
+
+const VOLUME = { volume: { claimName: 'backups' } };
+const KEY = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';
+
+/** Differs from a good `spec.backup` in one value. */
+function oneValue(path: string, good: unknown, bad: unknown, message: string): RuleCase {
+  const specWith = (value: unknown): Spec => {
+    const backup = {
+      store: path.startsWith('store.s3') ? { s3: { bucket: 'backups' } } : structuredClone(VOLUME),
+      encryption: { recipients: [KEY] },
+    };
+    const names = path.split('.');
+    let parent = backup;
+    for (const name of names.slice(0, -1)) parent = parent[name] ??= {};
+    parent[names.at(-1)] = value;
+    return { backup };
+  };
+  return {
+    kind: 'MysqlCluster',
+    name: `backup.${path}: ${JSON.stringify(bad)}`,
+    good: specWith(good),
+    bad: specWith(bad),
+    refused: [{ field: `spec.backup.${path}`, message }],
+  };
+}
+
+export const BACKUP_STORE_CASES: readonly RuleCase[] = [
+  oneValue('store', VOLUME, {}, 'exactly one of s3 and volume'),
+  oneValue('store', VOLUME, { ...VOLUME, s3: { bucket: 'abc' } }, 'exactly one of s3 and volume'),
+  oneValue('store.s3.bucket', 'my.backups', 's3://backups', 'must be a bucket name'),
+  oneValue('store.s3.prefix', 'mysql/prod/', 'mysql/../other', 'must be a relative path'),
+  oneValue('store.s3.endpoint', 'http://[::1]:9000/', 'minio:9000', 'must be a URL'),
+  oneValue('store.s3.endpoint', 'https://s3.test', 'https://me:secret@s3.test', 'must be a URL'),
+  oneValue('store.s3.region', 'auto', 'eu central', 'must be a region'),
+  oneValue('store.s3.credentialsSecret', 's3', 'other/s3', 'must be lower case letters'),
+  oneValue('store.s3.kmsKeyId', 'alias/backups', 'my key', 'must be the ID, alias or ARN'),
+  oneValue(
+    'store.s3',
+    { bucket: 'abc', kmsKeyId: 'k', serverSideEncryption: 'aws:kms' },
+    { bucket: 'abc', kmsKeyId: 'k', serverSideEncryption: 'AES256' },
+    'requires serverSideEncryption',
+  ),
+  oneValue('store.volume.path', 'mysql', '/etc', 'must be a relative path'),
+  oneValue('archive.interval', '100ms', '50ms', 'must be between 100ms and 1m'),
+  oneValue('archive.interval', '1m', '61s', 'must be between 100ms and 1m'),
+  oneValue('archive.interval', '1s', 'often', 'must be a duration'),
+  oneValue('encryption.recipients', [KEY], ['ssh-ed25519 AAAA'], 'must be an age public key'),
+  oneValue('job.maxBandwidth', '50Mi', '50', 'must be at least 1Mi'),
+  oneValue('job.resources.limits.memory', '1Gi', '100Mi', 'must be at least 512Mi'),
+  oneValue('maxAge', '170h', '7d', 'must be a duration'),
+];
