@@ -14,6 +14,7 @@ import {
 } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
+import { type SiteReport, siteReportSchema } from './sites.ts';
 
 /**
  * What a member is doing. `closed`: mysqld runs, clients are shut out, waiting for the cluster log;
@@ -184,6 +185,8 @@ export interface MemberReport {
   readonly throttleDelayMs?: number;
   /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
   readonly siteSettings?: SiteSettings | null;
+  /** Absent until the cluster log records that this cluster is one of two sites. */
+  readonly site?: SiteReport;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   readonly rssBytes: number;
@@ -312,6 +315,7 @@ const memberReportSchema = Type.Object({
   backlog: Type.Optional(backlogSchema),
   throttleDelayMs: Type.Optional(amount),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
+  site: Type.Optional(siteReportSchema),
   capabilities: Type.Optional(Type.Array(text)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,

@@ -1,0 +1,80 @@
+/** The two ports between a member (`member/`) and its link to the other site (`links/`). */
+import type {
+  SiteAnswer,
+  SiteRequest,
+  SiteStatus,
+  SiteToken,
+  SiteWriter,
+} from '@radondb/api/agent-protocol/sites';
+import type { ReplicaAccount, ReplicationSource } from './ports.ts';
+
+/** Identifies a primaryship of the active site. */
+export type WriterId = Pick<SiteWriter, 'clusterId' | 'term' | 'epoch'>;
+
+/** What a member needs from the link. The link makes no decision about roles or terms. */
+export interface SiteLink {
+  /**
+   * Sends a control request to any member of the other site. After a failure, the next call uses a
+   * new connection, so that it can reach another member. Calls may overlap.
+   * @throws when the other site does not answer in time, or cannot be authenticated
+   */
+  ask(
+    request: SiteRequest,
+    options: { readonly timeoutMs: number; readonly signal: AbortSignal },
+  ): Promise<SiteAnswer>;
+  /**
+   * Returns the local address at which mysqld replicates or clones from `writer` and from nobody
+   * else (D3), with the link account. It does not wait for the other site. `caFile` is empty, which
+   * means TLS without a check of the certificate: the tunnel has authenticated the peer.
+   * @throws while the link Secret is missing
+   */
+  openTunnel(writer: WriterId): Promise<ReplicationSource>;
+  /** Closes the tunnel's connections and refuses new ones, so that a receiver stops at once. */
+  closeTunnel(): void;
+  /** The link account's password, the same on both sites; null while the Secret is missing. */
+  password(): string | null;
+  /** Signs a token for `status.sites.token`; null while the Secret is missing. */
+  sealToken(token: SiteToken): string | null;
+  /** Null if the text is malformed or its signature is wrong. */
+  openToken(text: string): SiteToken | null;
+  /**
+   * Applies archived binlogs that belong to the history of `writer`, and no others (D3). The lead
+   * calls it with its receiver stopped. It leaves no replication channel behind when it settles.
+   * @returns whether it applied anything
+   */
+  applyArchive?(writer: SiteWriter, signal: AbortSignal): Promise<boolean>;
+}
+
+/** Where a tunnel from the other site ends. */
+export type TunnelEnd =
+  | { readonly kind: 'refuse'; readonly why: string }
+  | { readonly kind: 'forward'; readonly member: string }
+  | {
+      readonly kind: 'gate';
+      /** Aborts when the epoch or the term ends. */
+      readonly signal: AbortSignal;
+      /** Acknowledgements that commits wait for now. At zero, semi-sync is off on purpose. */
+      waitsFor(): number;
+      /** `Rpl_semi_sync_source_no_tx` may not exceed this while commits wait (fact 7). */
+      unacknowledgedBefore(): number;
+    };
+
+/** What the link needs from its member. */
+export interface SiteHost {
+  /** Answers a control request. @throws when this member has no raft majority */
+  answer(request: SiteRequest, signal: AbortSignal): Promise<SiteAnswer>;
+  /** On the primary itself, this also creates the link account. */
+  tunnelEnd(writer: WriterId): Promise<TunnelEnd>;
+  /** The last status of the other site. Every member asks for it twice a second. */
+  peer(): HeardSite | null;
+}
+
+export interface HeardSite {
+  readonly status: SiteStatus;
+  readonly ageMs: number;
+}
+
+/** The user that the other site replicates and clones with. */
+export function linkUser(replication: Pick<ReplicaAccount, 'user'>): string {
+  return `${replication.user}_link`;
+}
