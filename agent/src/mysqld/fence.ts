@@ -248,6 +248,9 @@ export function bypassQuery(ownUsers: readonly string[]): string {
       WHERE u.account_locked = 'N' AND u.USER NOT IN (${ownUsers.map(quote).join(', ')}) ORDER BY account`;
 }
 
+/** `innodb_trx.trx_started` is in the time zone of the operating system, not of the session. */
+export const INNODB_NOW = "CONVERT_TZ(UTC_TIMESTAMP(6), '+00:00', 'SYSTEM')";
+
 /**
  * Transactions and DDL that run for longer than that, and clones. A transaction that waits for
  * another client's table lock or global read lock is left out: it could wait indefinitely.
@@ -257,9 +260,9 @@ export function longTransactionsQuery(
   ownUsers: readonly string[],
 ): string {
   const age = Number(olderThanSeconds);
-  return `SELECT t.trx_mysql_thread_id AS id, TIMESTAMPDIFF(MICROSECOND, t.trx_started, NOW(6)) / 1000000 AS age, 'transaction' AS what
+  return `SELECT t.trx_mysql_thread_id AS id, TIMESTAMPDIFF(MICROSECOND, t.trx_started, ${INNODB_NOW}) / 1000000 AS age, 'transaction' AS what
       FROM information_schema.innodb_trx t JOIN performance_schema.processlist p ON p.ID = t.trx_mysql_thread_id
-      WHERE ${isClient(ownUsers)} AND TIMESTAMPDIFF(MICROSECOND, t.trx_started, NOW(6)) / 1000000 > ${age}
+      WHERE ${isClient(ownUsers)} AND TIMESTAMPDIFF(MICROSECOND, t.trx_started, ${INNODB_NOW}) / 1000000 > ${age}
         AND COALESCE(p.STATE, '') NOT REGEXP '^Waiting for (global read lock|commit lock|table metadata lock|table flush)$'
     UNION ALL SELECT p.ID, p.TIME, 'DDL' FROM performance_schema.processlist p
       WHERE ${isClient(ownUsers)} AND p.TIME > ${age} AND p.INFO REGEXP '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|RENAME|TRUNCATE|ANALYZE|REPAIR)[[:space:]]'
