@@ -991,6 +991,123 @@ spec:
                           additionalProperties:
                             type: string
                             maxLength: 16384
+                monitoring:
+                  type: object
+                  description: Monitoring beyond the metrics that every member serves.
+                  properties:
+                    exporter:
+                      type: object
+                      description: Runs mysqld_exporter as a sidecar on port 9105, with a managed account. A change causes a rolling restart.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: "Whether each member has the sidecar. Default: false."
+                        image:
+                          type: string
+                          minLength: 1
+                          maxLength: 512
+                          description: "Image whose entry point is mysqld_exporter. Default: prom/mysqld-exporter:v0.18.0."
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$")
+                              message: must be the name of an image, such as prom/mysqld-exporter:v0.18.0
+                              reason: FieldValueInvalid
+                        collectors:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: "Collectors to enable. Default: info_schema.innodb_metrics, info_schema.processlist, perf_schema.eventsstatementssum."
+                          items:
+                            enum:
+                              - auto_increment.columns
+                              - engine_innodb_status
+                              - info_schema.innodb_metrics
+                              - info_schema.innodb_tablespaces
+                              - info_schema.processlist
+                              - info_schema.tables
+                              - perf_schema.eventsstatements
+                              - perf_schema.eventsstatementssum
+                              - perf_schema.eventswaits
+                              - perf_schema.file_events
+                              - perf_schema.file_instances
+                              - perf_schema.indexiowaits
+                              - perf_schema.memory_events
+                              - perf_schema.replication_applier_status_by_worker
+                              - perf_schema.tableiowaits
+                              - perf_schema.tablelocks
+                            type: string
+                        resources:
+                          type: object
+                          description: "CPU and memory of the sidecar. Default: requests of 10m and 32Mi."
+                          x-kubernetes-validations:
+                            - rule: "!has(self.requests) || !has(self.requests.cpu) || !has(self.limits) || !has(self.limits.cpu) || !isQuantity(string(self.requests.cpu)) || !isQuantity(string(self.limits.cpu)) || quantity(string(self.requests.cpu)).compareTo(quantity(string(self.limits.cpu))) <= 0"
+                              message: must be at most limits.cpu
+                              reason: FieldValueInvalid
+                              fieldPath: .requests.cpu
+                            - rule: "!has(self.requests) || !has(self.requests.memory) || !has(self.limits) || !has(self.limits.memory) || !isQuantity(string(self.requests.memory)) || !isQuantity(string(self.limits.memory)) || quantity(string(self.requests.memory)).compareTo(quantity(string(self.limits.memory))) <= 0"
+                              message: must be at most limits.memory
+                              reason: FieldValueInvalid
+                              fieldPath: .requests.memory
+                          properties:
+                            requests:
+                              type: object
+                              description: Resources reserved for the sidecar.
+                              properties:
+                                cpu:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 100m.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 128Mi.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                            limits:
+                              type: object
+                              description: Maximum resources of the sidecar.
+                              properties:
+                                cpu:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 100m.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 128Mi.
+                                  x-kubernetes-validations:
+                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                      message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                      reason: FieldValueInvalid
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
                 pod:
                   type: object
                   description: Settings for the member pods.

@@ -314,6 +314,12 @@ export interface MysqldSql {
     readonly password: string;
     readonly database: string | null;
   }): Promise<void>;
+  /** One read-only statement. When the signal aborts, its connection is closed. */
+  rows(
+    what: string,
+    sql: string,
+    options: { readonly signal: AbortSignal },
+  ): Promise<readonly Readonly<Record<string, unknown>>[]>;
   /**
    * A conversation of its own whose writes go to the binlog and wait for acknowledgements. Its sql_mode is set, so that
    * quoted values mean what they say whatever the server's is. Aborted or at the deadline the connection is closed; what was asked may still happen.

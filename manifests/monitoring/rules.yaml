@@ -105,3 +105,49 @@ spec:
             summary: "{{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} left"
             description: A full disk stops writes. Increase spec.storage.size if the StorageClass allows expansion.
             runbook: docs/runbook/availability.md#radondbvolumefillsup
+    - name: radondb-server
+      rules:
+        - alert: RadonDBConnectionsNearLimit
+          expr: mysql_global_status_threads_connected{job=~".*/radondb-members"} / mysql_global_variables_max_connections > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.pod }} uses {{ $value | humanizePercentage }} of max_connections"
+            description: At the limit, new clients get error 1040. Run kubectl radondb top to see the sessions, then shrink the connection pools or raise max_connections.
+            runbook: docs/runbook/server.md#radondbconnectionsnearlimit
+        - alert: RadonDBDiskFullSoon
+          expr: predict_linear(radondb_volume_available_bytes[6h], 24 * 3600) < 0 and radondb_volume_available_bytes / radondb_volume_capacity_bytes < 0.4
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: The volume of {{ $labels.namespace }}/{{ $labels.pod }} will be full within 24 hours
+            description: The forecast uses the growth of the last 6 hours. A full disk stops writes. Increase spec.storage.size, and check the size of the binlogs.
+            runbook: docs/runbook/server.md#radondbdiskfullsoon
+        - alert: RadonDBLongTransaction
+          expr: radondb_mysqld_oldest_transaction_seconds > 30 * 60
+          labels:
+            severity: warning
+          annotations:
+            summary: A transaction on {{ $labels.namespace }}/{{ $labels.pod }} has been open for {{ $value | humanizeDuration }}
+            description: It can hold locks, keeps undo logs from being purged, and can block a switchover. Run kubectl radondb top to find its session.
+            runbook: docs/runbook/server.md#radondblongtransaction
+        - alert: RadonDBCertificateExpires
+          expr: min by (namespace, cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: A member certificate of {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}
+            description: The operator renews certificates four months early, with a rolling restart. Run kubectl radondb status to see why that has not happened.
+            runbook: docs/runbook/server.md#radondbcertificateexpires
+        - alert: RadonDBWebhookCertificateExpires
+          expr: min by (namespace) (radondb_webhook_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+          for: 10m
+          labels:
+            severity: warning
+          annotations:
+            summary: The certificate of the webhook in {{ $labels.namespace }} expires in {{ $value | humanizeDuration }}
+            description: After it expires, clusters cannot be created or changed. Run kubectl radondb doctor and check the log of the controller.
+            runbook: docs/runbook/server.md#radondbwebhookcertificateexpires

@@ -117,6 +117,8 @@ export interface LinkConfig {
 export interface AgentCredentials {
   readonly agent: { readonly user: string; readonly password: string };
   readonly replication: { readonly user: string; readonly password: string };
+  /** Only in a pod with the mysqld_exporter sidecar. */
+  readonly exporter?: { readonly user: string; readonly password: string };
   readonly application: {
     readonly user: string;
     readonly password: string;

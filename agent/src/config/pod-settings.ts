@@ -2,6 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, parseClusterConfig } from '@radondb/api/cluster-config';
+import { exporterAccount } from '../metrics/exporter-account.ts';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { type PodPlace, podAgentConfig, podMyCnf } from './pod-config.ts';
 import { asStarted, readStarted } from './started-with.ts';
@@ -53,7 +54,7 @@ export async function readPodSettings(
   try {
     return {
       config: podAgentConfig(cluster, place),
-      credentials: await readCredentials(place),
+      credentials: await readCredentials(place, env),
       myCnf: podMyCnf(cluster, place),
       ...{ cluster, place },
       identity: podIdentity(env),
@@ -125,7 +126,7 @@ async function readClusterConfig(path: string): Promise<ClusterConfig> {
   }
 }
 
-async function readCredentials(place: PodPlace): Promise<AgentCredentials> {
+async function readCredentials(place: PodPlace, env: NodeJS.ProcessEnv): Promise<AgentCredentials> {
   const file = (folder: string, name: string): Promise<string> => readText(join(folder, name));
   const [agent, replication, user, password, database] = await Promise.all([
     file(place.internalFolder, 'agent'),
@@ -137,6 +138,7 @@ async function readCredentials(place: PodPlace): Promise<AgentCredentials> {
   return {
     agent: { user: ACCOUNTS.agent, password: agent },
     replication: { user: ACCOUNTS.replication, password: replication },
+    ...(env['RADONDB_EXPORTER'] === 'true' && { exporter: exporterAccount(agent) }),
     application: { user, password, database: database === '' ? null : database },
   };
 }

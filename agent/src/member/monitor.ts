@@ -4,6 +4,7 @@ import type { Settings } from '../config/settings.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
 import type { AgentMetrics } from '../metrics/agent-metrics.ts';
 import { monitorEventLoop } from '../metrics/event-loop.ts';
+import { ServerMetrics } from '../metrics/server-metrics.ts';
 import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
@@ -29,11 +30,15 @@ export class Monitor implements MetricsAppDeps {
   readonly #parts: MonitorParts;
   readonly #loop = monitorEventLoop();
   readonly #startedAtMs: number;
+  readonly #serverMetrics: ServerMetrics;
   #leaderChanges = 0;
 
   constructor(parts: MonitorParts) {
     this.#parts = parts;
     this.#startedAtMs = parts.context.clock.unixMs();
+    const { config, log, server, memory } = parts.context;
+    const sql = () => (server.state === 'up' && !memory.hung ? server.sql : null);
+    this.#serverMetrics = new ServerMetrics({ config, log, sql });
     parts.raft.watch(({ type }) => {
       if (type === 'leadership') this.#leaderChanges += 1;
     });
@@ -90,7 +95,7 @@ export class Monitor implements MetricsAppDeps {
         proxies: { primary: proxies.primary.counters(), replicas: proxies.replicas.counters() },
       }),
     });
-    return await metrics.text();
+    return (await metrics.text()) + (await this.#serverMetrics.text());
   }
 
   close(): void {

@@ -1,3 +1,28 @@
+/** What `ServerMetrics` reads from mysqld and its volume, beside MySQL's own variables. */
+export const SERVER_METRICS = Object.freeze({
+  mysqlUp: ['mysql_up', '1 if mysqld answered this scrape within 3 s.'],
+  binlogFiles: ['mysql_binlog_files', 'Number of binlog files.'],
+  binlogBytes: ['mysql_binlog_size_bytes', 'Total size of the binlog files.'],
+  oldestTransaction: [
+    'radondb_mysqld_oldest_transaction_seconds',
+    'Age of the oldest open InnoDB transaction; 0 if there is none.',
+  ],
+  historyLength: [
+    'radondb_mysqld_history_list_length',
+    'Committed transactions whose undo logs InnoDB has not purged yet.',
+  ],
+  deadlocks: ['radondb_mysqld_deadlocks_total', 'InnoDB deadlocks since mysqld started.'],
+  volumeCapacity: ['radondb_volume_capacity_bytes', 'Size of the file system that holds the data.'],
+  volumeAvailable: [
+    'radondb_volume_available_bytes',
+    'Free space of the file system that holds the data.',
+  ],
+  certificateExpiry: [
+    'radondb_certificate_expiry_timestamp_seconds',
+    'Expiry time of the certificate that this member started with.',
+  ],
+} satisfies Record<string, readonly [name: string, help: string]>);
+
 /** Every metric of the agent: its name, and what it says. Units are Prometheus' base units. */
 export const METRICS = Object.freeze({
   epoch: ['radondb_epoch', 'Current epoch in the cluster log of this member.'],
@@ -94,6 +119,7 @@ export const METRICS = Object.freeze({
     "Quantiles of the delay of the agent's event loop.",
   ],
   rss: ['radondb_agent_resident_memory_bytes', "The agent's resident memory."],
+  ...SERVER_METRICS,
 } satisfies Record<string, readonly [name: string, help: string]>);
 
 export type MetricKey = keyof typeof METRICS;

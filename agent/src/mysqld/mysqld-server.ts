@@ -11,6 +11,7 @@ import {
 import { readLogIndex } from '../binlog/index.ts';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { withExporterAccount } from '../metrics/exporter-account.ts';
 import type {
   DiskContent,
   Logger,
@@ -194,6 +195,12 @@ class MysqldServerAdapter implements MysqldServer {
         throw new RewindFailedError(rewound.why ?? 'an earlier rewind failed');
       const { configFile } = this.#config.mysqld;
       const timeZones = await prepareTimeZones(this.#layout, configFile, this.#log);
+      const closed = startArgs(this.#config, this.#layout.data, 'closed', timeZones.args);
+      const args = await withExporterAccount(
+        closed,
+        this.#credentials.exporter,
+        this.#layout.temporary,
+      );
       const relayed = await this.#newestRelayed();
       const logFrom = await logSize(this.#layout.log);
       const binlog = (await readLogIndex(this.#layout.data, BINLOG_INDEX)).at(-1) ?? null;
@@ -206,7 +213,7 @@ class MysqldServerAdapter implements MysqldServer {
       try {
         const child = await runServer({
           config: this.#config,
-          args: startArgs(this.#config, this.#layout.data, 'closed', timeZones.args),
+          args,
           logFile: this.#layout.log,
           deadlineMs: START_MS,
           signal,

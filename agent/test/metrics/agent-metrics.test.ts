@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { FailoverRecord, MysqlReport } from '@radondb/api';
 import { createAgentMetrics } from '../../src/metrics/agent-metrics.ts';
 import { monitorEventLoop } from '../../src/metrics/event-loop.ts';
-import { METRICS } from '../../src/metrics/names.ts';
+import { METRICS, SERVER_METRICS } from '../../src/metrics/names.ts';
 import { aReport } from '../http/a-member.ts';
 
 const mysql: MysqlReport = {
@@ -102,6 +102,7 @@ test('every name that is documented is exported, and no other', async () => {
   assert.deepEqual(
     [...exported].sort(),
     Object.values(METRICS)
+      .filter((metric) => !Object.values(SERVER_METRICS).includes(metric))
       .map(([name]) => name)
       .sort(),
   );

@@ -2,6 +2,7 @@ import { type Static, Type } from 'typebox';
 import { accountsSchema } from './accounts.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
+import { monitoringSchema } from './monitoring.ts';
 import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
 import { resourcesSchema } from './resources.ts';
@@ -151,6 +152,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     routing: Type.Optional(routingSchema),
     backup: Type.Optional(clusterBackupSchema),
     sites: Type.Optional(sitesSchema),
+    monitoring: Type.Optional(monitoringSchema),
     pod: Type.Optional(podSchema),
     paused: Type.Optional(
       Type.Boolean({

@@ -21,7 +21,7 @@ function amounts(description: string) {
   );
 }
 
-function withinLimit(what: 'cpu' | 'memory') {
+export function withinLimit(what: 'cpu' | 'memory') {
   return {
     rule:
       `!has(self.requests) || !has(self.requests.${what}) || !has(self.limits) || !has(self.limits.${what}) || ` +

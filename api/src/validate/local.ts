@@ -24,14 +24,22 @@ export function warnOfIgnored(cluster: MysqlCluster): readonly FieldWarning[] {
 
 /** What Kubernetes can do and one machine cannot. */
 export function checkLocal(cluster: MysqlCluster): readonly FieldProblem[] {
-  if (cluster.spec.replicas !== 0) return [];
-  return [
-    {
-      field: 'spec.replicas',
-      reason: 'FieldValueNotSupported',
-      message: 'cannot be 0 without Kubernetes: radondb down stops the cluster and keeps its data',
-    },
-  ];
+  const { replicas, monitoring } = cluster.spec;
+  const problems: FieldProblem[] = [];
+  const refuse = (field: string, message: string): void => {
+    problems.push({ field, reason: 'FieldValueNotSupported', message });
+  };
+  if (replicas === 0)
+    refuse(
+      'spec.replicas',
+      'cannot be 0 without Kubernetes: radondb down stops the cluster and keeps its data',
+    );
+  if (monitoring?.exporter?.enabled === true)
+    refuse(
+      'spec.monitoring.exporter.enabled',
+      'cannot be true without Kubernetes, because a local cluster cannot run the image of the sidecar: remove it. Each member serves the standard MySQL metrics on port 9104.',
+    );
+  return problems;
 }
 
 function hasField(value: unknown, path: readonly string[]): boolean {

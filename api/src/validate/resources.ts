@@ -10,11 +10,17 @@ export const checkResources: ProblemRule = ({ spec }) => [
   ...(spec.readers.resources === undefined
     ? []
     : checkAmounts('spec.readers.resources', spec.readers.resources)),
+  ...checkAmounts(
+    'spec.monitoring.exporter.resources',
+    { requests: {}, limits: {}, ...spec.monitoring?.exporter?.resources },
+    '0',
+  ),
 ];
 
 export function checkAmounts(
   path: string,
   { requests, limits }: CompleteMysqlCluster['spec']['mysql']['resources'],
+  leastMemory: string = LEAST_MEMORY,
 ): readonly FieldProblem[] {
   const problems: FieldProblem[] = [];
   const add = (field: string, message: string): void => {
@@ -25,10 +31,10 @@ export function checkAmounts(
     });
   };
   for (const [part, { memory }] of Object.entries({ requests, limits })) {
-    if (memory !== undefined && parseQuantity(memory) < parseQuantity(LEAST_MEMORY)) {
+    if (memory !== undefined && parseQuantity(memory) < parseQuantity(leastMemory)) {
       add(
         `${part}.memory`,
-        `must be at least ${LEAST_MEMORY}: MySQL and its agent do not start with less`,
+        `must be at least ${leastMemory}: MySQL and its agent do not start with less`,
       );
     }
   }

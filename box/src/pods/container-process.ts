@@ -35,7 +35,7 @@ export function containerProcess(container: Container, place: ContainerPlace): C
   const [file, ...rest] = [...(container.command ?? []), ...(container.args ?? [])];
   if (file === undefined)
     throw new UnsupportedPodError(
-      `container ${container.name} has no command: images have no entry point here`,
+      `a local cluster cannot run container ${container.name}: it has no command, and images are not pulled here`,
     );
   const env = Object.fromEntries(
     (container.env ?? []).map((it) => [it.name, at(envValue(it, place))]),

@@ -10,7 +10,7 @@ import { World } from './world.ts';
 const MEMBERS = ['demo-0', 'demo-1', 'demo-2'];
 
 interface Setting {
-  /** Letters of the three pods: `o` outdated, `n` new, `x` outdated and not running, `t` terminating, `-` missing. */
+  /** Letters of the three pods: `o` outdated, `n` new, `x` outdated and not running, `e` new without its exporter, `t` terminating, `-` missing. */
   readonly pods: string;
   readonly primary?: string | null;
   /** Members that do not answer. */
@@ -68,7 +68,7 @@ function reportOf(world: World, name: string, refused: readonly string[]): Membe
 
 function factsOf(name: string, letter: string): readonly PodFacts[] {
   if (letter === '-') return [];
-  const revision = letter === 'n' ? 'new' : 'old';
+  const revision = 'ne'.includes(letter) ? 'new' : 'old';
   return [
     {
       name,
@@ -77,6 +77,7 @@ function factsOf(name: string, letter: string): readonly PodFacts[] {
       isPlaced: true,
       isTerminating: letter === 't',
       isRunning: letter !== 'x',
+      isExporterDown: letter === 'e',
     },
   ];
 }
@@ -85,6 +86,8 @@ suite('the next restart', () => {
   for (const [what, setting, expected] of [
     ['nobody when all are current', { pods: 'nnn' }, 'done'],
     ['the last replica first', { pods: 'ooo' }, 'delete demo-2'],
+    ['nobody while a new exporter does not run', { pods: 'ooe' }, 'wait'],
+    ['no switchover to a pod whose exporter does not run', { pods: 'oen' }, 'wait'],
     ['then the next', { pods: 'oon' }, 'delete demo-1'],
     ['a primary hands over first', { pods: 'onn' }, 'switchover'],
     ['a former primary follows', { pods: 'onn', primary: 'demo-1' }, 'delete demo-0'],

@@ -1,5 +1,6 @@
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
+import { EXPORTER_CONTAINER } from './resources/exporter.ts';
 import { MYSQL_CONTAINER, REVISION_ANNOTATION } from './resources/pod-template.ts';
 
 /** A member's pod, as far as a rollout looks at it. */
@@ -13,6 +14,8 @@ export interface PodFacts {
   readonly isPlaced: boolean;
   /** Its agent's process runs. */
   readonly isRunning: boolean;
+  /** Its exporter sidecar is not running, so the pod is in no Service. */
+  readonly isExporterDown?: boolean;
 }
 
 /** The pods that exist, in the order of the members. */
@@ -28,9 +31,9 @@ export function podFacts(
 
 function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
   const statuses = recordOf(pod['status'])['containerStatuses'];
-  const mysql = (Array.isArray(statuses) ? statuses : [])
-    .map(recordOf)
-    .find((status) => status['name'] === MYSQL_CONTAINER);
+  const containers = (Array.isArray(statuses) ? statuses : []).map(recordOf);
+  const mysql = containers.find((status) => status['name'] === MYSQL_CONTAINER);
+  const exporter = containers.find((status) => status['name'] === EXPORTER_CONTAINER);
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -38,5 +41,6 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
     isTerminating: metadata.deletionTimestamp !== undefined,
     isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,
+    ...(exporter && { isExporterDown: recordOf(exporter['state'])['running'] === undefined }),
   };
 }

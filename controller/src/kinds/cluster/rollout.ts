@@ -87,8 +87,11 @@ export function nextReaderStep(input: Omit<RolloutInput, 'isNew'>): RolloutStep 
     : { kind: 'delete', pod: next };
 }
 
-/** Restarting more members would only show the same rejection on each of them. */
+/** Restarting more members would only repeat the failure, until no pod is left in the Services. */
 function rejectedBy({ pods, revision, view }: Omit<RolloutInput, 'isNew'>): RolloutStep | null {
+  const unready = pods.find((it) => it.revision === revision && it.isExporterDown === true);
+  if (unready !== undefined)
+    return wait(`the exporter of ${unready.name} is not running: check spec.monitoring.exporter`);
   const pod = pods.find(
     (it) => it.revision === revision && rejectionOf(view.members.get(it.name)) !== null,
   );

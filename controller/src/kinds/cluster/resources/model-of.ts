@@ -84,6 +84,7 @@ export function modelOf(options: {
     service: spec.routing.service,
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites }),
+    ...(spec.monitoring?.exporter?.enabled === true && { exporter: spec.monitoring.exporter }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',
     operator: { agentImage: operator.agentImage, namespace: operator.namespace },

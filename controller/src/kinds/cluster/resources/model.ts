@@ -2,6 +2,7 @@
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
 import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
+import type { ExporterSpec } from '@radondb/api/v1/monitoring';
 import type { Sites } from '@radondb/api/v1/sites';
 import type { ObjectToWrite, Resource } from '../../../runtime/kube-object.ts';
 
@@ -63,6 +64,8 @@ export interface ClusterModel {
   };
   readonly sites?: Sites;
   readonly backup?: ClusterBackupSpec;
+  /** Absent: the pods have no sidecar. */
+  readonly exporter?: ExporterSpec;
   readonly pod: CompleteMysqlClusterSpec['pod'];
   /** Value of the annotation that asks for a restart of all members in turn; empty: none was asked for. */
   readonly restart: string;

@@ -1,5 +1,6 @@
 import { statefulSetName } from '@radondb/api';
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
+import { EXPORTER_PORT } from '@radondb/api/v1/monitoring';
 import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
 import { linkIngress } from './link.ts';
 import { memberSelector, objectOf } from './metadata.ts';
@@ -33,6 +34,7 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
           { from: [members], ports: portsOf('raft') },
           { from: [members, controller], ports: portsOf('api') },
           ...linkIngress(model),
+          ...(model.exporter ? [{ ports: [{ protocol: 'TCP', port: EXPORTER_PORT }] }] : []),
         ],
       },
     },

@@ -10,6 +10,7 @@ import {
 import { CLUSTER_CONFIG_FILE, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
+import { withExporter } from './exporter.ts';
 import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
 import type { ClusterModel, ContainerResources } from './model.ts';
@@ -71,7 +72,7 @@ interface Part {
 }
 
 function templateOf(model: ClusterModel, part: Part) {
-  const spec = podSpec(model, part);
+  const spec = withExporter(podSpec(model, part), model.exporter);
   const labels = { ...model.pod.labels, ...clusterLabels(model.name), ...part.labels };
   const annotations = {
     ...model.pod.annotations,
@@ -86,6 +87,7 @@ function templateOf(model: ClusterModel, part: Part) {
     secrets: model.secrets,
     // Workload identity is injected only when a pod is created.
     ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
+    ...(model.exporter && { exporter: model.exporter }),
     ...(model.sites && { link: model.sites.secretName }),
   });
   return {

@@ -1,0 +1,121 @@
+/**
+ * Metrics of mysqld and of its volume. They are read during a scrape and cost nothing in between.
+ * No statement depends on the number of tables.
+ */
+import { X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { isMissing, readLogIndex } from '../binlog/log-index.ts';
+import type { AgentConfig } from '../config/agent-config.ts';
+import { spaceOf } from '../disk/disk-space.ts';
+import { INNODB_NOW } from '../mysqld/fence.ts';
+import { BINLOG_INDEX, mysqldLayout } from '../mysqld/layout.ts';
+import type { Logger, MysqldSql } from '../ports.ts';
+import { statusSamples, type Variables, variableSamples } from './exporter-names.ts';
+import { exposition, type Sample } from './exposition.ts';
+import { METRICS, type MetricKey } from './names.ts';
+
+/** Well below Prometheus' default scrape timeout of 10 s. */
+const DEADLINE_MS = 3_000;
+
+const INNODB = `SELECT
+  (SELECT TIMESTAMPDIFF(SECOND, MIN(trx_started), ${INNODB_NOW}) FROM information_schema.innodb_trx) AS oldest,
+  (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'trx_rseg_history_len') AS history,
+  (SELECT COUNT FROM information_schema.innodb_metrics WHERE NAME = 'lock_deadlocks') AS deadlocks`;
+
+export interface ServerMetricsParts {
+  readonly config: Pick<AgentConfig, 'directory' | 'tls'>;
+  /** Null while mysqld is down or known to hang. */
+  readonly sql: () => Pick<MysqldSql, 'rows'> | null;
+  readonly log: Logger;
+}
+
+export class ServerMetrics {
+  readonly #parts: ServerMetricsParts;
+  readonly #certificate: Sample;
+  readonly #server = shared(async () => await this.#readServer());
+  readonly #volume = shared(async () => await this.#readVolume());
+
+  constructor(parts: ServerMetricsParts) {
+    this.#parts = parts;
+    // Read once, as raft does: a renewed file takes effect only after a restart.
+    const { validToDate } = new X509Certificate(readFileSync(parts.config.tls.certFile));
+    this.#certificate = sampleOf('certificateExpiry', validToDate.getTime() / 1_000);
+  }
+
+  /** Never rejects. What cannot be read before the deadline is left out. */
+  async text(): Promise<string> {
+    const late = sleep(DEADLINE_MS, [], { ref: false });
+    const parts = await Promise.all([this.#server(), Promise.race([this.#volume(), late])]);
+    return exposition([...parts.flat(), this.#certificate]);
+  }
+
+  async #readServer(): Promise<readonly Sample[]> {
+    const sql = this.#parts.sql();
+    if (sql === null) return [sampleOf('mysqlUp', 0)];
+    const signal = AbortSignal.timeout(DEADLINE_MS);
+    const show = async (what: string): Promise<Variables> => {
+      const rows = await sql.rows('metrics', `SHOW GLOBAL ${what}`, { signal });
+      return new Map(rows.map(({ Variable_name, Value }) => [String(Variable_name), String(Value)]));
+    };
+    const samples: Sample[] = [];
+    try {
+      samples.push(...statusSamples(await show('STATUS')));
+      samples.push(...variableSamples(await show('VARIABLES')));
+      const [innodb] = await sql.rows('metrics', INNODB, { signal });
+      samples.push(
+        sampleOf('oldestTransaction', Math.max(0, Number(innodb?.['oldest']))),
+        sampleOf('historyLength', Number(innodb?.['history'])),
+        sampleOf('deadlocks', Number(innodb?.['deadlocks'])),
+      );
+    } catch (error) {
+      this.#parts.log.debug({ error: String(error) }, 'cannot read the metrics of mysqld');
+    }
+    return [sampleOf('mysqlUp', Number(samples.length > 0)), ...samples];
+  }
+
+  /** From the files, because SHOW BINARY LOGS takes the lock that commits need. */
+  async #readVolume(): Promise<readonly Sample[]> {
+    const { root, data } = mysqldLayout(this.#parts.config.directory);
+    const samples: Sample[] = [];
+    try {
+      const { totalBytes, freeBytes } = await spaceOf(root);
+      samples.push(sampleOf('volumeCapacity', totalBytes), sampleOf('volumeAvailable', freeBytes));
+      const files = await readLogIndex(data, BINLOG_INDEX);
+      let bytes = 0;
+      // One at a time: raft's fsync uses the same thread pool.
+      for (const file of files) bytes += await sizeOf(file);
+      samples.push(sampleOf('binlogFiles', files.length), sampleOf('binlogBytes', bytes));
+    } catch (error) {
+      this.#parts.log.debug({ error: String(error) }, 'cannot read the usage of the volume');
+    }
+    return samples;
+  }
+}
+
+function sampleOf(key: MetricKey, value: number): Sample {
+  const [name, help] = METRICS[key];
+  return { name, help, type: name.endsWith('_total') ? 'counter' : 'gauge', value };
+}
+
+/** A binlog can be purged after the index was read. */
+async function sizeOf(file: string): Promise<number> {
+  try {
+    return (await stat(file)).size;
+  } catch (error) {
+    if (isMissing(error)) return 0;
+    throw error;
+  }
+}
+
+/** Concurrent scrapes share one reading, so that they cannot pile up on a slow server or disk. */
+function shared<T>(read: () => Promise<T>): () => Promise<T> {
+  let running: Promise<T> | null = null;
+  return async () => {
+    running ??= read().finally(() => {
+      running = null;
+    });
+    return await running;
+  };
+}

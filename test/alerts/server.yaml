@@ -1,0 +1,77 @@
+RadonDBConnectionsNearLimit:
+  - when: nine tenths of the connections stay in use
+    at: 6m
+    series:
+      mysql_global_status_threads_connected{demo-0,job="radondb-system/radondb-members"}: 90
+      mysql_global_variables_max_connections{demo-0,job="radondb-system/radondb-members"}: 100
+    fires: ['{demo-0,job="radondb-system/radondb-members"}']
+  - when: there was a short peak
+    at: 6m
+    series:
+      mysql_global_status_threads_connected{demo-0,job="radondb-system/radondb-members"}: 50 50 95 50 50 95 95
+      mysql_global_variables_max_connections{demo-0,job="radondb-system/radondb-members"}: 100
+    fires: []
+  - when: the server is not managed by the operator
+    at: 6m
+    series:
+      mysql_global_status_threads_connected{job="legacy"}: 90
+      mysql_global_variables_max_connections{job="legacy"}: 100
+    fires: []
+
+RadonDBDiskFullSoon:
+  - when: a third is free and 2 % is used each hour
+    at: 2h
+    series:
+      radondb_volume_capacity_bytes{demo-0}: 3000
+      radondb_volume_available_bytes{demo-0}: 1100-1x120
+    fires: ["{demo-0}"]
+  - when: a third is free and usage is steady
+    at: 2h
+    series:
+      radondb_volume_capacity_bytes{demo-0}: 3000
+      radondb_volume_available_bytes{demo-0}: 1000
+    fires: []
+  - when: an import is filling a mostly empty volume
+    at: 2h
+    series:
+      radondb_volume_capacity_bytes{demo-0}: 3000
+      radondb_volume_available_bytes{demo-0}: 2900-5x120
+    fires: []
+
+RadonDBLongTransaction:
+  - when: a transaction stays open
+    at: 31m
+    series:
+      radondb_mysqld_oldest_transaction_seconds{demo-0}: 0+60x31
+    fires: ["{demo-0}"]
+  - when: it committed after 20 minutes
+    at: 31m
+    series:
+      radondb_mysqld_oldest_transaction_seconds{demo-0}: 0+60x20 0+0x11
+    fires: []
+
+RadonDBCertificateExpires:
+  - when: one member still uses a certificate with 20 days left
+    at: 11m
+    series:
+      radondb_certificate_expiry_timestamp_seconds{demo-0}: 1728000
+      radondb_certificate_expiry_timestamp_seconds{demo-1}: 31536000
+    fires: ["{demo}"]
+  - when: 120 days are left, and the renewal is about to start
+    at: 11m
+    series:
+      radondb_certificate_expiry_timestamp_seconds{demo-0}: 10368000
+    fires: []
+
+RadonDBWebhookCertificateExpires:
+  - when: 10 days are left
+    at: 11m
+    series:
+      radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="a"}: 864000
+    fires: ['{namespace="radondb-system"}']
+  - when: 30 days are left, and another pod has not loaded a certificate yet
+    at: 11m
+    series:
+      radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="a"}: 2592000
+      radondb_webhook_certificate_expiry_timestamp_seconds{namespace="radondb-system",pod="b"}: 0
+    fires: []
