@@ -18,6 +18,7 @@ const here = dirname(fileURLToPath(import.meta.url));
 for (const [from, name, mode] of [
   [process.execPath, 'node', 0o755],
   [join(here, 'agent.mjs'), 'agent.mjs', 0o644],
+  [join(here, 'worker.mjs'), 'worker.mjs', 0o644],
 ] as const) {
   const fresh = join(folder, `${name}.new`);
   if (isLinked) {

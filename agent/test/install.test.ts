@@ -18,13 +18,14 @@ async function aPayload(t: TestContext) {
   const program = join(image, 'install.ts');
   await copyFile(fileURLToPath(new URL('../src/install.ts', import.meta.url)), program);
   await writeFile(join(image, 'agent.mjs'), 'console.log("the agent")\n');
+  await writeFile(join(image, 'worker.mjs'), '');
   return { program, target };
 }
 
 test('the payload is copied whole, executable, and can be copied again', async (t) => {
   const { program, target } = await aPayload(t);
   for (let turn = 0; turn < 2; turn += 1) await run(process.execPath, [program, target]);
-  assert.deepEqual((await readdir(target)).sort(), ['agent.mjs', 'node']);
+  assert.deepEqual((await readdir(target)).sort(), ['agent.mjs', 'node', 'worker.mjs']);
   assert.equal(await readFile(join(target, 'agent.mjs'), 'utf8'), 'console.log("the agent")\n');
   assert.equal((await stat(join(target, 'node'))).mode & 0o111, 0o111);
   const { stdout } = await run(join(target, 'node'), [join(target, 'agent.mjs')]);

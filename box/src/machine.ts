@@ -34,6 +34,7 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
   const imageRoot = await prepareImages({
     ...{ folder: join(layout.node, 'images'), mysqld, setpriv, agentImage: AGENT_IMAGE },
     agentBundle: programs.agent,
+    workerBundle: programs.worker,
     installBundle: programs.install,
   });
   return runNode({

@@ -7,6 +7,7 @@ import { bundleAgent } from './kubelet/agent-bundle.ts';
 
 export interface Programs {
   readonly agent: string;
+  readonly worker: string;
   readonly install: string;
   readonly controlPlane: string;
 }
@@ -23,10 +24,11 @@ export async function preparePrograms(
       log.warn({ program: name, reason: messageOf(error) }, 'a program cannot be bundled');
       return source;
     });
-  const [agent, install, controlPlane] = await Promise.all([
+  const [agent, worker, install, controlPlane] = await Promise.all([
     of('agent', agentEntryPoint ?? fileURLToPath(import.meta.resolve('@radondb/agent/main'))),
+    of('worker', fileURLToPath(import.meta.resolve('@radondb/agent/worker'))),
     of('install', fileURLToPath(import.meta.resolve('@radondb/agent/install'))),
     of('control-plane', fileURLToPath(new URL('./control-plane/main.ts', import.meta.url))),
   ]);
-  return { agent, install, controlPlane };
+  return { agent, worker, install, controlPlane };
 }

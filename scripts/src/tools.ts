@@ -14,15 +14,17 @@ import { findMysqld } from './mysqld/find.ts';
 import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 import { updateLock } from './mysqld/update-lock.ts';
 import { createPrinter, createProgressPrinter } from './progress-printer.ts';
+import { fetchMinio } from './tools/minio.ts';
 import { describeParts } from './tools/parts.ts';
 import { formatReport } from './tools/table.ts';
 
-const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--json]
+const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--minio] [--json]
   --fetch        fetch a missing MySQL into the user's cache
   --kube         build a missing etcd, kube-apiserver, kube-controller-manager, kubectl and helm into the user's
                  cache (Go 1.26; minutes, once)
   --nodes        the same for what npm run nodes needs
   --kube-all     the same for every program of Kubernetes in the table
+  --minio        install a missing MinIO, the S3 server of the backup tests, from conda-forge (micromamba)
   --json         print the report as JSON
   --update-lock  write scripts/mysql.lock.json anew from the mirror (for maintainers)
 `;
@@ -30,7 +32,7 @@ const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--jso
 /** For the tests and for `npm start -- --kube`. */
 const KUBE = [...new Set<KubePartName>([...CONTROL_PLANE, ...LOCAL_CONTROL_PLANE, 'helm'])];
 
-const FLAGS = ['--fetch', '--kube', '--nodes', '--kube-all', '--json', '--update-lock'];
+const FLAGS = ['--fetch', '--kube', '--nodes', '--kube-all', '--minio', '--json', '--update-lock'];
 
 /** @returns the process's exit code: 0, 1 when a required part is missing, 2 for wrong usage. */
 async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
@@ -57,6 +59,11 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
   if (args.includes('--kube-all')) await buildKube(KUBE_PART_NAMES, env);
   else if (args.includes('--nodes')) await buildKube(NODE_PARTS, env);
   else if (args.includes('--kube')) await buildKube(KUBE, env);
+  const minioProblem = args.includes('--minio') ? await fetchMinio(env) : null;
+  if (minioProblem !== null) {
+    process.stderr.write(`${minioProblem}\n`);
+    return 1;
+  }
   const report = await describeParts(mysql, env);
   process.stdout.write(
     args.includes('--json') ? `${JSON.stringify(report, null, 2)}\n` : formatReport(report),

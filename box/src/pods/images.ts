@@ -13,8 +13,9 @@ export interface ImageOptions {
   readonly setpriv: string | null;
   /** Name of the image that brings the agent. */
   readonly agentImage: string;
-  /** Bundles of the agent and of its installer: path of the file. */
+  /** Bundles of the agent, its workers and its installer: path of the file. */
   readonly agentBundle: string;
+  readonly workerBundle: string;
   readonly installBundle: string;
 }
 
@@ -24,6 +25,7 @@ export async function prepareImages(options: ImageOptions): Promise<(image: stri
   const agent = join(folder, 'agent');
   await link(process.execPath, join(agent, 'radondb', 'node'));
   await link(options.agentBundle, join(agent, 'radondb', 'agent.mjs'));
+  await link(options.workerBundle, join(agent, 'radondb', 'worker.mjs'));
   await link(options.installBundle, join(agent, 'radondb', 'install.mjs'));
   const mysql = join(folder, 'mysql');
   const program = join(mysql, 'usr', 'sbin', 'mysqld');

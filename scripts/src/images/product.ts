@@ -50,6 +50,7 @@ export const AGENT: ImageSpec = {
   description: 'Copies node and the agent into a volume, for the container of a stock MySQL image.',
   programs: [
     { source: 'agent/src/main.ts', file: 'agent.mjs' },
+    { source: 'agent/src/worker.ts', file: 'worker.mjs' },
     { source: 'agent/src/install.ts', file: 'install.mjs' },
   ],
   entrypoint: [NODE, `${FOLDER}/install.mjs`],

@@ -4,6 +4,7 @@ import { describeKubeParts, describeSource } from '../kube/report.ts';
 import { ToolMissingError } from '../mysqld/tool-missing-error.ts';
 import type { MysqlInstallation, PassedOver } from '../mysqld/types.ts';
 import { findOnPath } from '../on-path.ts';
+import { findMinio, MINIO_MISSING } from './minio.ts';
 
 /** One program that this project runs. */
 export type Part = {
@@ -69,6 +70,7 @@ export async function describeParts(
       state: await onPath('setpriv', env),
     },
     ...(await kubeParts(env)),
+    { name: 'minio', isRequired: false, purpose: 'backup tests', state: await minioState(env) },
   ];
   return {
     parts,
@@ -101,6 +103,13 @@ function whyNot(error: KubeMissingError): string {
   return `not in KUBEBUILDER_ASSETS, on PATH or in the user cache${seen}`;
 }
 
+async function minioState(env: NodeJS.ProcessEnv): Promise<PartState> {
+  const minio = await findMinio(env);
+  if (minio === null) return { found: false, reason: MINIO_MISSING };
+  const version = await versionOf({ file: minio.file, args: [] }, /\d{4}-\d\d-\d\d/);
+  return { found: true, from: minio.from, path: minio.file, version };
+}
+
 function nodeState(): PartState {
   const major = Number(process.versions.node.split('.', 1)[0]);
   if (major < 24) return { found: false, reason: `this is ${process.version}; run npm ci first` };
@@ -113,9 +122,9 @@ async function onPath(name: string, env: NodeJS.ProcessEnv): Promise<PartState> 
   return { found: true, from: 'PATH', path: file, version: await versionOf({ file, args: [] }) };
 }
 
-async function versionOf(command: CommandSpec): Promise<string> {
+async function versionOf(command: CommandSpec, pattern = /\d+\.\d+(\.\d+)?/): Promise<string> {
   const result = await runCommand(command, { args: ['--version'], timeoutMs: 20_000 }).catch(
     () => null,
   );
-  return /\d+\.\d+(\.\d+)?/.exec(result?.stdout ?? '')?.[0] ?? 'unknown';
+  return pattern.exec(result?.stdout ?? '')?.[0] ?? 'unknown';
 }

@@ -1,0 +1,254 @@
+/** A store in a bucket of S3 or a compatible service. */
+import { createHash } from 'node:crypto';
+import type { Readable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  AbortMultipartUploadCommand,
+  type CompletedPart,
+  CompleteMultipartUploadCommand,
+  CreateMultipartUploadCommand,
+  DeleteObjectCommand,
+  GetObjectCommand,
+  ListMultipartUploadsCommand,
+  ListObjectsV2Command,
+  type ListObjectsV2Output,
+  PutObjectCommand,
+  type S3Client,
+  type ServerSideEncryption,
+  UploadPartCommand,
+} from '@aws-sdk/client-s3';
+import type { S3Settings, StoreAccess } from '@radondb/api/backup/store';
+import { createS3Client } from './s3-client.ts';
+import { s3Failure } from './s3-errors.ts';
+import { partBytesFor, sendParts } from './s3-parts.ts';
+import {
+  asFolder,
+  type Chunks,
+  isNotFound,
+  type Store,
+  type StoreCall,
+  type StoredObject,
+  type StoreOptions,
+} from './store.ts';
+
+const IDLE_TIMEOUT_MS = 30_000;
+const ATTEMPTS = 3;
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 5_000;
+const ABORT_MS = 5_000;
+
+export async function openS3Store(
+  settings: S3Settings,
+  access: StoreAccess,
+  options: StoreOptions,
+): Promise<Store> {
+  const client = await createS3Client(settings, access, options.idleTimeoutMs ?? IDLE_TIMEOUT_MS);
+  return new S3Store(client, settings, options);
+}
+
+class S3Store implements Store {
+  readonly description: string;
+  readonly #client: S3Client;
+  readonly #bucket: string;
+  readonly #prefix: string;
+  readonly #encryption: { ServerSideEncryption?: ServerSideEncryption; SSEKMSKeyId?: string };
+  readonly #options: StoreOptions;
+  #hasWorked = false;
+
+  constructor(client: S3Client, settings: S3Settings, options: StoreOptions) {
+    const { bucket, kmsKeyId } = settings;
+    const encryption = kmsKeyId === undefined ? settings.serverSideEncryption : 'aws:kms';
+    this.#client = client;
+    this.#bucket = bucket;
+    this.#prefix = asFolder(settings.prefix ?? '');
+    this.#encryption = {
+      ...(encryption !== undefined && { ServerSideEncryption: encryption as ServerSideEncryption }),
+      ...(kmsKeyId !== undefined && { SSEKMSKeyId: kmsKeyId }),
+    };
+    this.#options = options;
+    this.description = `s3://${bucket}/${this.#prefix}`.slice(0, -1);
+  }
+
+  async put(
+    key: string,
+    body: Uint8Array | Chunks,
+    call: StoreCall & { readonly maxBytes?: number } = {},
+  ): Promise<void> {
+    if (body instanceof Uint8Array) return await this.#putWhole(key, body, call);
+    const object = this.#object(key);
+    const parts: CompletedPart[] = [];
+    const upload: { id?: Promise<string | undefined> } = {};
+    try {
+      await sendParts(body, partBytesFor(call.maxBytes ?? 0), async (Body, PartNumber, isOnly) => {
+        if (isOnly) return await this.#putWhole(key, Body, call);
+        upload.id ??= this.#beginUpload(key, call);
+        const part = { ...object, UploadId: await upload.id, PartNumber, ...withDigest(Body) };
+        const { ETag } = await this.#request('write', key, call, (http) =>
+          this.#client.send(new UploadPartCommand(part), http),
+        );
+        parts[PartNumber - 1] = { PartNumber, ETag };
+      });
+      if (upload.id === undefined) return;
+      const whole = { ...object, UploadId: await upload.id, MultipartUpload: { Parts: parts } };
+      await this.#request('write', key, call, (http) =>
+        this.#client.send(new CompleteMultipartUploadCommand(whole), http),
+      );
+    } catch (error) {
+      // If this fails too, discardUnfinished frees the parts later.
+      const briefly = { signal: AbortSignal.timeout(ABORT_MS) };
+      await upload.id?.then((id) => this.#abortUpload(key, id, briefly)).catch(() => {});
+      throw error;
+    }
+  }
+
+  /** A download that breaks after it has made progress continues where it stopped. */
+  async *get(key: string, call: StoreCall = {}): Chunks {
+    let offset = 0;
+    let version: string | undefined;
+    for (let fruitless = 1; ; fruitless += 1) {
+      const rest = offset === 0 ? {} : { Range: `bytes=${offset}-`, IfMatch: version };
+      const { Body, ETag } = await this.#request('read', key, call, (http) =>
+        this.#client.send(new GetObjectCommand({ ...this.#object(key), ...rest }), http),
+      );
+      version = ETag;
+      try {
+        for await (const chunk of Body as Readable as AsyncIterable<Buffer>) {
+          offset += chunk.length;
+          fruitless = 0;
+          yield chunk;
+        }
+        return;
+      } catch (error) {
+        call.signal?.throwIfAborted();
+        if (fruitless >= ATTEMPTS) throw s3Failure(`read ${this.description}/${key}`, error);
+      }
+    }
+  }
+
+  async *list(
+    folder: string,
+    call: StoreCall & { readonly startAfter?: string | undefined } = {},
+  ): AsyncIterable<StoredObject> {
+    const from = call.startAfter ? { StartAfter: this.#prefix + call.startAfter } : {};
+    for await (const page of this.#pages(folder, from, call)) {
+      for (const { Key = '', Size = 0, LastModified } of page.Contents ?? []) {
+        // Web consoles create an empty object for each folder.
+        if (Key.endsWith('/')) continue;
+        const key = Key.slice(this.#prefix.length);
+        yield { key, bytes: Size, modifiedMs: LastModified?.getTime() ?? 0 };
+      }
+    }
+  }
+
+  async folders(folder: string, call: StoreCall = {}): Promise<readonly string[]> {
+    const names: string[] = [];
+    for await (const page of this.#pages(folder, { Delimiter: '/' }, call)) {
+      for (const { Prefix = '' } of page.CommonPrefixes ?? []) {
+        names.push(Prefix.slice(this.#prefix.length + folder.length, -1));
+      }
+    }
+    return names;
+  }
+
+  /** One request for each object, because some stores reject the checksum of DeleteObjects. */
+  async delete(key: string, call: StoreCall = {}): Promise<void> {
+    try {
+      await this.#request('delete', key, call, (http) =>
+        this.#client.send(new DeleteObjectCommand(this.#object(key)), http),
+      );
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
+  }
+
+  async discardUnfinished(key: string, call: StoreCall = {}): Promise<void> {
+    const { Bucket, Key } = this.#object(key);
+    const { Uploads = [] } = await this.#request('list the uploads of', key, call, (http) =>
+      this.#client.send(new ListMultipartUploadsCommand({ Bucket, Prefix: Key }), http),
+    );
+    for (const upload of Uploads) {
+      if (upload.Key === Key) await this.#abortUpload(key, upload.UploadId, call);
+    }
+  }
+
+  close(): void {
+    this.#client.destroy();
+  }
+
+  #object(key: string): { Bucket: string; Key: string } {
+    return { Bucket: this.#bucket, Key: this.#prefix + key };
+  }
+
+  async #putWhole(key: string, body: Uint8Array, call: StoreCall): Promise<void> {
+    const input = { ...this.#object(key), ...this.#encryption, ...withDigest(body) };
+    await this.#request('write', key, call, (http) =>
+      this.#client.send(new PutObjectCommand(input), http),
+    );
+  }
+
+  async #beginUpload(key: string, call: StoreCall): Promise<string | undefined> {
+    const input = { ...this.#object(key), ...this.#encryption };
+    const { UploadId } = await this.#request('write', key, call, (http) =>
+      this.#client.send(new CreateMultipartUploadCommand(input), http),
+    );
+    return UploadId;
+  }
+
+  async #abortUpload(key: string, UploadId: string | undefined, call: StoreCall): Promise<void> {
+    await this.#request('abort the upload of', key, call, (http) =>
+      this.#client.send(new AbortMultipartUploadCommand({ ...this.#object(key), UploadId }), http),
+    );
+  }
+
+  async *#pages(
+    folder: string,
+    query: { readonly StartAfter?: string; readonly Delimiter?: string },
+    call: StoreCall,
+  ): AsyncIterable<ListObjectsV2Output> {
+    let token: string | undefined;
+    do {
+      const input = {
+        Bucket: this.#bucket,
+        Prefix: this.#prefix + folder,
+        ContinuationToken: token,
+        ...query,
+      };
+      const page = await this.#request('list', folder, call, (http) =>
+        this.#client.send(new ListObjectsV2Command(input), http),
+      );
+      yield page;
+      token = page.IsTruncated === true ? page.NextContinuationToken : undefined;
+    } while (token !== undefined);
+  }
+
+  /** Sends one request, and repeats it while the cause of its failure may pass. */
+  async #request<T>(
+    verb: string,
+    key: string,
+    { signal }: StoreCall,
+    send: (http: { abortSignal?: AbortSignal }) => Promise<T>,
+  ): Promise<T> {
+    const patienceMs = this.#hasWorked ? (this.#options.patienceMs ?? 0) : 0;
+    let deadline: number | undefined;
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        const answer = await send(signal === undefined ? {} : { abortSignal: signal });
+        this.#hasWorked = true;
+        return answer;
+      } catch (cause) {
+        signal?.throwIfAborted();
+        const error = s3Failure(`${verb} ${this.description}/${key}`, cause);
+        const mayPass = error.code === 'STORE_UNAVAILABLE' || error.code === 'STORE_CREDENTIALS';
+        deadline ??= performance.now() + patienceMs;
+        if (!mayPass || (attempt >= ATTEMPTS && performance.now() >= deadline)) throw error;
+        this.#options.onRetry?.(error);
+        const pauseMs = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (attempt - 1));
+        await sleep(pauseMs, undefined, { signal }).catch(() => signal?.throwIfAborted());
+      }
+    }
+  }
+}
+
+function withDigest(Body: Uint8Array): { Body: Uint8Array; ContentMD5: string } {
+  return { Body, ContentMD5: createHash('md5').update(Body).digest('base64') };
+}

@@ -1,0 +1,111 @@
+/** The port through which backups and the binlog archive reach their storage. */
+
+export type Chunks = AsyncIterable<Uint8Array>;
+
+export interface StoredObject {
+  readonly key: string;
+  readonly bytes: number;
+  /** By the store's clock. */
+  readonly modifiedMs: number;
+}
+
+export interface StoreCall {
+  readonly signal?: AbortSignal | undefined;
+}
+
+/**
+ * Keys are relative to the store's prefix, and folders end with a slash. Every method throws a
+ * StoreError, the reason of its signal, or the error of the body that it was given.
+ */
+export interface Store {
+  /** For messages, such as `s3://bucket/prefix`. */
+  readonly description: string;
+  /**
+   * The object appears whole and durable, or not at all. A chunk may be reused as soon as the next
+   * one is requested. `maxBytes`, an estimate from above, is needed for more than 70 GiB.
+   */
+  put(
+    key: string,
+    body: Uint8Array | Chunks,
+    call?: StoreCall & { readonly maxBytes?: number },
+  ): Promise<void>;
+  /** A missing object throws STORE_NOT_FOUND when the first chunk is requested. */
+  get(key: string, call?: StoreCall): Chunks;
+  /** Every object below a folder in the order of the keys, fetched page by page. */
+  list(
+    folder: string,
+    call?: StoreCall & { readonly startAfter?: string | undefined },
+  ): AsyncIterable<StoredObject>;
+  /** The sorted names, without slashes, of the folders directly in a folder. '' is the top. */
+  folders(folder: string, call?: StoreCall): Promise<readonly string[]>;
+  /** Succeeds if the object does not exist. */
+  delete(key: string, call?: StoreCall): Promise<void>;
+  /** Frees the space of uploads to this key whose process was killed. */
+  discardUnfinished(key: string, call?: StoreCall): Promise<void>;
+  close(): void;
+}
+
+export interface StoreOptions {
+  /**
+   * How long a request to S3 is repeated during an outage or a rotation of the credentials, once
+   * another request has succeeded. Without it, a request is tried three times within a second.
+   */
+  readonly patienceMs?: number;
+  /** A connection to S3 that moves no data for this long is given up. @default 30000 */
+  readonly idleTimeoutMs?: number;
+  /** Called with the failure before each repetition. */
+  readonly onRetry?: (error: StoreError) => void;
+}
+
+export type StoreErrorCode =
+  /** The object does not exist. */
+  | 'STORE_NOT_FOUND'
+  /** The bucket, region, certificate authority or mount is wrong. */
+  | 'STORE_MISCONFIGURED'
+  /** The credentials are missing, unknown or expired. */
+  | 'STORE_CREDENTIALS'
+  /** A policy, an object lock, a cold storage class or a file mode forbids the request. */
+  | 'STORE_DENIED'
+  | 'STORE_FULL'
+  /** The store is down or too slow. */
+  | 'STORE_UNAVAILABLE';
+
+/** The message names the operation, the object and the cause. It contains no secret. */
+export class StoreError extends Error {
+  override readonly name = 'StoreError';
+  readonly code: StoreErrorCode;
+
+  constructor(code: StoreErrorCode, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+export function isNotFound(error: unknown): boolean {
+  return error instanceof StoreError && error.code === 'STORE_NOT_FOUND';
+}
+
+/** Reads a small object into memory. Resolves to null if it does not exist. */
+export async function readObject(
+  store: Store,
+  key: string,
+  call?: StoreCall,
+): Promise<Buffer | null> {
+  const chunks: Uint8Array[] = [];
+  try {
+    for await (const chunk of store.get(key, call)) chunks.push(chunk);
+  } catch (error) {
+    if (isNotFound(error)) return null;
+    throw error;
+  }
+  return Buffer.concat(chunks);
+}
+
+/** A path as a folder: `/a//b` becomes `a/b/`, and an empty path stays empty. */
+export function asFolder(path: string): string {
+  const names = path.split('/').filter((name) => name !== '' && name !== '.');
+  if (names.includes('..')) {
+    throw new StoreError('STORE_MISCONFIGURED', `The store path ${path} must not contain ".."`);
+  }
+  return names.map((name) => `${name}/`).join('');
+}

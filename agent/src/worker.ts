@@ -1,0 +1,15 @@
+#!/usr/bin/env -S node --conditions=@radondb/source
+/**
+ * `worker.mjs NAME`: the agent's child processes and the programs of Jobs. They are a separate
+ * bundle so that their libraries cost the agent no memory.
+ */
+import { WORKERS } from './workers/table.ts';
+import { runWorker } from './workers/worker-side.ts';
+
+const load = WORKERS.get(process.argv[2] ?? '');
+if (load === undefined) {
+  process.stderr.write(`usage: worker.mjs ${[...WORKERS.keys()].join(' | ')}\n`);
+  process.exit(64);
+}
+// Open sockets must not keep a finished worker alive.
+process.exit(await runWorker(load));

@@ -1,0 +1,88 @@
+/** Runs heavy work in a child process, where it cannot delay raft, the lease or the proxies. */
+import { fork } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import type { FromWorker, ToWorker } from './protocol.ts';
+
+const IS_SOURCE = import.meta.url.endsWith('.ts');
+/** In a bundle, this module is part of agent.mjs, and worker.mjs lies beside it. */
+const PROGRAM = fileURLToPath(new URL(IS_SOURCE ? '../worker.ts' : 'worker.mjs', import.meta.url));
+const NODE_ARGS = [
+  ...(IS_SOURCE ? ['--conditions=@radondb/source'] : []),
+  '--max-semi-space-size=2',
+];
+const GRACE_MS = 5_000;
+const STDERR_CHARACTERS = 2_000;
+
+/** `code` is that of the error which the worker threw, or WORKER_DIED. */
+export class WorkerError extends Error {
+  override readonly name = 'WorkerError';
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+export interface RunningWorker<Result> {
+  readonly pid: number | undefined;
+  /** Sends a message to the worker's `onMessage`. It is dropped if the worker has ended. */
+  send(message: unknown): void;
+  /** Settles when the process is gone. @throws WorkerError, or the reason of the signal */
+  readonly done: Promise<Result>;
+}
+
+export interface WorkerOptions<Message> {
+  /** Sends SIGTERM, and SIGKILL five seconds later. */
+  readonly signal: AbortSignal;
+  /** It must not throw. */
+  readonly onMessage?: (message: Message) => void;
+}
+
+/**
+ * Starts a worker of `table.ts` with this process's environment and standard output. Values are
+ * structured clones and travel through a pipe, so they may contain secrets, Buffers and bigints.
+ */
+export function startWorker<Result = void, Message = unknown>(
+  name: string,
+  input: unknown,
+  { signal, onMessage }: WorkerOptions<Message>,
+): RunningWorker<Result> {
+  signal.throwIfAborted();
+  const child = fork(PROGRAM, [name], {
+    execArgv: NODE_ARGS,
+    serialization: 'advanced',
+    stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
+  });
+  const send = (value: unknown): void => {
+    if (child.connected) child.send({ value } satisfies ToWorker, () => {});
+  };
+  let stderr = '';
+  child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    stderr = (stderr + text).slice(-STDERR_CHARACTERS);
+  });
+  let end: FromWorker | undefined;
+  child.on('message', (message: FromWorker) => {
+    if (message.kind === 'message') onMessage?.(message.value as Message);
+    else end = message;
+  });
+  let killer: NodeJS.Timeout | undefined;
+  const stop = (): void => {
+    child.kill('SIGTERM');
+    killer = setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
+  };
+  signal.addEventListener('abort', stop, { once: true });
+  const done = new Promise<string>((resolve) => {
+    child.on('error', (error) => resolve(error.message));
+    child.on('close', (code, killedBy) => resolve(killedBy ?? `exit code ${code}`));
+  }).then((how) => {
+    signal.removeEventListener('abort', stop);
+    clearTimeout(killer);
+    if (end?.kind === 'result') return end.value as Result;
+    signal.throwIfAborted();
+    if (end?.kind === 'failure') throw new WorkerError(end.code, end.message);
+    throw new WorkerError('WORKER_DIED', `The ${name} process ended (${how}) ${stderr}`.trim());
+  });
+  send(input);
+  return { pid: child.pid, send, done };
+}

@@ -1,0 +1,4 @@
+import type { WorkerMain } from './worker-side.ts';
+
+/** Each module exports `main`. Only the one that runs is loaded. */
+export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([]);

@@ -1,0 +1,155 @@
+/**
+ * The contract between the controller and the program of a backup Job.
+ *
+ * The Job runs `node worker.mjs backup-job` in the members' MySQL image, with these variables:
+ *
+ * - `RADONDB_JOB`: the request, as JSON.
+ * - `RADONDB_RESULT_FILE`: the container's termination message, which receives the result.
+ * - The variables of `storeVariables()`.
+ * - For `backup` and `verify`: `RADONDB_MYSQLD`, `RADONDB_DATA_DIR` (an empty volume) and a
+ *   writable /tmp.
+ * - For `backup`: `RADONDB_CLUSTER_CONFIG` (the path of cluster.json) and `RADONDB_TLS_DIR`, mounted
+ *   as for a member. The Job must be able to reach the members' `mysql` and `api` ports.
+ *
+ * While it runs, `GET /progress` on `JOB_PROGRESS_PORT` returns a `JobProgress`.
+ */
+import { type Static, Type } from 'typebox';
+import { amount, count, flag, text } from '../agent-protocol/parts.ts';
+import { refusing } from '../agent-protocol/protocol-error.ts';
+import { MEMBER_PORTS } from '../cluster-config.ts';
+import { makeParser } from '../schema/checker.ts';
+import { backupIdSchema, ownerSchema, timelineSchema } from './manifest.ts';
+import type { StoreSettings } from './store.ts';
+
+export const JOB_VARIABLES = Object.freeze({
+  request: 'RADONDB_JOB',
+  resultFile: 'RADONDB_RESULT_FILE',
+  clusterConfig: 'RADONDB_CLUSTER_CONFIG',
+});
+export const JOB_PROGRESS_PORT = MEMBER_PORTS.metrics;
+export const JOB_PROGRESS_PATH = '/progress';
+/** After `failed` another attempt may succeed. After `permanent` the user must change something. */
+export const JOB_EXIT_CODES = Object.freeze({ failed: 1, permanent: 78 });
+
+const retentionSchema = Type.Object({
+  /** The newest backups that are kept whatever their age. */
+  last: count,
+  /** Every moment of this period stays recoverable. */
+  forMs: amount,
+  /** Backups that a restore reads. They are kept with the archive that follows them. */
+  inUse: Type.Optional(Type.Array(text)),
+  /** Backups that are never deleted, but that do not keep the archive that follows them. */
+  exempt: Type.Optional(Type.Array(text)),
+});
+
+const taskSchema = Type.Union([
+  Type.Object({
+    kind: Type.Literal('backup'),
+    /** A repeated Job finds the backup of the same owner and does not take another. */
+    owner: ownerSchema,
+    /** age public keys. Absent or empty: the backup is not encrypted. */
+    recipients: Type.Optional(Type.Array(text)),
+    /** Limits the clone and the upload. */
+    maxBytesPerSecond: Type.Optional(Type.Integer({ minimum: 1 })),
+    verify: flag,
+    /** Applied after the backup and its verification. */
+    retention: Type.Optional(retentionSchema),
+  }),
+  Type.Object({ kind: Type.Literal('verify'), id: backupIdSchema }),
+  Type.Object({ kind: Type.Literal('retain'), retention: retentionSchema }),
+  Type.Object({
+    kind: Type.Literal('delete'),
+    id: backupIdSchema,
+    /** No cluster writes to the timeline, so its archive is deleted with its last backup. */
+    timelineEnded: Type.Optional(flag),
+  }),
+]);
+
+const requestSchema = Type.Object({
+  store: Type.Unsafe<StoreSettings>(Type.Object({})),
+  timeline: timelineSchema,
+  task: taskSchema,
+});
+
+const progressSchema = Type.Object({
+  /** Such as Cloning, Uploading, Settling, Downloading, Replaying, Checking or Deleting. */
+  phase: text,
+  /** Of the current phase. Absent if the phase moves no data. */
+  bytesDone: Type.Optional(count),
+  bytesTotal: Type.Optional(count),
+  secondsLeft: Type.Optional(count),
+  /** Such as the donor, or why the Job is waiting. */
+  message: Type.Optional(text),
+});
+
+const failureSchema = Type.Object({ reason: text, message: text });
+
+const resultSchema = Type.Object({
+  /** Present exactly if the exit code is not 0. `reason` is one of `JOB_FAILURE_REASONS`. */
+  failure: Type.Optional(failureSchema),
+  /** The published backup. It stays valid even if a later step failed. */
+  backup: Type.Optional(
+    Type.Object({
+      id: text,
+      donor: text,
+      consistentAt: text,
+      /** Omitted if the set does not fit in a termination message. */
+      gtids: Type.Optional(text),
+      mysqlVersion: text,
+      bytes: count,
+      storedBytes: count,
+      encrypted: flag,
+    }),
+  ),
+  /** A verification that ran to a verdict does not fail the Job, whatever the verdict is. */
+  verification: Type.Optional(
+    Type.Object({
+      /** KeyMissing: only the digest was checked, because the Job has no private key. */
+      outcome: Type.Enum(['Verified', 'Failed', 'KeyMissing'], { type: 'string' }),
+      message: text,
+      at: text,
+    }),
+  ),
+  retention: Type.Optional(
+    Type.Object({
+      /** The IDs of the deleted backups. One run deletes at most 50. */
+      deleted: Type.Array(text),
+      /** Why something could not be deleted. It does not fail a `backup` task. */
+      problem: Type.Optional(failureSchema),
+    }),
+  ),
+});
+
+/** Each reason with whether another attempt is pointless. */
+export const JOB_FAILURE_REASONS = Object.freeze({
+  StoreMisconfigured: true,
+  StoreCredentialsRejected: true,
+  StoreAccessDenied: true,
+  StoreFull: true,
+  StoreUnavailable: false,
+  BackupNotFound: true,
+  BackupDamaged: true,
+  BackupInUse: false,
+  KeyInvalid: true,
+  VolumeTooSmall: true,
+  UnsupportedTables: true,
+  AgentTooOld: true,
+  TimelineEnded: true,
+  ClusterUnavailable: false,
+  CloneFailed: false,
+  InvalidRequest: true,
+  Interrupted: false,
+  JobFailed: false,
+});
+
+export type JobFailureReason = keyof typeof JOB_FAILURE_REASONS;
+export type Retention = Static<typeof retentionSchema>;
+export type JobTask = Static<typeof taskSchema>;
+export type JobRequest = Static<typeof requestSchema>;
+export type JobProgress = Static<typeof progressSchema>;
+export type JobResult = Static<typeof resultSchema>;
+
+/** These throw a ProtocolError that lists everything that is wrong. */
+export const parseJobRequest = makeParser(requestSchema, refusing('JobRequest'));
+export const parseJobProgress = makeParser(progressSchema, refusing('JobProgress'));
+export const parseJobResult = makeParser(resultSchema, refusing('JobResult'));

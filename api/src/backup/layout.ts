@@ -1,0 +1,47 @@
+/** The keys of a store, relative to its prefix. See docs/reference/backup-format.md. */
+
+/** One history of one cluster (B3). */
+export interface Timeline {
+  readonly namespace: string;
+  readonly name: string;
+  readonly clusterId: string;
+}
+
+/** The folder of all timelines that a cluster of this name has had. Folders end with a slash. */
+export function clusterFolder({ namespace, name }: Omit<Timeline, 'clusterId'>): string {
+  return `${namespace}/${name}/`;
+}
+
+export function timelineFolder(timeline: Timeline): string {
+  return `${clusterFolder(timeline)}${timeline.clusterId}/`;
+}
+
+export function binlogFolder(timeline: Timeline): string {
+  return `${timelineFolder(timeline)}binlog/`;
+}
+
+export function backupsFolder(timeline: Timeline): string {
+  return `${timelineFolder(timeline)}backups/`;
+}
+
+export function backupFolder(timeline: Timeline, id: string): string {
+  return `${backupsFolder(timeline)}${id}/`;
+}
+
+/** The objects in the folder of a backup. */
+export const BACKUP_FILES = Object.freeze({
+  /** Written first, so that an interrupted upload can be found and removed. */
+  started: 'started.json',
+  data: 'data.tar.zst',
+  encryptedData: 'data.tar.zst.age',
+  /** Written last and deleted first: a backup exists exactly while its manifest does (B2). */
+  manifest: 'manifest.json',
+  verified: 'verified.json',
+});
+
+/** The UTC time at which the backup started, and a random suffix: `20260314T020000Z-5f3a9c1e`. */
+export const BACKUP_ID_PATTERN = '^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$';
+
+export function isBackupId(text: string): boolean {
+  return new RegExp(BACKUP_ID_PATTERN).test(text);
+}

@@ -1,0 +1,112 @@
+/** The JSON objects of a stored backup. See docs/reference/backup-format.md. */
+import { type Static, Type } from 'typebox';
+import { count, text } from '../agent-protocol/parts.ts';
+import { parseGtidSet } from '../gtid.ts';
+import { isRecord } from '../record.ts';
+import { makeParser } from '../schema/checker.ts';
+import type { FieldProblem } from '../schema/field-problem.ts';
+import { BACKUP_FILES, BACKUP_ID_PATTERN } from './layout.ts';
+
+/** Readers ignore unknown fields, so the version changes only when they would misread a backup. */
+export const BACKUP_FORMAT_VERSION = 1;
+
+/** A stored object cannot be understood. */
+export class BackupFormatError extends Error {
+  override readonly name = 'BackupFormatError';
+  readonly code: 'BACKUP_DAMAGED' | 'BACKUP_FORMAT_UNSUPPORTED';
+
+  constructor(code: BackupFormatError['code'], message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+const time = Type.String({
+  pattern: String.raw`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z$`,
+  'x-radondb-message': 'must be a UTC time such as 2026-03-14T02:00:00Z',
+});
+export const backupIdSchema = Type.String({
+  pattern: BACKUP_ID_PATTERN,
+  'x-radondb-message': 'must be a backup ID such as 20260314T020000Z-5f3a9c1e',
+});
+export const timelineSchema = Type.Object({ namespace: text, name: text, clusterId: text });
+/** The Backup resource that asked for the backup. */
+export const ownerSchema = Type.Object({ name: text, uid: text });
+
+const manifestSchema = Type.Object({
+  formatVersion: Type.Literal(BACKUP_FORMAT_VERSION),
+  id: backupIdSchema,
+  timeline: timelineSchema,
+  owner: ownerSchema,
+  /** The member that was cloned. */
+  donor: text,
+  startedAt: time,
+  /** The end of the clone. No transaction in the backup was committed later. */
+  consistentAt: time,
+  /** `gtid_executed` of the data. */
+  gtids: text,
+  mysql: Type.Object({
+    /** Such as `9.7.4`. */
+    version: text,
+    /** The donor's values of the variables that starting the data or a replay depends on. */
+    settings: Type.Record(Type.String(), text),
+  }),
+  data: Type.Object({
+    file: Type.Enum([BACKUP_FILES.data, BACKUP_FILES.encryptedData], { type: 'string' }),
+    /** The total size of the files. */
+    bytes: count,
+    /** The disk space that they need, which is less if some are sparse. */
+    diskBytes: count,
+    /** The size and the digest of the stored object. */
+    storedBytes: count,
+    sha256: Type.String({ pattern: '^[0-9a-f]{64}$' }),
+    /** The age public keys. The list is empty if the object is not encrypted. */
+    recipients: Type.Array(text),
+  }),
+});
+
+const verifiedSchema = Type.Object({
+  formatVersion: Type.Literal(BACKUP_FORMAT_VERSION),
+  verifiedAt: time,
+  /** The GTID set that the backup and the archive were restored to. */
+  gtids: text,
+  /** How many tables passed CHECK TABLE. */
+  tables: count,
+});
+
+export type BackupManifest = Static<typeof manifestSchema>;
+export type BackupVerified = Static<typeof verifiedSchema>;
+
+/** @throws BackupFormatError */
+export const parseBackupManifest = versioned(makeParser(manifestSchema, damaged));
+/** @throws BackupFormatError */
+export const parseBackupVerified = versioned(makeParser(verifiedSchema, damaged));
+
+function versioned<T extends { gtids: string }>(parse: (value: unknown) => T) {
+  return (json: string): T => {
+    const value = attempt(() => JSON.parse(json) as unknown, 'it is not valid JSON');
+    const version = isRecord(value) ? value['formatVersion'] : undefined;
+    if (typeof version === 'number' && version > BACKUP_FORMAT_VERSION) {
+      throw new BackupFormatError(
+        'BACKUP_FORMAT_UNSUPPORTED',
+        `it has format version ${version}, and this release reads only version ${BACKUP_FORMAT_VERSION}; use a newer release`,
+      );
+    }
+    const parsed = parse(value);
+    attempt(() => parseGtidSet(parsed.gtids), 'gtids is not a GTID set');
+    return parsed;
+  };
+}
+
+function attempt<T>(read: () => T, problem: string): T {
+  try {
+    return read();
+  } catch {
+    throw new BackupFormatError('BACKUP_DAMAGED', problem);
+  }
+}
+
+function damaged(problems: readonly FieldProblem[]): BackupFormatError {
+  const list = problems.map(({ field, message }) => `${field} ${message}`.trim());
+  return new BackupFormatError('BACKUP_DAMAGED', list.join('; '));
+}

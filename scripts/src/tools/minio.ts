@@ -1,0 +1,39 @@
+/** MinIO, the S3 server that the backup tests and benchmarks run against. */
+import { access, mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { runCommand } from '../command.ts';
+import { userCacheDir } from '../mysqld/cache.ts';
+import { findOnPath } from '../on-path.ts';
+
+const PACKAGE = 'minio-server=2025.01.20';
+
+export const MINIO_MISSING = 'not on PATH or in the user cache; run npm run tools -- --minio';
+
+export interface FoundMinio {
+  readonly file: string;
+  readonly from: 'RADONDB_MINIO' | 'PATH' | 'user cache';
+}
+
+export async function findMinio(env: NodeJS.ProcessEnv): Promise<FoundMinio | null> {
+  const given = env['RADONDB_MINIO'];
+  if (given !== undefined) return { file: given, from: 'RADONDB_MINIO' };
+  const [onPath] = await findOnPath('minio', env);
+  if (onPath !== undefined) return { file: onPath, from: 'PATH' };
+  const file = join(userCacheDir(env), 'minio', 'bin', 'minio');
+  return await access(file).then(
+    () => ({ file, from: 'user cache' as const }),
+    () => null,
+  );
+}
+
+/** Installs a missing MinIO from conda-forge into the user's cache. Resolves to why it cannot. */
+export async function fetchMinio(env: NodeJS.ProcessEnv): Promise<string | null> {
+  if ((await findMinio(env)) !== null) return null;
+  const [file] = await findOnPath('micromamba', env);
+  if (file === undefined) return 'Cannot install MinIO: micromamba is not on PATH';
+  await mkdir(userCacheDir(env), { recursive: true });
+  const prefix = join(userCacheDir(env), 'minio');
+  const args = ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', PACKAGE];
+  const { code, stderr } = await runCommand({ file, args }, { env });
+  return code === 0 ? null : `Cannot install MinIO: ${stderr.trim()}`;
+}
