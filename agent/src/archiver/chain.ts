@@ -1,0 +1,127 @@
+/** What can be restored from an archive. Only GTID sets decide that (B4). Pure. */
+import {
+  containsGtids,
+  countGtids,
+  EMPTY_GTIDS,
+  type GtidSet,
+  isEmptyGtids,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api/gtid';
+import type { Marker, SegmentHeader, SegmentRef } from './format.ts';
+
+/** Consecutive segments of one binlog file. One run of the applier can replay them. */
+export interface Span extends Pick<SegmentHeader, 'writer' | 'before' | 'gtids' | 'lastCommitMs'> {
+  /** In order. A replay reads all of them. */
+  readonly segments: readonly SegmentRef[];
+  /** The keys of `segments`, and of the parts that a merged segment among them replaces. */
+  readonly keys: readonly string[];
+}
+
+export interface UnreadableSegment extends SegmentRef {
+  /** Names the key and the cause. */
+  readonly message: string;
+}
+
+export interface Archive {
+  readonly spans: readonly Span[];
+  /** The newest one; null when there is none. */
+  readonly marker: Marker | null;
+  /** Segments whose header cannot be read. They are in no span. */
+  readonly unreadable?: readonly UnreadableSegment[];
+}
+
+export interface Chain {
+  /** The spans that add to the starting set, in the order of replay. They can overlap. */
+  readonly spans: readonly Span[];
+  /** The starting set and everything in `spans`. */
+  readonly reached: GtidSet;
+  /** What the archive names and lacks. Unless this is empty, the chain ends at a gap. */
+  readonly missing: GtidSet;
+  /** Unreadable segments beyond `reached`. If there are any, the chain is incomplete too. */
+  readonly unreadable: readonly UnreadableSegment[];
+  /** `reached` has every transaction up to this Unix time in milliseconds; null when unknown. */
+  readonly completeUntilMs: number | null;
+}
+
+/** Follows the archive from a GTID set, such as that of a backup, as far as it has no gap. */
+export function followArchive(start: GtidSet, archive: Archive): Chain {
+  const spans: Span[] = [];
+  let reached = start;
+  let lastCommitMs: number | null = null;
+  let blocked = archive.spans
+    .map((span) => ({ span, from: countGtids(span.before) }))
+    .sort((a, b) => a.from - b.from || a.span.lastCommitMs - b.span.lastCommitMs)
+    .map(({ span }) => span);
+  // Members log some transactions in different orders, so a later span can unblock an earlier one.
+  for (let count = -1; count !== blocked.length; ) {
+    count = blocked.length;
+    blocked = blocked.filter((span) => {
+      if (!containsGtids(reached, span.before)) return true;
+      const adds = !containsGtids(reached, span.gtids);
+      if (adds || spans.length === 0) lastCommitMs = span.lastCommitMs;
+      if (adds) spans.push(span);
+      reached = unionGtids(reached, span.gtids);
+      return false;
+    });
+  }
+  const { marker, unreadable = [] } = archive;
+  const known = blocked.reduce(
+    (all, { before }) => unionGtids(all, before),
+    marker?.gtids ?? EMPTY_GTIDS,
+  );
+  const unreached = subtractGtids(known, reached);
+  const lost = blocked.reduce((rest, { gtids }) => subtractGtids(rest, gtids), unreached);
+  const isMarked = marker !== null && containsGtids(reached, marker.gtids);
+  const reachedCount = countGtids(reached);
+  return {
+    spans,
+    reached,
+    missing: isEmptyGtids(lost) ? unreached : lost,
+    unreadable: unreadable.filter(({ to }) => to > reachedCount),
+    completeUntilMs: isMarked ? Math.max(marker.atMs, lastCommitMs ?? 0) : lastCommitMs,
+  };
+}
+
+export interface BackupPoint {
+  readonly gtids: GtidSet;
+  /** The earliest time that the backup can be restored to, in Unix milliseconds. */
+  readonly consistentAtMs: number;
+}
+
+/** Every time in [fromMs, toMs] can be restored. The window is empty while `toMs < fromMs`. */
+export interface RecoverableWindow {
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** The GTID set at its end. */
+  readonly reached: GtidSet;
+}
+
+/** Oldest first, including empty windows. A gap ends a window; the next backup begins another. */
+export function windowsOf(
+  backups: readonly BackupPoint[],
+  archive: Archive,
+): readonly RecoverableWindow[] {
+  const windows: RecoverableWindow[] = [];
+  for (const backup of backups.toSorted((a, b) => a.consistentAtMs - b.consistentAtMs)) {
+    const last = windows.at(-1);
+    if (last !== undefined && containsGtids(last.reached, backup.gtids)) continue;
+    const start = { fromMs: backup.consistentAtMs, toMs: 0, reached: backup.gtids };
+    windows.push(extendWindow(start, archive));
+  }
+  return windows;
+}
+
+/** The window after `archive` has been added to what it was computed from. */
+export function extendWindow(window: RecoverableWindow, archive: Archive): RecoverableWindow {
+  const { reached, completeUntilMs } = followArchive(window.reached, archive);
+  return { fromMs: window.fromMs, toMs: Math.max(window.toMs, completeUntilMs ?? 0), reached };
+}
+
+/** The periods that can be restored, oldest first. */
+export function recoverableWindows(
+  backups: readonly BackupPoint[],
+  archive: Archive,
+): readonly RecoverableWindow[] {
+  return windowsOf(backups, archive).filter(({ fromMs, toMs }) => toMs >= fromMs);
+}

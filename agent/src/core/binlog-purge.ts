@@ -1,0 +1,64 @@
+/** Decides which binlog files a member purges (B5). */
+import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import { containsGtids, type GtidSet } from '@radondb/api/gtid';
+import { type DiskSpace, judgeSpace, stopsBelowBytes } from './disk-space.ts';
+
+export interface ClosedBinlog {
+  readonly bytes: number;
+  /** When its last transaction was written, in Unix milliseconds. */
+  readonly closedAtMs: number;
+  readonly gtids: GtidSet;
+}
+
+/** A member, a standby site or the archive. It needs every transaction that it does not have. */
+export interface BinlogConsumer {
+  readonly name: string;
+  readonly has: GtidSet;
+}
+
+export interface PurgeInput {
+  /** The oldest files that may be purged at all, oldest first. */
+  readonly files: readonly ClosedBinlog[];
+  /** The size of all binlog files. */
+  readonly totalBytes: number;
+  readonly retention: BinlogRetention;
+  readonly consumers: readonly BinlogConsumer[];
+  readonly space: DiskSpace;
+  readonly nowMs: number;
+}
+
+export interface PurgePlan {
+  /** How many of `files` to purge. */
+  readonly count: number;
+  /** The consumers that lose transactions by it, because the disk is about to fill. */
+  readonly deprived: readonly string[];
+  /** The consumers for which files beyond the size limit are kept. */
+  readonly keptFor: readonly string[];
+}
+
+/** Writes stop at one such unit of free space and resume at two. */
+const AT_RISK_UNITS = 3;
+
+export function isDiskAtRisk(space: DiskSpace): boolean {
+  return space.freeBytes < AT_RISK_UNITS * stopsBelowBytes(space);
+}
+
+export function planPurge(input: PurgeInput): PurgePlan {
+  const { files, totalBytes, retention, consumers, nowMs } = input;
+  const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY } = retention;
+  const deprived = new Set<string>();
+  let freed = 0;
+  let count = 0;
+  for (const { bytes, closedAtMs, gtids } of files) {
+    const space = { ...input.space, freeBytes: input.space.freeBytes + freed };
+    const needsRoom = totalBytes - freed > maxBytes || judgeSpace(space, 'enough') !== 'enough';
+    if (!needsRoom && nowMs - closedAtMs <= maxAgeMs) break;
+    const needing = consumers.filter(({ has }) => !containsGtids(has, gtids)).map((it) => it.name);
+    if (needing.length > 0 && !isDiskAtRisk(space))
+      return { count, deprived: [...deprived], keptFor: needsRoom ? needing : [] };
+    for (const name of needing) deprived.add(name);
+    freed += bytes;
+    count += 1;
+  }
+  return { count, deprived: [...deprived], keptFor: [] };
+}
