@@ -30,3 +30,14 @@ for (const [from, name, mode] of [
   }
   await rename(fresh, join(folder, name));
 }
+
+// Set only in a pod with the mysqld_exporter sidecar.
+const { RADONDB_EXPORTER_OPTIONS, RADONDB_INTERNAL_DIR = '', RADONDB_MYSQL_PORT } = process.env;
+if (RADONDB_EXPORTER_OPTIONS !== undefined) {
+  const { writeExporterOptions } = await import('./metrics/exporter-account.ts');
+  await writeExporterOptions(
+    RADONDB_EXPORTER_OPTIONS,
+    RADONDB_INTERNAL_DIR,
+    Number(RADONDB_MYSQL_PORT),
+  );
+}

@@ -152,6 +152,35 @@ describe('the Helm chart', {
     );
   });
 
+  it('renders the monitors, rules and dashboards of manifests/monitoring on request', async () => {
+    const enabled = (parts: readonly string[]) =>
+      parts.flatMap((part) => ['--set', `monitoring.${part}.enabled=true`]);
+    const only = ['--show-only', 'templates/monitoring.yaml'];
+    const parsed = (objects: Json[]) =>
+      objects.toSorted(byId).map(({ data = {}, ...rest }) => ({
+        ...rest,
+        data: Object.entries(data).map(([name, text]) => [name, JSON.parse(text)]),
+      }));
+    const all = enabled(['podMonitors', 'rules', 'dashboards']);
+    assert.deepEqual(
+      parsed(await template('radondb-system', [...only, ...all])),
+      parsed(objectsOf(await admin(['kustomize', join(ROOT, 'manifests/monitoring')]))),
+    );
+    const settings = ['rules.labels.release=stack', 'dashboards.namespace=grafana'];
+    const chosen = await template(NAMESPACE, [
+      ...only,
+      ...enabled(['rules', 'dashboards']),
+      ...settings.flatMap((it) => ['--set', `monitoring.${it}`]),
+    ]);
+    assert.deepEqual(
+      chosen.map(({ kind, metadata }) => [kind, metadata.namespace, metadata.labels.release]),
+      [
+        ['ConfigMap', 'grafana', undefined],
+        ['PrometheusRule', NAMESPACE, 'stack'],
+      ],
+    );
+  });
+
   const BAD: readonly (readonly [string, RegExp])[] = [
     ['controller.replicas=0', /controller\/replicas|controller\.replicas/],
     ['webhook.replicas=many', /webhook\/replicas|webhook\.replicas/],

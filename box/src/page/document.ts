@@ -1,4 +1,3 @@
-import { commandName } from '../command-name.ts';
 import { escapeHtml } from './html.ts';
 import { STYLE } from './style.ts';
 
@@ -17,7 +16,7 @@ events.addEventListener('error', () => show('disconnected', 'bad'));
 `;
 
 /** The whole page as it is first sent; `nonce` lets its own style and script run and nothing else. */
-export function renderDocument(body: string, nonce: string): string {
+export function renderDocument(body: string, nonce: string, statusCommand: string): string {
   return `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>RadonDB MySQL</title>
 <meta name="viewport" content="width=device-width, initial-scale=1">
@@ -25,7 +24,7 @@ export function renderDocument(body: string, nonce: string): string {
 <style nonce="${nonce}">${STYLE}</style></head>
 <body><div class="top"><h1>RadonDB MySQL</h1><span id="live">connecting</span></div>
 <main>${body}</main>
-<footer>Read-only, on this machine only. <code>${escapeHtml(commandName())} status</code> shows the same in a terminal.</footer>
+<footer>Read-only, on this machine only. <code>${escapeHtml(statusCommand)}</code> shows the same in a terminal.</footer>
 <script nonce="${nonce}">${SCRIPT}</script></body></html>
 `;
 }

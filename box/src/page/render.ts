@@ -1,30 +1,40 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
-import { commandName } from '../command-name.ts';
+import { renderCharts } from './charts.ts';
 import { type Html, html } from './html.ts';
+import type { Loads } from './load-history.ts';
+import { LOCAL_SOURCE, type PageSource } from './source.ts';
 import { ms, renderTimeline, unavailableMs } from './timeline.ts';
 
 /** As many changes of primary as are shown, newest first. */
 const SHOWN = 12;
 
 /** What changes while a person looks: everything between the page's head and foot. */
-export function renderClusters(views: readonly ClusterView[]): string {
+export function renderClusters(
+  views: readonly ClusterView[],
+  loads: Loads = new Map(),
+  source: PageSource = LOCAL_SOURCE,
+): string {
+  const problem = source.problem();
+  if (problem !== null) return html`<p class="problems">${problem}</p>`.html;
   if (views.length === 0) return html`<p class="empty">Starting…</p>`.html;
-  return views.map((view) => renderCluster(view).html).join('');
+  return views.map((view) => renderCluster(view, loads, source).html).join('');
 }
 
-function renderCluster(view: ClusterView): Html {
+function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Html {
   const { cluster } = view;
   const status = cluster.status ?? {};
   const members = status.members ?? [];
+  const names = members.map(({ name }) => name);
   return html`<section>
     <header><h2>${cluster.metadata.name}</h2>${badges(view)}
       <dl class="facts">${fact('epoch', status.epoch ?? '–')}${fact('members', status.readyMembers ?? '–')}
       ${fact('primary', status.primary ?? 'none')}</dl></header>
     ${problems(view)}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
-    ${endpoints(view)}
+    ${renderCharts(names, loads)}
+    ${endpoints(view, source)}
     ${failovers(view.failovers)}
   </section>`;
 }
@@ -52,17 +62,21 @@ function problems(view: ClusterView): Html {
 function memberCard(member: MemberStatus, extra: MemberView | undefined): Html {
   const kind = cardKind(member, extra);
   const lag = member.role === 'primary' || member.lagMs === undefined ? '–' : ms(member.lagMs);
-  const local = member.local;
   return html`<article class="member ${kind}">
     <h3>${member.name}<span class="role">${member.role}</span></h3>
     <p class="state"><i></i>${member.state}</p>
     <p class="why">${extra?.agentFailed === true ? extra.agent : member.why}</p>
-    <dl>${fact('lag', lag)}${fact('connections', extra?.connections ?? '–')}
-    ${fact('raft', extra?.raftRole ?? '–')}${fact('MySQL', member.version ?? '–')}
-    ${fact('port', local?.mysqlPort ?? '–')}${fact('restarts', extra?.restarts ?? 0)}
-    ${fact('mysqld pid', local?.mysqldPid ?? '–')}${fact('agent pid', local?.agentPid || '–')}</dl>
+    <dl>${fact('lag', lag)}${fact('MySQL', member.version ?? '–')}
+    ${extra === undefined ? html`` : localFacts(member, extra)}</dl>
     ${member.errant === undefined ? html`` : html`<p class="errant">errant: <code>${member.errant}</code></p>`}
   </article>`;
+}
+
+/** Only the local runtime knows these. */
+function localFacts({ local }: MemberStatus, extra: MemberView): Html {
+  return html`${fact('connections', extra.connections ?? '–')}${fact('raft', extra.raftRole ?? '–')}
+    ${fact('port', local?.mysqlPort ?? '–')}${fact('restarts', extra.restarts)}
+    ${fact('mysqld pid', local?.mysqldPid ?? '–')}${fact('agent pid', local?.agentPid || '–')}`;
 }
 
 function cardKind(member: MemberStatus, extra: MemberView | undefined): string {
@@ -71,14 +85,14 @@ function cardKind(member: MemberStatus, extra: MemberView | undefined): string {
   return member.state === 'following' ? 'good' : 'busy';
 }
 
-function endpoints(view: ClusterView): Html {
+function endpoints(view: ClusterView, source: PageSource): Html {
   const found = view.cluster.status?.endpoints;
   if (found === undefined) return html``;
   const { name } = view.cluster.metadata;
   return html`<div class="endpoints">
     <div><h4>Writes</h4><code>${found.primary}</code><small>follows the primary</small></div>
     <div><h4>Reads</h4><code>${found.replicas}</code><small>balanced across replicas</small></div>
-    <div><h4>Connect</h4><code>${commandName()} mysql ${name}</code><small>in a terminal</small></div>
+    <div><h4>Connect</h4><code>${source.command(`mysql ${name}`)}</code><small>in a terminal</small></div>
   </div>`;
 }
 

@@ -4,11 +4,14 @@ import express, { type Express, type RequestHandler, type Response } from 'expre
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import { renderDocument } from './document.ts';
+import { LoadSampler } from './load-sampler.ts';
 import { renderClusters } from './render.ts';
+import { LOCAL_SOURCE, type PageSource } from './source.ts';
 
 /** Faster than this nobody can read. */
 const SHORTEST_UPDATE_MS = 200;
 const KEEP_AWAKE_MS = 15_000;
+const SAMPLE_MS = 2_000;
 
 export interface StatusPage {
   readonly url: string;
@@ -21,9 +24,12 @@ export interface StatusPage {
 export async function serveStatusPage(
   port: number,
   views: () => readonly ClusterView[],
+  source: PageSource = LOCAL_SOURCE,
 ): Promise<StatusPage> {
   const readers = new Set<Response>();
-  const server = createServer(pageApp(views, readers));
+  const sampler = new LoadSampler(source);
+  const render = (): string => renderClusters(views(), sampler.loads, source);
+  const server = createServer(pageApp(render, readers, source));
   await listen(server, port);
   const address = server.address();
   const taken = typeof address === 'object' && address !== null ? address.port : port;
@@ -32,7 +38,7 @@ export async function serveStatusPage(
   const push = (): void => {
     timer = null;
     if (readers.size === 0) return;
-    const event = updateEvent(views());
+    const event = updateEvent(render());
     if (event === last) return;
     last = event;
     for (const reader of readers) reader.write(event);
@@ -40,12 +46,20 @@ export async function serveStatusPage(
   const awake = setInterval(() => {
     for (const reader of readers) reader.write(': awake\n\n');
   }, KEEP_AWAKE_MS).unref();
+  const update = (): void => {
+    timer ??= setTimeout(push, SHORTEST_UPDATE_MS).unref();
+  };
+  const sampling = setInterval(() => {
+    // The charts cost the members nothing while nobody has the page open.
+    if (readers.size === 0) return;
+    for (const member of views().flatMap(({ cluster }) => cluster.status?.members ?? []))
+      void sampler.sample(member).then(update);
+  }, SAMPLE_MS).unref();
   return {
     url: `http://${LOOPBACK}:${taken}/`,
-    update: () => {
-      timer ??= setTimeout(push, SHORTEST_UPDATE_MS).unref();
-    },
+    update,
     close: () => {
+      clearInterval(sampling);
       clearInterval(awake);
       if (timer !== null) clearTimeout(timer);
       server.close();
@@ -55,7 +69,7 @@ export async function serveStatusPage(
 }
 
 /** The page, its stream of updates, and nothing that changes anything. */
-export function pageApp(views: () => readonly ClusterView[], readers: Set<Response>): Express {
+function pageApp(render: () => string, readers: Set<Response>, source: PageSource): Express {
   const app = express();
   app.disable('x-powered-by');
   app.use(refuseForeignHosts);
@@ -69,11 +83,11 @@ export function pageApp(views: () => readonly ClusterView[], readers: Set<Respon
     response.setHeader('cache-control', 'no-store');
     response.setHeader('x-content-type-options', 'nosniff');
     response.setHeader('referrer-policy', 'no-referrer');
-    response.type('html').send(renderDocument(renderClusters(views()), nonce));
+    response.type('html').send(renderDocument(render(), nonce, source.command('status')));
   });
   app.get('/events', (_request, response) => {
     response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
-    response.write(updateEvent(views()));
+    response.write(updateEvent(render()));
     readers.add(response);
     response.once('close', () => readers.delete(response));
   });
@@ -96,8 +110,8 @@ const refuseForeignHosts: RequestHandler = (request, response, next) => {
   response.status(421).type('text').send('Ask for 127.0.0.1\n');
 };
 
-function updateEvent(views: readonly ClusterView[]): string {
-  return `event: update\ndata: ${JSON.stringify(renderClusters(views))}\n\n`;
+function updateEvent(body: string): string {
+  return `event: update\ndata: ${JSON.stringify(body)}\n\n`;
 }
 
 async function listen(server: Server, port: number): Promise<void> {

@@ -45,7 +45,7 @@ dt { color: var(--dim); font-size: 11.5px; } dd { overflow-wrap: anywhere; }
 .errant { color: var(--bad); margin-top: 8px; overflow-wrap: anywhere; }
 .endpoints { display: grid; grid-template-columns: repeat(auto-fit, minmax(220px, 1fr)); gap: 14px; margin: 14px 0 26px; }
 .endpoints > div { background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 12px 16px; }
-.endpoints code { display: block; font-size: 14px; } .endpoints small { color: var(--dim); }
+.endpoints code { display: block; overflow-wrap: anywhere; font-size: 14px; } .endpoints small { color: var(--dim); }
 .timeline-title { margin-bottom: 8px; }
 .timeline { list-style: none; background: var(--card); border: 1px solid var(--line); border-radius: 12px; }
 .timeline li { padding: 12px 16px; } .timeline li + li { border-top: 1px solid var(--line); }
@@ -60,6 +60,13 @@ svg { display: block; width: 100%; height: 14px; border-radius: 4px; background:
 .legend b { color: var(--text); font-weight: 600; } .legend i { display: inline-block; width: 9px; height: 9px; border-radius: 2px; margin-right: 5px; }
 .s0 { fill: var(--s0); } .s1 { fill: var(--s1); } .s2 { fill: var(--s2); } .s3 { fill: var(--s3); } .s4 { fill: var(--s4); } .s5 { fill: var(--s5); } .s6 { fill: var(--s6); } .s7 { fill: var(--s7); }
 .b0 { background: var(--s0); } .b1 { background: var(--s1); } .b2 { background: var(--s2); } .b3 { background: var(--s3); } .b4 { background: var(--s4); } .b5 { background: var(--s5); } .b6 { background: var(--s6); } .b7 { background: var(--s7); }
+.charts { display: grid; grid-template-columns: repeat(auto-fit, minmax(270px, 1fr)); gap: 14px; margin-top: 14px; }
+.charts > p { grid-column: 1 / -1; margin-top: -8px; color: var(--dim); font-size: 12px; overflow-wrap: anywhere; }
+.chart { margin: 0; background: var(--card); border: 1px solid var(--line); border-radius: 12px; padding: 12px 16px; }
+.chart h4, .axis { display: flex; justify-content: space-between; } .chart small, .axis { color: var(--dim); font-size: 11.5px; font-weight: 400; }
+.chart svg { height: 100px; margin-top: 8px; overflow: visible; }
+.chart path { fill: none; stroke-width: 1.5; stroke-linejoin: round; vector-effect: non-scaling-stroke; }
+path.s0 { stroke: var(--s0); } path.s1 { stroke: var(--s1); } path.s2 { stroke: var(--s2); } path.s3 { stroke: var(--s3); } path.s4 { stroke: var(--s4); } path.s5 { stroke: var(--s5); } path.s6 { stroke: var(--s6); } path.s7 { stroke: var(--s7); }
 .empty { color: var(--dim); } footer { color: var(--dim); font-size: 12px; }
 @media (max-width: 760px) { .what { display: flex; flex-wrap: wrap; } body { padding: 14px; } .facts { margin-left: 0; width: 100%; } .member dl { grid-template-columns: repeat(2, auto); } }
 `;

@@ -46,3 +46,11 @@ networkPolicies:
 crds:
   # An upgrade updates the CRDs. An uninstall keeps them, and therefore every cluster.
   install: true
+
+monitoring:
+  # PodMonitors and a PrometheusRule need the CRDs of the Prometheus operator. Add the labels that
+  # your Prometheus selects by, such as release: kube-prometheus-stack.
+  podMonitors: { enabled: false, labels: {} }
+  rules: { enabled: false, labels: {} }
+  # A ConfigMap for Grafana's dashboard sidecar. An empty namespace means that of the release.
+  dashboards: { enabled: false, namespace: "", labels: { grafana_dashboard: "1" } }

@@ -1,0 +1,35 @@
+/** What differs between the page of a local runtime and that of a Kubernetes namespace. */
+import type { MemberStatus } from '@radondb/api';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { commandName } from '../command-name.ts';
+
+export interface PageSource {
+  /** A command line that the user can paste, for words such as `mysql demo`. */
+  command(words: string): string;
+  /** The text of a member's metrics endpoint. */
+  scrape(member: MemberStatus, signal: AbortSignal): Promise<string>;
+  /** Why no status can be shown now; null if it can. */
+  problem(): string | null;
+}
+
+export const LOCAL_SOURCE: PageSource = {
+  command: (words) => `${commandName()} ${words}`,
+  scrape: async ({ local }, signal) => {
+    const host = local?.mysqlAddress?.split(':')[0];
+    if (host === undefined) throw new Error('its agent does not answer');
+    return await fetchMetrics({ host, port: MEMBER_PORTS.metrics }, signal);
+  },
+  problem: () => null,
+};
+
+export async function fetchMetrics(
+  { host, port }: { readonly host: string; readonly port: number },
+  signal: AbortSignal,
+): Promise<string> {
+  const response = await fetch(`http://${host}:${port}/metrics`, { signal }).catch((cause) => {
+    throw new Error('its agent does not answer', { cause });
+  });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`its agent answered with status ${response.status}`);
+  return text;
+}

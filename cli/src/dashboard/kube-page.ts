@@ -1,0 +1,67 @@
+/** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { type ClusterView, messageOf, PortInUseError, systemCode } from '@radondb/box';
+import { serveStatusPage } from '@radondb/box/page/server';
+import { fetchMetrics, type PageSource } from '@radondb/box/page/source';
+import { getCluster, listClusters } from '../kube/clusters.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { type Forwarding, forwardPort } from '../kube/forward.ts';
+import { kubeView } from './kube-view.ts';
+
+const POLL_MS = 1_000;
+
+export interface KubePageOptions {
+  /** Undefined: every cluster of the namespace. */
+  readonly name: string | undefined;
+  readonly port: number;
+  readonly signal: AbortSignal;
+  readonly onListening: (url: string) => void;
+}
+
+/** Resolves after the signal aborts. @throws if the first reading fails or the port is in use */
+export async function serveKubePage(access: KubeAccess, options: KubePageOptions): Promise<void> {
+  const { name, port, signal } = options;
+  const read = async (): Promise<readonly ClusterView[]> =>
+    name === undefined
+      ? (await listClusters(access, access.namespace)).map(kubeView)
+      : [kubeView(await getCluster(access, name))];
+  let views = await read();
+  let failure: string | null = null;
+  const forwardings = new Map<string, Promise<Forwarding>>();
+  const source: PageSource = {
+    command: (words) => `${access.command} ${words}${access.place}`,
+    scrape: async ({ name: pod }, until) => {
+      const opening =
+        forwardings.get(pod) ?? forwardPort(access, { pod, port: MEMBER_PORTS.metrics });
+      forwardings.set(pod, opening);
+      const forwarding = await opening;
+      return await fetchMetrics(forwarding, until).catch(async (error: unknown) => {
+        // The next reading starts afresh, so that it does not report this failure again.
+        forwardings.delete(pod);
+        await forwarding.close();
+        throw new Error(forwarding.failure() ?? messageOf(error));
+      });
+    },
+    problem: () =>
+      failure ?? (views.length === 0 ? `No MysqlCluster in namespace ${access.namespace}` : null),
+  };
+  const page = await serveStatusPage(port, () => views, source).catch((error: unknown) => {
+    if (systemCode(error) !== 'EADDRINUSE') throw error;
+    throw new PortInUseError(`Port ${port} is already in use: choose another one with --port`);
+  });
+  options.onListening(page.url);
+  while (await sleep(POLL_MS, true, { signal }).catch(() => false)) {
+    try {
+      views = await read();
+      failure = null;
+    } catch (error) {
+      // An old status must not look current.
+      views = [];
+      failure = `Cannot read the status: ${messageOf(error)}`;
+    }
+    page.update();
+  }
+  page.close();
+  await Promise.all([...forwardings.values()].map(async (it) => await (await it).close()));
+}
