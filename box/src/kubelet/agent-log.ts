@@ -1,5 +1,6 @@
+import { appendFileSync, closeSync, ftruncateSync, openSync, readSync } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { mkdir, open, rename, stat } from 'node:fs/promises';
+import { copyFile, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 
 const LONGEST_BYTES = 16 * 1024 * 1024;
@@ -13,6 +14,24 @@ export async function openAgentLog(path: string): Promise<FileHandle> {
   );
   if (size > LONGEST_BYTES) await rename(path, `${path}.1`);
   return await open(path, 'a', 0o600);
+}
+
+/** Rotates the log of a running process, which keeps appending to the same file. */
+export async function rotateAgentLog(path: string): Promise<void> {
+  if ((await stat(path)).size <= LONGEST_BYTES) return;
+  const copy = `${path}.1`;
+  await copyFile(path, copy);
+  const copied = (await stat(copy)).size;
+  const rest = Buffer.allocUnsafe(LONGEST_BYTES);
+  const fd = openSync(path, 'r+');
+  try {
+    // Synchronous, because a line that is written between these two calls is lost.
+    const length = readSync(fd, rest, 0, rest.length, copied);
+    ftruncateSync(fd);
+    appendFileSync(copy, rest.subarray(0, length));
+  } finally {
+    closeSync(fd);
+  }
 }
 
 /** The last lines of a file, at most so many; empty when there is none. */

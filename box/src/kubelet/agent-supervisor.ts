@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { messageOf } from '../errors.ts';
 import type { AgentCommand } from './agent-command.ts';
-import { lastLines, openAgentLog } from './agent-log.ts';
+import { lastLines, openAgentLog, rotateAgentLog } from './agent-log.ts';
 import { createBackoff } from './backoff.ts';
 import { clearFatal, EX_CONFIG, readFatal } from './fatal.ts';
 import { plainLogLine } from './plain-log-line.ts';
@@ -28,6 +28,7 @@ export interface AgentSupervisorOptions {
 
 /** Others elect a primary meanwhile, and a process that starts would take the processors from them. A real kubelet needs longer to notice. */
 const RESTART_MS = 400;
+const ROTATE_EVERY_MS = 10_000;
 
 /** Keeps one agent running: what the kubelet does for a pod's container. */
 export class AgentSupervisor {
@@ -107,6 +108,9 @@ export class AgentSupervisor {
     const { command, directory, env, logFile } = this.#options;
     try {
       const log = await openAgentLog(logFile);
+      // A log that cannot be rotated now, for example on a full disk, is tried again.
+      const rotate = (): void => void rotateAgentLog(logFile).catch(() => {});
+      const rotation = setInterval(rotate, ROTATE_EVERY_MS);
       try {
         // A stop that came meanwhile found no child to signal.
         if (this.#stop.signal.aborted) return { code: null, signal: null, error: null };
@@ -123,6 +127,7 @@ export class AgentSupervisor {
         return await ended;
       } finally {
         this.#child = null;
+        clearInterval(rotation);
         await log.close();
       }
     } catch (error) {

@@ -16,6 +16,8 @@ export interface LogLine {
   readonly timeMs: number;
   readonly level: string;
   readonly message: string;
+  /** `agent`, or the log of mysqld that the line is from. */
+  readonly type: string;
   /** `key=value`, in the order of the line. */
   readonly fields: string;
 }
@@ -23,15 +25,16 @@ export interface LogLine {
 export function parseLogLine(line: string): LogLine | null {
   const value = parseObject(line);
   if (value === null) return null;
-  const { time, level, msg } = value;
+  const { time, level, msg, type } = value;
   const timeMs = typeof time === 'number' ? time : Date.parse(String(time));
-  if (Number.isNaN(timeMs)) return null;
+  if (Number.isNaN(new Date(timeMs).getTime())) return null;
   return {
     timeMs,
     level: typeof level === 'number' ? (LEVELS[level] ?? String(level)) : String(level ?? 'info'),
     message: String(msg ?? ''),
+    type: typeof type === 'string' ? type : 'agent',
     fields: Object.entries(value)
-      .filter(([name]) => !ENVELOPE.has(name))
+      .filter(([name, field]) => !ENVELOPE.has(name) && !(name === 'type' && field === 'agent'))
       .map(([name, field]) => `${name}=${show(field)}`)
       .join(' '),
   };

@@ -1,4 +1,4 @@
-/** `logs` of a Kubernetes cluster: the members' agents, merged by time. */
+/** `logs` of a Kubernetes cluster: the members' standard output, merged by time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { messageOf, NotFoundError } from '@radondb/box';
@@ -9,15 +9,24 @@ import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
-import { memberLog } from '../kube/pod-log.ts';
+import { type LogQuery, memberLog } from '../kube/pod-log.ts';
 import { withAccess } from '../kube/with-access.ts';
-import { type LogEntry, renderEntry } from '../output/log-file.ts';
+import type { LogEntry } from '../output/log-file.ts';
+import {
+  isFiltered,
+  type LogFilter,
+  matches,
+  showEntries,
+  whyEmpty,
+} from '../output/log-filter.ts';
 
 /** Lines of different members that come within this time of each other are put in order. Milliseconds. */
 const REORDER_MS = 250;
 const AGAIN_AFTER_MS = 1_000;
+/** More than a member writes in the few seconds that a new request repeats. */
+const REMEMBERED_LINES = 20_000;
 
-export interface KubeLogsOptions extends KubeOptions {
+export interface KubeLogsOptions extends KubeOptions, LogFilter {
   readonly follow?: boolean;
   readonly member?: string;
   readonly lines: number;
@@ -31,13 +40,16 @@ export async function kubeLogs(
   await withAccess(context, options, async (access) => {
     const cluster = await getCluster(access, name);
     const members = selectMembers(cluster, options.member);
-    if (options.follow === true) return await follow(context, access, members, options.lines);
-    const found = await Promise.all(
-      members.map((member) => tail(context, access, member, options.lines)),
-    );
-    if (found.every((entries) => entries === null)) throw new ExitError(EXIT.failed);
-    const entries = found.flatMap((it) => it ?? []).toSorted((a, b) => a.timeMs - b.timeMs);
-    show(context, entries.slice(-options.lines));
+    const logs = members.map((member) => new MemberLog(context, access, member, options));
+    const entries: LogEntry[] = [];
+    const wasRead = await Promise.all(logs.map((log) => log.read(false, entries)));
+    const isFollowed = options.follow === true;
+    if (!isFollowed && !wasRead.includes(true)) throw new ExitError(EXIT.failed);
+    if (entries.length === 0) context.terminal.err(whyEmpty(options));
+    // When following, the limit applies to each member.
+    const limit = isFollowed && !isFiltered(options) ? entries.length : options.lines;
+    showEntries(context.terminal, byTime(entries).slice(-limit), options);
+    if (isFollowed) await follow(context, logs, options);
   });
 }
 
@@ -54,21 +66,48 @@ function selectMembers({ metadata, status }: MysqlCluster, wanted?: string): rea
   );
 }
 
-/** @returns null when there is no log, which was said */
-async function tail(
-  context: Context,
-  access: KubeAccess,
-  member: string,
-  lines: number,
-): Promise<readonly LogEntry[] | null> {
-  try {
-    const query = { pod: member, follow: false, tailLines: lines };
-    const entries: LogEntry[] = [];
-    for await (const some of memberLog(access, access.namespace, query)) entries.push(...some);
-    return entries;
-  } catch (error) {
-    context.terminal.err(`${member}: ${whyNoLog(error)}\n`);
-    return null;
+/** The log of one member. Each request continues where the one before it ended. */
+class MemberLog {
+  readonly #context: Context;
+  readonly #access: KubeAccess;
+  readonly #options: KubeLogsOptions;
+  #query: Omit<LogQuery, 'follow'>;
+  /** The API server rounds `sinceTime` down to a second, so it sends some lines again. */
+  #recent: string[] = [];
+  #lastProblem = '';
+
+  constructor(context: Context, access: KubeAccess, pod: string, options: KubeLogsOptions) {
+    this.#context = context;
+    this.#access = access;
+    this.#options = options;
+    // The API server cannot filter by type, so a search reads the whole log.
+    this.#query = isFiltered(options)
+      ? { pod, ...(options.since !== undefined && { sinceMs: options.since }) }
+      : { pod, tailLines: options.lines };
+  }
+
+  /** Appends the matching entries to `found`. @returns false after an error, which it reports */
+  async read(follow: boolean, found: LogEntry[]): Promise<boolean> {
+    const { pod } = this.#query;
+    const seen = new Set(this.#recent);
+    const query = { ...this.#query, follow };
+    try {
+      for await (const entries of memberLog(this.#access, this.#access.namespace, query)) {
+        const fresh = entries.filter((it) => matches(it, this.#options) && !seen.has(it.text));
+        found.push(...fresh);
+        this.#recent.push(...fresh.map(({ text }) => text));
+        this.#recent.splice(0, Math.max(0, this.#recent.length - REMEMBERED_LINES));
+        this.#lastProblem = '';
+        const lastMs = entries.at(-1)?.timeMs ?? 0;
+        if (lastMs > (this.#query.sinceMs ?? 0)) this.#query = { ...this.#query, sinceMs: lastMs };
+      }
+      return true;
+    } catch (error) {
+      const why = whyNoLog(error);
+      if (why !== this.#lastProblem) this.#context.terminal.err(`${pod}: ${why}\n`);
+      this.#lastProblem = why;
+      return false;
+    }
   }
 }
 
@@ -79,34 +118,18 @@ function whyNoLog(error: unknown): string {
 }
 
 async function follow(
-  context: Context,
-  access: KubeAccess,
-  members: readonly string[],
-  lines: number,
+  { terminal }: Context,
+  logs: readonly MemberLog[],
+  options: KubeLogsOptions,
 ): Promise<void> {
   const waiting: LogEntry[] = [];
-  const timer = setInterval(() => {
-    const entries = waiting.splice(0).toSorted((a, b) => a.timeMs - b.timeMs);
-    show(context, entries);
-  }, REORDER_MS);
+  const show = (): void => showEntries(terminal, byTime(waiting.splice(0)), options);
+  const timer = setInterval(show, REORDER_MS);
   try {
     await Promise.all(
-      members.map(async (member) => {
-        let query = { pod: member, follow: true, tailLines: lines, sinceMs: 0 };
-        let said = '';
+      logs.map(async (log) => {
         for (;;) {
-          try {
-            for await (const entries of memberLog(access, access.namespace, query)) {
-              waiting.push(...entries);
-              said = '';
-              const last = entries.at(-1)?.timeMs ?? 0;
-              if (last > 0) query = { ...query, sinceMs: last + 1 };
-            }
-          } catch (error) {
-            const why = whyNoLog(error);
-            if (why !== said) context.terminal.err(`${member}: ${why}\n`);
-            said = why;
-          }
+          await log.read(true, waiting);
           // Its pod restarts, or the connection was cut.
           await sleep(AGAIN_AFTER_MS);
         }
@@ -117,6 +140,6 @@ async function follow(
   }
 }
 
-function show({ terminal }: Context, entries: readonly LogEntry[]): void {
-  terminal.out(entries.map((entry) => `${renderEntry(entry, terminal)}\n`).join(''));
+function byTime(entries: readonly LogEntry[]): readonly LogEntry[] {
+  return entries.toSorted((a, b) => a.timeMs - b.timeMs);
 }

@@ -1,11 +1,14 @@
 import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { LOG_TYPES } from '@radondb/api/logs/settings';
 import { clusterLayout, memberLayout, NotFoundError } from '@radondb/box';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
+import { parseDurationOption } from '../duration-option.ts';
 import { isKube, withKubeOptions } from '../kube/kube-options.ts';
 import { requireCluster } from '../login.ts';
-import { type LogEntry, LogFile, renderEntry } from '../output/log-file.ts';
+import { type LogEntry, LogFile } from '../output/log-file.ts';
+import { isFiltered, matches, showEntries, whyEmpty } from '../output/log-filter.ts';
 import { type KubeLogsOptions, kubeLogs } from './kube-logs.ts';
 
 const FOLLOW_EVERY_MS = 250;
@@ -18,36 +21,50 @@ export function logsCommand(context: Context): Command {
       : ['-n, --lines <count>', '--namespace <name>'];
   return withKubeOptions(
     new Command('logs')
-      .description('Show the logs of all agents, merged by time')
+      .description('Show the logs of all members, merged by time')
       .argument('<name>', 'name of the cluster')
       .option('-f, --follow', 'stream new log lines')
       .option('--member <member>', 'show only this member')
+      .addOption(new Option('--type <type>', 'show only this log').choices(LOG_TYPES))
+      .option('--since <time>', 'a duration such as 10m, or an RFC 3339 time', parseSince)
+      .addOption(
+        new Option('-o, --output <format>', 'output format')
+          .choices(['text', 'json'])
+          .default('text'),
+      )
       .option(linesFlag, 'number of recent lines to show', parseCount, 200),
     namespaceFlag,
-  ).action(async (name: string, options: KubeLogsOptions) => {
+  ).action(async (name: string, given: KubeLogsOptions, command: Command) => {
+    const isWholePeriod =
+      given.since !== undefined && command.getOptionValueSource('lines') === 'default';
+    const options = isWholePeriod ? { ...given, lines: Number.POSITIVE_INFINITY } : given;
     if (isKube(context, options)) return await kubeLogs(context, name, options);
     const layout = layoutOf(context, options);
     await requireCluster(layout, name);
     const cluster = clusterLayout(layout, name);
     const members = await selectMembers(cluster.members, name, options.member);
-    const files = members.map(
-      (member) => new LogFile(member, memberLayout(cluster, member).agentLog),
-    );
-    const show = (entries: readonly LogEntry[]): void => {
-      const text = entries.map((entry) => `${renderEntry(entry, context.terminal)}\n`);
-      context.terminal.out(text.join(''));
-    };
-    show((await readNew(files)).slice(-options.lines));
+    // A search reads everything that is kept, including the rotated files.
+    const firstBytes = isFiltered(options) ? Number.POSITIVE_INFINITY : undefined;
+    const filesOf = (suffix: string): readonly LogFile[] =>
+      members.map((it) => new LogFile(it, memberLayout(cluster, it).agentLog + suffix, firstBytes));
+    const files = filesOf('');
+    const first = await readNew([...(isFiltered(options) ? filesOf('.1') : []), ...files], options);
+    if (first.length === 0) context.terminal.err(whyEmpty(options));
+    showEntries(context.terminal, first.slice(-options.lines), options);
     while (options.follow === true) {
       await sleep(FOLLOW_EVERY_MS);
-      show(await readNew(files));
+      showEntries(context.terminal, await readNew(files, options), options);
     }
   });
 }
 
-async function readNew(files: readonly LogFile[]): Promise<readonly LogEntry[]> {
-  const entries = (await Promise.all(files.map((file) => file.readNew()))).flat();
-  return entries.sort((a, b) => a.timeMs - b.timeMs);
+async function readNew(
+  files: readonly LogFile[],
+  options: KubeLogsOptions,
+): Promise<readonly LogEntry[]> {
+  const found: (readonly LogEntry[])[] = [];
+  for (const file of files) found.push((await file.readNew()).filter((it) => matches(it, options)));
+  return found.flat().sort((a, b) => a.timeMs - b.timeMs);
 }
 
 async function selectMembers(
@@ -60,6 +77,16 @@ async function selectMembers(
   if (members.includes(wanted)) return [wanted];
   throw new NotFoundError(
     `${cluster} has no member ${wanted}: it must be one of ${members.join(', ')}`,
+  );
+}
+
+/** @returns Unix milliseconds */
+function parseSince(text: string): number {
+  if (/^[\dhms]+$/.test(text)) return Math.max(0, Date.now() - parseDurationOption(text));
+  const timeMs = Date.parse(text);
+  if (/^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(text) && timeMs >= 0) return timeMs;
+  throw new InvalidArgumentError(
+    'It must be a duration such as 10m or 2h, or a time with a zone such as 2026-01-31T08:00:00Z.',
   );
 }
 

@@ -1,4 +1,5 @@
 import { open } from 'node:fs/promises';
+import { escapeControls } from '@radondb/api/logs/safe-text';
 import { type LogLine, parseLogLine } from '@radondb/box';
 import type { Colour, Terminal } from '../terminal.ts';
 
@@ -18,12 +19,14 @@ const MOST_BYTES = 4 * 1024 * 1024;
 export class LogFile {
   readonly #member: string;
   readonly #path: string;
+  readonly #firstBytes: number;
   #offset: number | null = null;
   #inode = 0;
   #rest = '';
   #lastTimeMs = 0;
 
-  constructor(member: string, path: string) {
+  constructor(member: string, path: string, firstBytes: number = MOST_BYTES) {
+    this.#firstBytes = firstBytes;
     this.#member = member;
     this.#path = path;
   }
@@ -49,7 +52,7 @@ export class LogFile {
   }
 
   #restart(inode: number, size: number): void {
-    this.#offset = this.#offset === null ? Math.max(0, size - MOST_BYTES) : 0;
+    this.#offset = this.#offset === null ? Math.max(0, size - this.#firstBytes) : 0;
     this.#inode = inode;
     this.#rest = '';
   }
@@ -70,11 +73,13 @@ const COLOURS: Readonly<Record<string, Colour>> = Object.freeze({
 
 export function renderEntry(entry: LogEntry, terminal: Terminal): string {
   const { member, line, text } = entry;
-  if (line === null) return `${' '.repeat(24)} ${member} ${text}`;
+  if (line === null) return `${' '.repeat(24)} ${member} ${escapeControls(text)}`;
   const time = terminal.paint('dim', new Date(line.timeMs).toISOString());
   const colour = COLOURS[line.level];
   const level = line.level.padEnd(5);
   const words = colour === undefined ? level : terminal.paint(colour, level);
-  const fields = line.fields === '' ? '' : ` ${terminal.paint('dim', line.fields)}`;
-  return `${time} ${member} ${words} ${line.message}${fields}`;
+  const fields = line.fields === '' ? '' : ` ${terminal.paint('dim', escapeControls(line.fields))}`;
+  // Indented, so that no line of a message can pass for a record.
+  const message = line.message.split('\n').map(escapeControls).join('\n    ');
+  return `${time} ${member} ${words} ${message}${fields}`;
 }

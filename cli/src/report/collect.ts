@@ -12,10 +12,12 @@ import type { Context } from '../context.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, textOf } from '../kube/fields.ts';
 import { listAll } from '../kube/list-all.ts';
-import { podLog } from '../kube/pod-log.ts';
+import { memberLog } from '../kube/pod-log.ts';
 import { kubeClusterLines } from '../output/kube-cluster-lines.ts';
+import { LogLines } from '../output/log-lines.ts';
 import { lookAround } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';
+import { ReportedLogs } from './logs.ts';
 import { redactObject } from './redact-object.ts';
 import { type Redactor, redactor } from './redact-text.ts';
 import { secretValues } from './secret-values.ts';
@@ -173,16 +175,16 @@ async function boxLogs(
   member: string,
 ): Promise<readonly ReportFile[]> {
   const layout = memberLayout(clusterLayout(box, cluster), member);
-  const files = [
-    [`logs/${member}.log`, layout.agentLog],
-    [`logs/${member}.mysqld.log`, layout.mysqldLog],
-  ] as const;
-  return await Promise.all(
-    files.map(async ([path, file]) => ({
-      path,
-      text: (await readFile(file, 'utf8').catch(() => '')).slice(-LOG_LIMIT_BYTES),
-    })),
-  );
+  const read = (file: string): Promise<string> => readFile(file, 'utf8').catch(() => '');
+  const logs = new ReportedLogs(Number.POSITIVE_INFINITY);
+  logs.add(new LogLines(member).push(`${await read(layout.agentLog)}\n`));
+  return [
+    { path: `logs/${member}.log`, text: logs.text('agent').slice(-LOG_LIMIT_BYTES) },
+    {
+      path: `logs/${member}.mysqld.log`,
+      text: (await read(layout.mysqldLog)).slice(-LOG_LIMIT_BYTES),
+    },
+  ];
 }
 
 async function podLogs(
@@ -198,14 +200,17 @@ async function podLogs(
   const { namespace, pod, container, logLines, missing } = options;
   const files: ReportFile[] = [];
   for (const previous of [false, true]) {
-    const query = {
-      ...{ pod, follow: false, previous, tailLines: logLines, limitBytes: LOG_LIMIT_BYTES },
-      ...(container === undefined ? {} : { container }),
-    };
+    // A member's log is read whole, because its last lines can all be slow queries.
+    const part = container === undefined ? {} : { container, tailLines: logLines };
+    const query = { pod, follow: false, previous, ...part };
     try {
-      let text = '';
-      for await (const piece of podLog(access, namespace, query)) text += piece;
-      files.push({ path: `logs/${pod}${previous ? '.previous' : ''}.log`, text });
+      const logs = new ReportedLogs(logLines);
+      for await (const entries of memberLog(access, namespace, query)) logs.add(entries);
+      const path = `logs/${pod}${previous ? '.previous' : ''}`;
+      files.push(
+        { path: `${path}.log`, text: logs.text('agent').slice(-LOG_LIMIT_BYTES) },
+        { path: `${path}.mysqld.log`, text: logs.text('error').slice(-LOG_LIMIT_BYTES) },
+      );
     } catch (error) {
       // Most containers have had no life before this one.
       if (!previous) missing.push(`log of pod ${pod}: ${messageOf(error)}`);
@@ -249,7 +254,8 @@ namespace ${namespace}, clusters: ${names}, operator in ${operatorNamespace}
 status/    as "kubectl radondb status" shows it
 objects/   Kubernetes objects; Secrets list only the names of their keys
 events.txt Kubernetes events
-logs/      member logs; operator/ has the controller and webhook logs
+logs/      each member's agent log and error log (*.mysqld.log), and the operator's logs;
+           slow query and audit records are left out, because they contain application data
 
 Secrets were taken out: ${
     knowsSecrets

@@ -1,0 +1,124 @@
+/** Follows a log file across rotations, replacements and restarts of the reader. */
+import type { Stats } from 'node:fs';
+import { type FileHandle, open, readFile, stat, writeFile } from 'node:fs/promises';
+import { type Line, LineSplitter } from './line-splitter.ts';
+import type { LogFiles } from './log-files.ts';
+
+const CHUNK_BYTES = 64 * 1024;
+/** Without a saved position, reading starts this far before the end of the file. */
+const FIRST_BYTES = 1024 ** 2;
+
+export interface Chunk {
+  readonly lines: readonly Line[];
+  /** When the file was last written to; Unix milliseconds. */
+  readonly writtenAtMs: number;
+}
+
+interface OpenFile {
+  readonly handle: FileHandle;
+  readonly inode: number;
+  readonly splitter: LineSplitter;
+  offset: number;
+  /** Reading began in the middle of a line. */
+  isInLine: boolean;
+}
+
+export class FileTail {
+  readonly #files: LogFiles;
+  readonly #onPreviousRead: () => Promise<void>;
+  readonly #buffer = Buffer.alloc(CHUNK_BYTES);
+  #file: OpenFile | null = null;
+  #saved = '';
+
+  /** @param onPreviousRead called whenever the reader has no more use for the previous file */
+  constructor(files: LogFiles, onPreviousRead: () => Promise<void> = async () => {}) {
+    this.#files = files;
+    this.#onPreviousRead = onPreviousRead;
+  }
+
+  /** The next lines; null at the end of the log, or if it does not exist. */
+  async read(): Promise<Chunk | null> {
+    const file = this.#file ?? (await this.#resume());
+    if (file === null) return null;
+    // Checked first: once a new file has content, nothing more is written to the old one.
+    const current = await statIfExists(this.#files.current);
+    const isCurrent = current?.ino === file.inode;
+    if (isCurrent && current.size === file.offset) return null;
+    if (isCurrent && current.size < file.offset) return await this.#afterTruncation(file);
+    const { bytesRead } = await file.handle.read(this.#buffer, 0, CHUNK_BYTES, file.offset);
+    if (bytesRead > 0) {
+      file.offset += bytesRead;
+      const lines = file.splitter.push(this.#buffer.subarray(0, bytesRead));
+      const skipped = file.isInLine && lines.length > 0 ? 1 : 0;
+      file.isInLine &&= lines.length === 0;
+      return { lines: lines.slice(skipped), writtenAtMs: (await file.handle.stat()).mtimeMs };
+    }
+    if (current === null || current.size === 0) return null;
+    if (!(await this.#open(this.#files.current, 0))) return null;
+    await this.#onPreviousRead();
+    return await this.read();
+  }
+
+  /** A full disk only means that some lines are repeated after a restart. */
+  async savePosition(): Promise<void> {
+    const { position } = this.#files;
+    if (this.#file === null || position === undefined || this.#file.isInLine) return;
+    const text = `${this.#file.inode} ${lineStart(this.#file)}\n`;
+    if (text !== this.#saved) await writeFile(position, text).catch(() => {});
+    this.#saved = text;
+  }
+
+  async close(): Promise<void> {
+    await this.savePosition();
+    await this.#file?.handle.close();
+    this.#file = null;
+  }
+
+  /** The error log is copied before it is truncated, so its last lines are in the copy. */
+  async #afterTruncation(file: OpenFile): Promise<Chunk | null> {
+    const { current, previous } = this.#files;
+    const from = lineStart(file);
+    const hasRest = ((await statIfExists(previous))?.size ?? 0) > from;
+    const isOpen = hasRest ? await this.#open(previous, from) : await this.#open(current, 0);
+    return isOpen ? await this.read() : null;
+  }
+
+  async #resume(): Promise<OpenFile | null> {
+    const { current, previous, position } = this.#files;
+    const saved = position === undefined ? '' : await readFile(position, 'utf8').catch(() => '');
+    const [, inode, offset] = /^(\d+) (\d+)\n$/.exec(saved) ?? [];
+    const [now, before] = [await statIfExists(current), await statIfExists(previous)];
+    if (now === null) return null;
+    if (before?.ino === Number(inode)) {
+      await this.#open(previous, Math.min(Number(offset), before.size));
+      return this.#file;
+    }
+    const isKnown = now.ino === Number(inode);
+    const from = isKnown ? Math.min(Number(offset), now.size) : Math.max(0, now.size - FIRST_BYTES);
+    await this.#open(current, from, !isKnown && from > 0);
+    if (now.size > 0) await this.#onPreviousRead();
+    return this.#file;
+  }
+
+  async #open(path: string, offset: number, isInLine = false): Promise<boolean> {
+    const handle = await open(path, 'r').catch(nullIfMissing);
+    if (handle === null) return false;
+    await this.#file?.handle.close();
+    const { ino: inode } = await handle.stat();
+    this.#file = { handle, inode, offset, isInLine, splitter: new LineSplitter() };
+    return true;
+  }
+}
+
+function lineStart({ offset, splitter }: OpenFile): number {
+  return offset - splitter.pendingBytes;
+}
+
+export async function statIfExists(path: string): Promise<Stats | null> {
+  return await stat(path).catch(nullIfMissing);
+}
+
+function nullIfMissing(error: NodeJS.ErrnoException): null {
+  if (error.code === 'ENOENT') return null;
+  throw error;
+}

@@ -1,0 +1,49 @@
+/** Splits bytes into lines, with bounded memory however long a line is. */
+
+/** Enough to fill a record, even if every character is escaped. */
+export const MAX_LINE_BYTES = 36 * 1024;
+const END_BYTES = 32;
+
+/** Both strings have one character for each byte (latin1). */
+export interface Line {
+  readonly text: string;
+  /** The last bytes of a line that was cut. */
+  readonly end?: string;
+}
+
+export class LineSplitter {
+  #text = '';
+  #end = '';
+  #bytes = 0;
+
+  /** The length of the unfinished line. */
+  get pendingBytes(): number {
+    return this.#bytes;
+  }
+
+  push(chunk: Buffer): readonly Line[] {
+    const pieces = chunk.toString('latin1').split('\n');
+    const rest = pieces.pop() ?? '';
+    const lines = pieces.map((piece): Line => {
+      if (this.#bytes === 0 && piece.length <= MAX_LINE_BYTES) return { text: piece };
+      this.#append(piece);
+      const text = this.#text;
+      const line = this.#bytes > MAX_LINE_BYTES ? { text, end: this.#end } : { text };
+      [this.#text, this.#end, this.#bytes] = ['', '', 0];
+      return line;
+    });
+    this.#append(rest);
+    return lines;
+  }
+
+  #append(piece: string): void {
+    this.#text += piece.slice(0, MAX_LINE_BYTES - this.#text.length);
+    this.#end = (this.#end + piece.slice(-END_BYTES)).slice(-END_BYTES);
+    this.#bytes += piece.length;
+  }
+}
+
+/** Invalid UTF-8 becomes U+FFFD. */
+export function decodeBytes(bytes: string): string {
+  return Buffer.from(bytes, 'latin1').toString('utf8');
+}

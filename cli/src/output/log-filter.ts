@@ -1,0 +1,41 @@
+import type { LogType } from '@radondb/api/logs/settings';
+import type { Terminal } from '../terminal.ts';
+import { type LogEntry, renderEntry } from './log-file.ts';
+
+/** The options of `logs` that select and format records. */
+export interface LogFilter {
+  readonly type?: LogType;
+  /** Unix milliseconds. */
+  readonly since?: number;
+  readonly output: 'text' | 'json';
+}
+
+export function isFiltered({ type, since }: LogFilter): boolean {
+  return type !== undefined || since !== undefined;
+}
+
+/** A line without a type is the agent's: it is from an older agent, or not JSON. */
+export function matches({ line, timeMs }: LogEntry, { type, since = 0 }: LogFilter): boolean {
+  return timeMs >= since && (type === undefined || type === (line?.type ?? 'agent'));
+}
+
+export function showEntries(
+  terminal: Terminal,
+  entries: readonly LogEntry[],
+  { output }: LogFilter,
+): void {
+  const render = (entry: LogEntry): string =>
+    output === 'json' ? jsonOf(entry) : renderEntry(entry, terminal);
+  terminal.out(entries.map((entry) => `${render(entry)}\n`).join(''));
+}
+
+function jsonOf({ line, text, timeMs, member }: LogEntry): string {
+  return line === null ? JSON.stringify({ time: timeMs, member, type: 'agent', msg: text }) : text;
+}
+
+/** For standard error, when a search for one of mysqld's logs has found nothing. */
+export function whyEmpty({ type }: LogFilter): string {
+  if (type === undefined || type === 'agent') return '';
+  const setting = type === 'error' ? 'spec.logs.error.level' : `spec.logs.${type}.enabled`;
+  return `No ${type} records were found. Check ${setting}. After an operator upgrade, a member writes this log only once it has been restarted.\n`;
+}

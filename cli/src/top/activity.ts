@@ -1,0 +1,114 @@
+/** What `top` shows, computed from two samples. It is also the JSON output. */
+import { redactStatement } from '@radondb/api/logs/safe-text';
+import type { Digest, Lock, Sample, Session } from './sample.ts';
+
+export interface LockWait extends Pick<Lock, 'kind' | 'object'> {
+  readonly waiter: Session;
+  /** Null if no session owns the lock, as with a prepared XA transaction. */
+  readonly holder: Session | null;
+  /** False if the holder itself waits for another session. */
+  readonly isRootCause: boolean;
+}
+
+export interface DigestActivity extends Digest {
+  readonly callsPerSecond: number;
+  /** Milliseconds of statements that finished, per second of the interval. */
+  readonly msPerSecond: number;
+}
+
+export interface Activity {
+  readonly server: string;
+  readonly intervalSeconds: number;
+  readonly queriesPerSecond: number;
+  readonly connections: { readonly open: number; readonly active: number; readonly max: number };
+  readonly lockWaits: readonly LockWait[];
+  /** Those that run a statement or have an open transaction, longest first. */
+  readonly sessions: readonly Session[];
+  readonly digests: readonly DigestActivity[];
+}
+
+export interface ActivityOptions {
+  readonly sort: 'recent' | 'total';
+  /** The most entries in each list. */
+  readonly limit: number;
+}
+
+/** Digests name no account. The operator's have no default schema and match this. */
+const HOUSEKEEPING =
+  /^(?:SET|SHOW|FLUSH|DO|KILL|CLONE|INSTALL|COMMIT|ROLLBACK|START|STOP|RESET|CHANGE|PURGE|SELECT \?$)|@@|`(?:performance_schema|information_schema|mysql|radondb)`/i;
+
+export function activityOf(before: Sample, now: Sample, options: ActivityOptions): Activity {
+  const seconds = (now.atMs - before.atMs) / 1_000;
+  const clients = [...now.sessions.values()].filter(({ isClient }) => isClient);
+  const isActive = ({ command }: Session): boolean => command !== 'Sleep';
+  const age = (it: Session): number => Math.max(it.seconds, it.transactionSeconds ?? 0);
+  let questions = now.questions - before.questions;
+  for (const [thread, count] of now.ownQuestions)
+    questions -= Math.max(0, count - (before.ownQuestions.get(thread) ?? 0));
+  return {
+    server: now.server,
+    intervalSeconds: round(seconds),
+    queriesPerSecond: round(Math.max(0, questions) / seconds),
+    connections: {
+      open: clients.length,
+      active: clients.filter(isActive).length,
+      max: now.maxConnections,
+    },
+    lockWaits: lockWaitsOf(now).slice(0, options.limit),
+    sessions: clients
+      .filter((it) => isActive(it) || it.transactionSeconds !== null)
+      .toSorted((a, b) => age(b) - age(a))
+      .slice(0, options.limit)
+      .map(shown),
+    digests: digestsOf(before, now, seconds)
+      .toSorted(
+        (a, b) =>
+          (options.sort === 'recent' ? b.msPerSecond - a.msPerSecond : 0) || b.totalMs - a.totalMs,
+      )
+      .slice(0, options.limit),
+  };
+}
+
+/** One entry for each waiting session, with the holder that is not itself waiting if there is one. */
+function lockWaitsOf({ locks, sessions }: Sample): readonly LockWait[] {
+  const waiting = new Set(locks.map(({ waiterThread }) => waiterThread));
+  const waits = new Map<string, LockWait>();
+  for (const { kind, object, waiterThread, holderThread } of locks) {
+    const [waiter, holder] = [sessions.get(waiterThread), sessions.get(holderThread)];
+    if (waiter === undefined || waits.get(waiterThread)?.isRootCause === true) continue;
+    waits.set(waiterThread, {
+      kind,
+      object,
+      waiter: shown(waiter),
+      holder: holder === undefined ? null : shown(holder),
+      isRootCause: !waiting.has(holderThread),
+    });
+  }
+  return [...waits.values()].toSorted(
+    (a, b) => Number(b.isRootCause) - Number(a.isRootCause) || b.waiter.seconds - a.waiter.seconds,
+  );
+}
+
+function digestsOf(before: Sample, now: Sample, seconds: number): readonly DigestActivity[] {
+  const keyOf = ({ schema, digest }: Digest): string => `${digest} ${schema}`;
+  const earlier = new Map(before.digests.map((it) => [keyOf(it), it]));
+  return now.digests
+    .filter(({ schema, statement }) => schema !== null || !HOUSEKEEPING.test(statement))
+    .map((it) => {
+      const { calls = 0, totalMs = 0 } = earlier.get(keyOf(it)) ?? {};
+      return {
+        ...it,
+        totalMs: round(it.totalMs),
+        callsPerSecond: round(Math.max(0, it.calls - calls) / seconds),
+        msPerSecond: round(Math.max(0, it.totalMs - totalMs) / seconds),
+      };
+    });
+}
+
+function shown({ isClient: _, ...session }: Session & { readonly isClient: boolean }): Session {
+  return { ...session, statement: redactStatement(session.statement) };
+}
+
+function round(value: number): number {
+  return Math.round(value * 10) / 10;
+}

@@ -1,0 +1,100 @@
+import { escapeControls } from '@radondb/api/logs/safe-text';
+import { renderTable } from '../output/table.ts';
+import type { Terminal } from '../terminal.ts';
+import type { Activity, DigestActivity, LockWait } from './activity.ts';
+import type { Session } from './sample.ts';
+
+type Table = readonly (readonly string[])[];
+
+/** @param height the most lines; the tables are shortened evenly to fit */
+export function activityLines(
+  title: string,
+  activity: Activity,
+  { paint }: Pick<Terminal, 'paint'>,
+  height: number = Number.POSITIVE_INFINITY,
+): readonly string[] {
+  const { queriesPerSecond, connections, lockWaits, sessions, digests } = activity;
+  const sections: readonly (readonly [string, readonly string[], Table])[] = [
+    ['Lock waits', ['WAITER', 'WAIT', 'LOCK', 'HOLDER', 'STATEMENT'], lockWaits.map(waitRow)],
+    [
+      'Lock holders',
+      ['ID', 'USER', 'SCHEMA', 'TIME', 'TRX', 'STATE', 'CURRENT OR LAST STATEMENT'],
+      holdersOf(lockWaits).map(sessionRow),
+    ],
+    [
+      'Active sessions',
+      ['ID', 'USER', 'SCHEMA', 'TIME', 'TRX', 'STATE', 'CURRENT OR LAST STATEMENT'],
+      sessions.map(sessionRow),
+    ],
+    [
+      'Statement digests',
+      ['TIME/s', 'CALLS/s', 'TOTAL', 'CALLS', 'AVERAGE', 'SCHEMA', 'STATEMENT'],
+      digests.map(digestRow),
+    ],
+  ];
+  const summary = [
+    `${Math.round(queriesPerSecond)} queries/s`,
+    `${connections.open} of ${connections.max} connections`,
+    `${connections.active} active`,
+    lockWaits.length === 0 ? 'no lock waits' : paint('red', 'lock waits'),
+  ];
+  const linesOf = (rows: number): readonly string[] => [
+    `${paint('bold', title)}  ${summary.join(', ')}`,
+    ...sections.flatMap(([name, header, table]) => {
+      if (table.length === 0) return [];
+      const cells = table.slice(0, rows).map((row) => row.map(oneLine));
+      const [head = '', ...body] = renderTable(header, cells);
+      return ['', paint('bold', name), paint('dim', head), ...body];
+    }),
+  ];
+  let rows = Math.max(...sections.map(([, , table]) => table.length));
+  while (rows > 1 && linesOf(rows).length > height) rows -= 1;
+  return linesOf(rows);
+}
+
+function holdersOf(waits: readonly LockWait[]): readonly Session[] {
+  const holders = waits.flatMap(({ holder, isRootCause }) => (isRootCause && holder) || []);
+  return [...new Map(holders.map((it) => [it.id, it])).values()];
+}
+
+function waitRow({ kind, object, waiter, holder }: LockWait): readonly string[] {
+  const holderId = holder === null ? 'no session' : String(holder.id);
+  return [String(waiter.id), `${waiter.seconds}s`, `${kind} ${object}`, holderId, waiter.statement];
+}
+
+function sessionRow(session: Session): readonly string[] {
+  const { id, user, schema, seconds, transactionSeconds, command, state, statement } = session;
+  const idle = transactionSeconds === null ? 'idle' : 'idle in transaction';
+  return [
+    String(id),
+    user,
+    schema ?? '-',
+    `${seconds}s`,
+    transactionSeconds === null ? '-' : `${transactionSeconds}s`,
+    command === 'Sleep' ? idle : (state || command).slice(0, 32),
+    statement,
+  ];
+}
+
+function digestRow(digest: DigestActivity): readonly string[] {
+  const { msPerSecond, callsPerSecond, totalMs, calls, schema, statement } = digest;
+  return [
+    duration(msPerSecond),
+    String(callsPerSecond),
+    duration(totalMs),
+    String(calls),
+    duration(totalMs / Math.max(1, calls)),
+    schema ?? '-',
+    statement,
+  ];
+}
+
+function duration(ms: number): string {
+  if (ms === 0) return '0';
+  if (ms < 1_000) return `${ms.toFixed(ms < 10 ? 1 : 0)}ms`;
+  return ms < 600_000 ? `${(ms / 1_000).toFixed(1)}s` : `${Math.round(ms / 60_000)}m`;
+}
+
+function oneLine(text: string): string {
+  return escapeControls(text.replaceAll(/\s+/g, ' '));
+}
