@@ -370,6 +370,26 @@ spec:
                       type: string
                       default: Retain
                       description: Whether the volumes are deleted with the MysqlCluster. A new cluster with the same name reuses retained volumes.
+                binlog:
+                  type: object
+                  description: Retention of binary logs on each member. Files that a member, a standby site or the archive still needs are kept unless the disk is nearly full.
+                  properties:
+                    maxAge:
+                      type: string
+                      maxLength: 32
+                      description: "Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h, or 720h for clusters created before this field existed."
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration in hours or minutes, like 168h or 30m
+                          reason: FieldValueInvalid
+                        - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m')"
+                          message: must be at least 1m
+                          reason: FieldValueInvalid
+                    maxVolumePercent:
+                      type: integer
+                      minimum: 1
+                      maximum: 100
+                      description: "The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default: 25, or 100 for clusters created before this field existed."
                 ha:
                   type: object
                   description: High availability settings.
@@ -2329,6 +2349,36 @@ spec:
                     slowestMs:
                       type: integer
                       description: Milliseconds, if only the slowest replica has the newest transaction.
+                recoverable:
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  description: The periods of this timeline that can be restored to any moment, oldest first.
+                  items:
+                    type: object
+                    required:
+                      - from
+                      - to
+                    description: A period without a gap in the archive.
+                    properties:
+                      from:
+                        type: string
+                        description: The earliest time (RFC 3339).
+                      to:
+                        type: string
+                        description: The latest time (RFC 3339). It is updated every 30 s.
+                backupRequest:
+                  type: object
+                  required:
+                    - reason
+                    - since
+                  description: Set while new transactions cannot be restored without another backup.
+                  properties:
+                    reason:
+                      type: string
+                      description: NoBackup, ArchiveGap or AppliersStopped.
+                    since:
+                      type: string
+                      description: When the need arose (RFC 3339).
                 quorumLoss:
                   type: object
                   required:

@@ -2,7 +2,9 @@
  * What the controller tells all agents of a cluster: one JSON file in a ConfigMap, the same for every member. An agent takes its
  * own part by the member's name. Nothing secret is in it.
  */
+
 import { Type } from 'typebox';
+import { type BinlogRetention, binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
 import { makeParser } from './schema/checker.ts';
@@ -96,6 +98,8 @@ export interface ClusterConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: binlogs are never purged. */
+  readonly binlogRetention?: BinlogRetention;
   /** Absent: the cluster has no `spec.sites`. */
   readonly sites?: SiteSettings;
   /** Absent: the cluster has no `spec.backup`. */
@@ -181,6 +185,7 @@ const clusterConfigSchema = Type.Object({
   }),
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
+  binlogRetention: Type.Optional(binlogRetentionSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),
   backup: Type.Optional(backupConfigSchema),

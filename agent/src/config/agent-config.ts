@@ -1,4 +1,5 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
+import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 import type { BackupConfig } from '@radondb/api/backup-config';
 
@@ -102,6 +103,8 @@ export interface AgentConfig {
   readonly sites?: SiteSettings | undefined;
   /** Absent in a pod that was created before the cluster had `spec.sites`. */
   readonly link?: LinkConfig;
+  /** Absent: binlogs are never purged. */
+  readonly binlogRetention?: BinlogRetention | undefined;
   readonly times: HaTimes;
 }
 

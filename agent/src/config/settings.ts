@@ -78,6 +78,7 @@ export class Settings {
 
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
+    const { binlogRetention } = deps.cluster;
     this.#deps = deps;
     this.sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
@@ -86,6 +87,7 @@ export class Settings {
       failover,
       ...(maxLagMs === undefined ? {} : { maxLagMs }),
       ...(flowControl && { flowControl }),
+      ...(binlogRetention && { binlogRetention }),
     };
   }
 
@@ -191,6 +193,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     failover: { enumerable: true, get: () => settings.ha.failover },
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
+    binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
     sites: { enumerable: true, get: () => settings.sites },
   });
 }

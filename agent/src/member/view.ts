@@ -1,6 +1,8 @@
 /** The read-only view of a member that background tasks get. */
+
 import type { MemberView } from '../tasks/task.ts';
 import { holdsNow, type MemberContext } from './context.ts';
+import { readWatermark } from './watermark.ts';
 
 export function viewOf(context: MemberContext, isStopping: () => boolean): MemberView {
   const { cluster, memory, server, health, clock } = context;
@@ -18,5 +20,6 @@ export function viewOf(context: MemberContext, isStopping: () => boolean): Membe
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
     observation: () => memory.observation,
+    watermark: () => readWatermark(context),
   };
 }

@@ -3,7 +3,7 @@ import type { Finding } from '@radondb/api';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
 import type { Task, TaskStatus } from '../runtime/supervisor.ts';
-import type { BackgroundTask, TaskContext, TaskMetric } from './task.ts';
+import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task.ts';
 
 export interface TaskHostParts
   extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view' | 'peers'> {
@@ -17,6 +17,7 @@ const ERROR_LENGTH = 300;
 export class TaskHost {
   readonly #parts: TaskHostParts;
   readonly #findings = new Map<string, readonly Finding[]>();
+  readonly #reports = new Map<string, TaskReport>();
 
   constructor(parts: TaskHostParts) {
     this.#parts = parts;
@@ -36,6 +37,10 @@ export class TaskHost {
     if (errors.length === 0) return reported;
     const message = `The agent is retrying background tasks that failed: ${errors.join(', ')}`;
     return [...reported, { type: 'TaskFailing', status: 'True', reason: 'TaskFailed', message }];
+  }
+
+  reported(): TaskReport {
+    return Object.assign({}, ...this.#reports.values());
   }
 
   async #run(task: BackgroundTask, signal: AbortSignal): Promise<void> {
@@ -59,6 +64,8 @@ export class TaskHost {
         peers,
         sql,
         setFindings: (findings) => void this.#findings.set(task.name, findings),
+        setReport: (fields) => void this.#reports.set(task.name, fields),
+        reported: () => this.reported(),
         gauge: (metric) => {
           const known = gauges.has(metric.name) ? registry.getSingleMetric(metric.name) : null;
           const gauge = known instanceof Gauge ? known : new Gauge(optionsOf(metric));
@@ -74,6 +81,7 @@ export class TaskHost {
       signal.removeEventListener('abort', disconnect);
       disconnect();
       this.#findings.delete(task.name);
+      this.#reports.delete(task.name);
       for (const name of gauges) registry.removeSingleMetric(name);
     }
   }

@@ -1,5 +1,7 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
-import type { Finding, MemberHealth } from '@radondb/api';
+
+import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
+import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
@@ -29,6 +31,13 @@ export interface MemberView {
   health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
   /** The agent's latest periodic reading of its mysqld. */
   observation(): MysqlObservation | null;
+  /** Reads the transactions that no failover can undo; null unless this is the open primary. */
+  watermark(): Promise<GtidSet | null>;
+}
+
+/** The fields of the member's report that background tasks fill. */
+export interface TaskReport {
+  readonly archive?: ArchiveReport;
 }
 
 /** Valid for one run. When the run ends, its connections, findings and gauges are removed. */
@@ -43,6 +52,10 @@ export interface TaskContext {
   readonly sql: Pick<Sessions, 'use'>;
   /** Replaces the task's findings. Each one becomes a condition of the cluster. */
   setFindings(findings: readonly Finding[]): void;
+  /** Replaces the task's fields of the member's report. */
+  setReport(fields: TaskReport): void;
+  /** The fields that all tasks have set. */
+  reported(): TaskReport;
   gauge(metric: TaskMetric): Gauge;
   /** A counter keeps its value from one run to the next. */
   counter(metric: TaskMetric): Counter;

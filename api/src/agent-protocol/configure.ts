@@ -1,6 +1,7 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { type ConfigValue, configSchema } from '../v1/values.ts';
+import { type BinlogRetention, binlogRetentionSchema } from './binlog-retention.ts';
 import { count, flag, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
@@ -11,6 +12,8 @@ export interface HaSettings {
   readonly maxLagMs: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: binlogs are never purged. */
+  readonly binlogRetention?: BinlogRetention;
 }
 
 /** `POST /v1/configure`: the settings that an agent and its mysqld take without a restart, all of them; others are left as they are. */
@@ -32,6 +35,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
       Type.Object({
         failover: Type.Object({ enabled: flag, delayMs: count }),
         maxLagMs: count,
+        binlogRetention: Type.Optional(binlogRetentionSchema),
         flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
       }),
     ),

@@ -1,4 +1,5 @@
 import type { Affinity } from '../v1/affinity.ts';
+import type { BinlogSpec } from '../v1/binlog.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
@@ -39,6 +40,8 @@ export interface CompleteMysqlClusterSpec {
     readonly storageClassName?: string | undefined;
     readonly reclaimPolicy: 'Retain' | 'Delete';
   };
+  /** Its defaults depend on the cluster's age; see versions.ts. */
+  readonly binlog?: BinlogSpec;
   readonly ha: {
     readonly failover: { readonly enabled: boolean; readonly delay: string };
     readonly durability: 'standard' | 'strict';
@@ -145,6 +148,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       resources: { ...mysql.resources, ...spec.mysql?.resources },
     },
     storage: { ...storage, ...spec.storage },
+    ...(spec.binlog && { binlog: spec.binlog }),
     ha: {
       failover: { ...ha.failover, ...spec.ha?.failover },
       durability: spec.ha?.durability ?? ha.durability,

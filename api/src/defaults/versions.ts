@@ -13,9 +13,15 @@ export interface VersionedDefaults {
   readonly config: Config;
   /** Whether flow control is on when the spec does not say. */
   readonly flowControl: boolean;
+  /** The defaults of `spec.binlog`. */
+  readonly binlog: { readonly maxAge: string; readonly maxVolumePercent: number };
 }
 
-const FIRST: VersionedDefaults = { config: {}, flowControl: false };
+const FIRST: VersionedDefaults = {
+  config: {},
+  flowControl: false,
+  binlog: { maxAge: '720h', maxVolumePercent: 100 },
+};
 
 const SECOND: VersionedDefaults = {
   config: {
@@ -26,6 +32,7 @@ const SECOND: VersionedDefaults = {
       'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO',
   },
   flowControl: true,
+  binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND];

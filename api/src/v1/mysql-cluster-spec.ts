@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { accountsSchema } from './accounts.ts';
+import { binlogSchema } from './binlog.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
 import { monitoringSchema } from './monitoring.ts';
@@ -147,6 +148,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     readers: Type.Optional(readersSchema),
     mysql: Type.Optional(mysqlSchema),
     storage: Type.Optional(storageSchema),
+    binlog: Type.Optional(binlogSchema),
     ha: Type.Optional(haSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { backupRequestSchema, recoverableSchema } from './archive-status.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { sitesStatusSchema } from './sites-status.ts';
 import { listAtomic, listMap } from './structural.ts';
@@ -160,6 +161,8 @@ export const mysqlClusterStatusSchema = Type.Object(
     ),
     lastFailover: Type.Optional(lastFailoverSchema),
     estimatedFailover: Type.Optional(estimatedFailoverSchema),
+    recoverable: Type.Optional(recoverableSchema),
+    backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
     endpoints: Type.Optional(

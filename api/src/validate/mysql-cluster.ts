@@ -4,6 +4,7 @@ import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { checkAccountNamespaces } from './account-namespaces.ts';
+import { checkBinlogAge, warnOfBinlogExpiry } from './binlog.ts';
 import { checkBufferPool, warnOfBufferPool } from './buffer-pool.ts';
 import { checkBackup } from './cluster-backup.ts';
 import { checkConfigOf } from './config.ts';
@@ -31,6 +32,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkMaxLag,
   checkQuorumLossTimeout,
   checkStorageSize,
+  checkBinlogAge,
   checkResources,
   checkAccountNamespaces,
   checkSelectors,
@@ -47,6 +49,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfFixedSettings,
   warnOfBufferPool,
   warnOfRiskySettings,
+  warnOfBinlogExpiry,
   warnOfForcedSite,
 ];
 

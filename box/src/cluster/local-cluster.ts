@@ -183,6 +183,8 @@ export class LocalCluster {
       ...withPorts(status, portOf),
       ...(operations && { operations }),
       ...(quorumLoss && { quorumLoss }),
+      ...(stored?.recoverable && { recoverable: stored.recoverable }),
+      ...(stored?.backupRequest && { backupRequest: stored.backupRequest }),
       conditions: conditionsOf(status, this.#object),
     };
     const seen = withAgents({ ...object, status: whole }, agent, (member) => ({

@@ -1,0 +1,34 @@
+/** What the tasks of the binlog archive share. */
+import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { ArchiverInput } from '../archiver/messages.ts';
+import { currentPrimaryship } from '../core/cluster-log.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import type { TaskContext } from './task.ts';
+
+const STATUS_MS = 3_000;
+
+/** Null when the cluster does not archive. */
+export function archiverInput({ config, view }: TaskContext): Omit<ArchiverInput, 'start'> | null {
+  const { backup, clusterName, clusterId, member } = config;
+  const state = view.cluster();
+  const primaryship = currentPrimaryship(state);
+  if (backup?.archive.enabled !== true || primaryship === null) return null;
+  const { epoch, uuid, base } = primaryship;
+  const writer = { term: 0, epoch, uuid, base };
+  const dataFolder = mysqldLayout(config.directory).data;
+  return { backup, clusterName, clusterId, member, dataFolder, writer };
+}
+
+/** The current primary's report; null when it gives none. */
+export async function primaryArchive(
+  { config, view, peers, reported }: TaskContext,
+  signal: AbortSignal,
+): Promise<ArchiveReport | null> {
+  const primary = currentPrimaryship(view.cluster())?.primary;
+  if (primary === undefined) return null;
+  if (primary === config.member) return reported().archive ?? null;
+  const report = await peers.status(primary, { timeoutMs: STATUS_MS, signal }).catch(() => null);
+  return report?.clusterId === config.clusterId
+    ? ((report as { archive?: ArchiveReport }).archive ?? null)
+    : null;
+}

@@ -1,0 +1,144 @@
+/** The only purger of this member's binlog: mysqld's own expiry is switched off. */
+import { basename } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Finding } from '@radondb/api';
+import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import { parseGtidSet } from '@radondb/api/gtid';
+import { type BinlogFile, BinlogFiles } from '../binlog/binlog-files.ts';
+import { isMissing } from '../binlog/index.ts';
+import {
+  type BinlogConsumer,
+  type ClosedBinlog,
+  isDiskAtRisk,
+  type PurgePlan,
+  planPurge,
+} from '../core/binlog-purge.ts';
+import { spaceOf } from '../disk/disk-space.ts';
+import { MysqlStatementError } from '../mysqld/errors.ts';
+import { BINLOG_INDEX, mysqldLayout } from '../mysqld/layout.ts';
+import { quote } from '../mysqld/quote.ts';
+import { nameList } from '../runtime/name-list.ts';
+import { archiverInput, primaryArchive } from './archive-input.ts';
+import type { BackgroundTask, TaskContext } from './task.ts';
+
+const INTERVAL_MS = 2_000;
+/** A purge blocks the rotation of the binlog, so each one is kept short. */
+const MOST_FILES = 16;
+const PURGE_MS = 60_000;
+const WARN_FOR_MS = 3_600_000;
+/** A clone or a backup tool holds the backup lock. */
+const BACKUP_LOCK_HELD = 4085;
+
+const PURGED = {
+  name: 'radondb_binlog_purged_files_total',
+  help: 'Binlog files purged, by whether a member, a standby site or the archive still needed them.',
+  labelNames: ['needed'],
+};
+
+export const binlogRetention: BackgroundTask = {
+  name: 'binlog-retention',
+  runsOn: 'any-role',
+  metrics: [PURGED],
+  async run(signal, context) {
+    const { config, clock, setFindings } = context;
+    const binlogs = new BinlogFiles(mysqldLayout(config.directory).data, BINLOG_INDEX);
+    let early = { names: [] as readonly string[], untilMs: 0 };
+    for (const needed of ['true', 'false']) context.counter(PURGED).inc({ needed }, 0);
+    while (!signal.aborted) {
+      await delay(INTERVAL_MS, undefined, { signal });
+      const retention = config.binlogRetention;
+      const plan = retention && (await purge(context, { binlogs, retention, signal }).catch(skip));
+      const nowMs = clock.monotonicMs();
+      if (plan?.deprived.length) early = { names: plan.deprived, untilMs: nowMs + WARN_FOR_MS };
+      setFindings(findingsOf(nowMs < early.untilMs ? early.names : [], plan?.keptFor ?? []));
+    }
+  },
+};
+
+async function purge(
+  context: TaskContext,
+  run: { binlogs: BinlogFiles; retention: BinlogRetention; signal: AbortSignal },
+): Promise<PurgePlan> {
+  const { config, clock, view, sql, log, counter } = context;
+  const { binlogs, retention, signal } = run;
+  const [all, space] = await Promise.all([binlogs.list(), spaceOf(config.directory)]);
+  // The file before the newest can hold the end of an XA transaction that is not acknowledged yet.
+  const isQuiet = view.observation()?.semiSync.waitSessions === 0;
+  const kept = isDiskAtRisk(space) && isQuiet ? 1 : 2;
+  const input = {
+    files: await closedFiles(binlogs, all.slice(0, Math.min(MOST_FILES, all.length - kept) + 1)),
+    totalBytes: all.reduce((sum, { bytes }) => sum + bytes, 0),
+    retention,
+    space,
+    nowMs: clock.unixMs(),
+  };
+  const due = planPurge({ ...input, consumers: [] });
+  if (due.count === 0) return due;
+  const plan = planPurge({ ...input, consumers: await consumersOf(context, signal) });
+  const first = basename(all[plan.count]?.path ?? '');
+  if (plan.count === 0) return plan;
+  await sql.use({ what: 'purge binlogs', deadlineMs: PURGE_MS, signal }, (session) =>
+    session.execute(`PURGE BINARY LOGS TO ${quote(first)}`),
+  );
+  // mysqld keeps a file that a replica is reading, and only warns of it.
+  const files = all.findIndex(await isOldest(binlogs));
+  if (files <= 0) return { ...plan, deprived: [] };
+  counter(PURGED).inc({ needed: String(plan.deprived.length > 0) }, files);
+  if (plan.deprived.length === 0) log.debug({ files, first }, 'binlog files were purged');
+  else log.warn({ files, neededBy: plan.deprived }, 'needed binlogs were purged to save the disk');
+  return plan;
+}
+
+async function isOldest(binlogs: BinlogFiles): Promise<(file: BinlogFile) => boolean> {
+  const [oldest] = await binlogs.list();
+  return ({ path }) => path === oldest?.path;
+}
+
+/** Describes all but the last of `files`. */
+async function closedFiles(
+  binlogs: BinlogFiles,
+  files: readonly BinlogFile[],
+): Promise<readonly ClosedBinlog[]> {
+  const closed: ClosedBinlog[] = [];
+  for (const [index, file] of files.entries()) {
+    const following = files[index + 1];
+    const gtids = following === undefined ? null : await binlogs.gtidsOf(file, following);
+    if (gtids === null) break;
+    closed.push({ bytes: file.bytes, closedAtMs: file.modifiedMs, gtids });
+  }
+  return closed;
+}
+
+/** Any member can become the primary, so each keeps what the others need. Unknown means all. */
+async function consumersOf(
+  context: TaskContext,
+  signal: AbortSignal,
+): Promise<readonly BinlogConsumer[]> {
+  const { config, view } = context;
+  const state = view.cluster();
+  const members = [...state.config.voters, ...(state.settings?.directory ?? []).map((m) => m.name)];
+  const has = new Map<string, string | undefined>();
+  for (const name of members)
+    if (name !== config.member) has.set(name, view.health(name)?.health.executed);
+  if (archiverInput(context) !== null)
+    has.set('the archive', (await primaryArchive(context, signal))?.archived);
+  return [...has].map(([name, gtids]) => ({ name, has: parseGtidSet(gtids ?? '') }));
+}
+
+/** The next round tries again. */
+function skip(error: unknown): undefined {
+  const isLocked = error instanceof MysqlStatementError && error.errno === BACKUP_LOCK_HELD;
+  if (isLocked || isMissing(error)) return undefined;
+  throw error;
+}
+
+function findingsOf(deprived: readonly string[], keptFor: readonly string[]): readonly Finding[] {
+  const finding = { type: 'BinlogRetention', status: 'False' } as const;
+  if (deprived.length > 0) {
+    const message = `The disk was nearly full, so binlogs were purged that were still needed by ${nameList(deprived)}. A member or a site may need a clone, and the archive a new backup. Increase spec.storage.size.`;
+    return [{ ...finding, reason: 'BinlogsPurgedEarly', message }];
+  }
+  if (keptFor.length === 0) return [];
+  const message = `Binlogs exceed their share of the volume, or free space is low, but they are still needed by ${nameList(keptFor)}. They are kept until the disk is nearly full.`;
+  return [{ ...finding, reason: 'BinlogsStillNeeded', message }];
+}

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readWatermark } from '../../src/member/watermark.ts';
+import { gtids } from '../archiver/an-archive.ts';
+
+/** An open primary. `meanwhile` happens while `gtid_executed` is read. */
+function read(meanwhile, waitsFor = 1) {
+  const waits = { sourceActive: true, unacknowledgedCommits: 2 };
+  const content = async () => {
+    meanwhile({ ...context, waits });
+    return { executed: gtids('1-5') };
+  };
+  const context = {
+    server: { state: 'up', generation: 1, sql: { content, waits: async () => waits } },
+    memory: {
+      serving: { epoch: 3, generation: 1 },
+      waitsFor,
+      prepared: { unacknowledgedBefore: 2 },
+    },
+    cluster: { state: { epoch: 3 } },
+    lease: { valid: true },
+  };
+  return readWatermark(context);
+}
+
+test('the watermark of an open primary is its gtid_executed, also without replicas', async () => {
+  assert.deepEqual(await read(() => {}), gtids('1-5'));
+  assert.deepEqual(await read(({ waits }) => (waits.sourceActive = false), 0), gtids('1-5'));
+});
+
+for (const [what, meanwhile] of Object.entries({
+  'semi-sync is switched off': ({ waits }) => (waits.sourceActive = false),
+  'a commit is released unacknowledged': ({ waits }) => (waits.unacknowledgedCommits += 1),
+  'mysqld restarts': ({ server }) => (server.generation += 1),
+  'the member is fenced': ({ memory }) => (memory.serving = null),
+  'the epoch is revoked': ({ cluster }) => (cluster.state.epoch += 1),
+  'the lease ends': ({ lease }) => (lease.valid = false),
+})) {
+  test(`B1: there is no watermark when ${what} during the read`, async () => {
+    assert.equal(await read(meanwhile), null);
+  });
+}

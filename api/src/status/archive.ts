@@ -1,0 +1,84 @@
+/** What the status says about the binlog archive and the periods that can be restored. */
+import type { ArchiveReport } from '../agent-protocol/archive.ts';
+import type { MemberReport } from '../agent-protocol/member-report.ts';
+import type { MysqlClusterStatus } from '../v1/mysql-cluster.ts';
+import { applierErrorOf, type ConditionDraft } from './view.ts';
+
+export const ARCHIVING = 'Archiving';
+/** The status has a size limit, and each gap begins another period. */
+const MOST_WINDOWS = 20;
+
+export interface ArchiveStatusInput {
+  /** Whether the spec asks for an archive, and this site is the one that writes it. */
+  readonly isEnabled: boolean;
+  /** The member that accepts writes. */
+  readonly primary: string | undefined;
+  readonly reports: ReadonlyMap<string, (MemberReport & { archive?: ArchiveReport }) | null>;
+  readonly previous: MysqlClusterStatus | undefined;
+  /** RFC 3339. */
+  readonly now: string;
+  /** Formats Unix milliseconds as RFC 3339. */
+  timeOf(unixMs: number): string;
+}
+
+export interface ArchiveStatus {
+  readonly conditions: readonly ConditionDraft[];
+  readonly fields: Pick<MysqlClusterStatus, 'recoverable' | 'backupRequest'>;
+}
+
+export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
+  const { primary, reports, previous, now } = input;
+  if (!input.isEnabled) return { conditions: [], fields: {} };
+  const report = reports.get(primary ?? '')?.archive;
+  const conditions = [{ type: ARCHIVING, ...conditionOf(primary, report) }];
+  // What is in the store stays there while no primary has read it.
+  if (report?.windows === undefined) {
+    const { recoverable, backupRequest } = previous ?? {};
+    const fields = { ...(recoverable && { recoverable }), ...(backupRequest && { backupRequest }) };
+    return { conditions, fields };
+  }
+  const recoverable = report.windows
+    .slice(-MOST_WINDOWS)
+    .map(({ fromMs, toMs }) => ({ from: input.timeOf(fromMs), to: input.timeOf(toMs) }));
+  const reason = report.backupNeeded ?? (areAppliersStopped(input) ? 'AppliersStopped' : null);
+  const known = previous?.backupRequest;
+  const backupRequest = reason && (known?.reason === reason ? known : { reason, since: now });
+  return { conditions, fields: { recoverable, ...(backupRequest && { backupRequest }) } };
+}
+
+/** A replay uses the same applier as a replica, so it would stop at the same transaction. */
+function areAppliersStopped({ reports, primary }: ArchiveStatusInput): boolean {
+  const voters = [...reports.values()].flatMap((it) => (it?.voter ? [it] : []));
+  const replicas = voters.filter(({ member }) => member !== primary);
+  return replicas.length > 0 && replicas.every((report) => applierErrorOf(report) !== null);
+}
+
+function conditionOf(
+  primary: string | undefined,
+  report: ArchiveReport | undefined,
+): Omit<ConditionDraft, 'type'> {
+  if (primary === undefined)
+    return { status: 'Unknown', reason: 'NoPrimary', message: 'No member accepts writes.' };
+  if (report === undefined) {
+    const message = `${primary} does not archive its binlog yet. It starts after its next restart.`;
+    return { status: 'False', reason: 'ArchiverNotRunning', message };
+  }
+  if (report.problem !== undefined) return { status: 'False', ...report.problem };
+  if (report.windows === undefined)
+    return { status: 'Unknown', reason: 'ArchiverStarting', message: 'The store is being read.' };
+  if (report.backupNeeded !== undefined) {
+    const message = 'The binlog is archived, but nothing can be restored until a backup has ended.';
+    return { status: 'True', reason: 'AwaitingBackup', message };
+  }
+  const note = report.refusesDeletes
+    ? ' The store refuses deletes, so segments are not merged.'
+    : '';
+  return { status: 'True', reason: 'ArchiveCurrent', message: `The binlog is archived.${note}` };
+}
+
+/** One line for people; null for a cluster without an archive. */
+export function describeRecoverable(status: MysqlClusterStatus | undefined): string | null {
+  if (status?.recoverable === undefined) return null;
+  if (status.recoverable.length === 0) return 'nothing until a backup has ended';
+  return status.recoverable.map(({ from, to }) => `${from} to ${to}`).join(', ');
+}

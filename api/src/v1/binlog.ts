@@ -1,0 +1,39 @@
+import { type Static, Type } from 'typebox';
+import { closed, rules } from './structural.ts';
+import { DURATION_PATTERN } from './values.ts';
+
+/** `spec.binlog`. The defaults depend on the cluster's age, so the schema has none. */
+export const binlogSchema = Type.Object(
+  {
+    maxAge: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        description:
+          'Older binary log files are purged. Default: binlog_expire_logs_seconds if spec.mysql.config sets it, otherwise 168h, or 720h for clusters created before this field existed.',
+        'x-radondb-message': 'must be a duration in hours or minutes, like 168h or 30m',
+        ...rules({
+          rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('1m')`,
+          message: 'must be at least 1m',
+          reason: 'FieldValueInvalid',
+        }),
+      }),
+    ),
+    maxVolumePercent: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 100,
+        description:
+          'The oldest files are purged while the binary logs exceed this share of spec.storage.size. Default: 25, or 100 for clusters created before this field existed.',
+        'x-radondb-message': 'must be 1 to 100',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Retention of binary logs on each member. Files that a member, a standby site or the archive still needs are kept unless the disk is nearly full.',
+  },
+);
+
+export type BinlogSpec = Static<typeof binlogSchema>;
