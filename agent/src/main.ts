@@ -2,7 +2,6 @@
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dropUnwritable } from '@radondb/api';
 import { lockDirectory } from '@radondb/raft/node';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
@@ -14,12 +13,12 @@ import { ConfigError, dropMallocSettings, readSettings, type Settings } from './
 import { openSettings } from './config/open-settings.ts';
 import { withSettings } from './config/settings.ts';
 import { MemberFile } from './disk/member-file.ts';
+import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
 
 /** sysexits.h: what it was given is wrong; starting it again changes nothing. */
 const EX_CONFIG = 78;
-const UNWRITTEN_LOG_BYTES = 1024 ** 2;
 const FATAL_CODES = new Set(['CONFIG', 'MEMBER_FILE', 'CLUSTER_LOG_FORMAT']);
 const clock = { monotonicMs: () => performance.now(), unixMs: () => Date.now() };
 
@@ -34,18 +33,17 @@ async function main(): Promise<number> {
     return EX_CONFIG;
   }
   const { config } = settings;
-  const output = dropUnwritable(pino.destination({ dest: 1, maxLength: UNWRITTEN_LOG_BYTES }));
   const log = pino(
     {
       level: settings.logLevel,
-      base: { member: config.member },
+      base: { cluster: config.clusterName, member: config.member, type: 'agent' },
       // Of an Error JSON has nothing.
       serializers: {
         error: (error: unknown) =>
           error instanceof Error ? (error.stack ?? String(error)) : error,
       },
     },
-    output,
+    standardOutput(),
   );
   try {
     return await run(settings, log);

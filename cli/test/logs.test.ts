@@ -75,7 +75,7 @@ test('a report from Kubernetes has the error log in a file of its own', async (t
   const cluster = {
     metadata: { name: 'demo', namespace: 'default', uid: 'u', resourceVersion: '1' },
     spec: {},
-    status: { members: [{ name: 'demo-0' }] },
+    status: { members: [{ name: 'demo-0', role: 'primary', state: 'primary' }] },
   };
   const kubeconfig = await fakeApi(t, ({ url }) => {
     if (url.pathname.endsWith('/mysqlclusters/demo')) return [200, cluster];
