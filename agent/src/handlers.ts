@@ -13,6 +13,7 @@ import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
+import { checkBackup, offerDonor } from './member/backup-source.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { allowForceApply } from './member/force-apply.ts';
 import { type Member, SupersededError } from './member/member.ts';
@@ -53,6 +54,8 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       const use = { what: 'read events', deadlineMs: 2_000, signal };
       return { events: server.state === 'up' ? await server.sql.write(use, readKnownStates) : [] };
     },
+    backupDonor: (request, { signal }) => offerDonor(context, request, signal),
+    backupCheck: (request) => checkBackup(context, request),
     setMembers: (request) => setMembers(context, request),
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),

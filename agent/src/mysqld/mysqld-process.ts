@@ -3,6 +3,12 @@ import { open } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 import type { AgentConfig } from '../config/agent-config.ts';
 
+/** What starting mysqld needs. An AgentConfig is one. */
+export interface MysqldProgram {
+  readonly directory: string;
+  readonly mysqld: Pick<AgentConfig['mysqld'], 'command' | 'setpriv'>;
+}
+
 /** How a mysqld ended. */
 export interface ProcessExit {
   readonly code: number | null;
@@ -30,7 +36,7 @@ export interface MysqldProcess {
  * @throws when the program cannot be started.
  */
 export async function spawnMysqld(
-  config: AgentConfig,
+  config: MysqldProgram,
   args: readonly string[],
   logFile: string,
 ): Promise<MysqldProcess> {

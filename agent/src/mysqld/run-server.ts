@@ -1,8 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { AgentConfig } from '../config/agent-config.ts';
 import { MysqldStartError, MysqlUnreachableError } from './errors.ts';
 import { logSize, readLogTail } from './log-tail.ts';
-import { type MysqldProcess, spawnMysqld } from './mysqld-process.ts';
+import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
 
 const POLL_MS = 20;
 /**
@@ -21,7 +20,7 @@ const EARLY_MS = 2;
  * @throws MysqldStartError with the last lines of the log
  */
 export async function runServer(options: {
-  readonly config: AgentConfig;
+  readonly config: MysqldProgram;
   readonly args: readonly string[];
   readonly logFile: string;
   readonly deadlineMs: number;

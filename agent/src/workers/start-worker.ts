@@ -40,7 +40,7 @@ export interface WorkerOptions<Message> {
 }
 
 /**
- * Starts a worker of `table.ts` with this process's environment and standard output. Values are
+ * Starts a worker of `table.ts` with this process's environment. It has no standard output. Values are
  * structured clones and travel through a pipe, so they may contain secrets, Buffers and bigints.
  */
 export function startWorker<Result = void, Message = unknown>(
@@ -52,7 +52,7 @@ export function startWorker<Result = void, Message = unknown>(
   const child = fork(PROGRAM, [name], {
     execArgv: NODE_ARGS,
     serialization: 'advanced',
-    stdio: ['ignore', 'inherit', 'pipe', 'ipc'],
+    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   const send = (value: unknown): void => {
     if (child.connected) child.send({ value } satisfies ToWorker, () => {});

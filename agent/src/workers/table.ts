@@ -1,4 +1,6 @@
 import type { WorkerMain } from './worker-side.ts';
 
 /** Each module exports `main`. Only the one that runs is loaded. */
-export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([]);
+export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
+  ['backup-job', () => import('../backup/job/main.ts')],
+]);

@@ -3,6 +3,13 @@
  * each other, and the controller's client. See docs/development/extending-the-agent.md.
  */
 import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
+import {
+  DONOR_WAIT_MS,
+  parseBackupCheck,
+  parseBackupCheckRequest,
+  parseBackupDonor,
+  parseBackupDonorRequest,
+} from './backup.ts';
 import { parseConfigureRequest } from './configure.ts';
 import { parseMemberHealth, parsePromiseAnswer, parsePromiseRequest } from './election.ts';
 import type { Endpoint } from './endpoint.ts';
@@ -110,6 +117,26 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseAccountsRequest,
     answer: parseAccountsAnswer,
+  },
+  /** A backup Job asks the primary which member to clone, and with which account. */
+  backupDonor: {
+    method: 'POST',
+    path: '/v1/backup/donor',
+    callers: MEMBERS,
+    request: parseBackupDonorRequest,
+    answer: parseBackupDonor,
+    idempotent: true,
+    timeoutMs: DONOR_WAIT_MS + 15_000,
+  },
+  /** A backup Job asks the primary whether a failover can still discard transactions (B1). */
+  backupCheck: {
+    method: 'POST',
+    path: '/v1/backup/check',
+    callers: MEMBERS,
+    request: parseBackupCheckRequest,
+    answer: parseBackupCheck,
+    idempotent: true,
+    timeoutMs: 5_000,
   },
   /** Records the wanted voters and readers in the cluster log. */
   setMembers: {

@@ -114,6 +114,8 @@ const resultSchema = Type.Object({
     Type.Object({
       /** The IDs of the deleted backups. One run deletes at most 50. */
       deleted: Type.Array(text),
+      /** The oldest ID that remains and is not exempt. */
+      oldest: Type.Optional(text),
       /** Why something could not be deleted. It does not fail a `backup` task. */
       problem: Type.Optional(failureSchema),
     }),

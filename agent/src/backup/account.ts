@@ -1,0 +1,38 @@
+/** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
+import { createHash, createHmac } from 'node:crypto';
+import { quote, quoteAccount } from '../mysqld/quote.ts';
+
+const USER = 'radondb_backup';
+
+/**
+ * Creates or repairs the account on the primary, from where it replicates. Nothing is written if it
+ * is already correct.
+ * @param secret known to all members, so that they derive the same password
+ */
+export async function ensureBackupAccount(
+  session: {
+    rows(sql: string): Promise<readonly unknown[]>;
+    execute(sql: string): Promise<unknown>;
+  },
+  secret: string,
+): Promise<{ user: string; password: string }> {
+  // The suffix satisfies the character classes of validate_password.
+  const password = `${createHmac('sha256', secret).update(USER).digest('hex')}Aa-1`;
+  const fingerprint = createHash('sha256').update(password).digest('hex').slice(0, 16);
+  const correct = await session.rows(
+    `SELECT 1 FROM mysql.user JOIN mysql.global_grants USING (User, Host)
+     WHERE User = ${quote(USER)} AND Host = '%' AND PRIV = 'BACKUP_ADMIN' AND account_locked = 'N'
+       AND User_attributes->>'$.metadata.fingerprint' = ${quote(fingerprint)}`,
+  );
+  if (correct.length === 0) {
+    const account = quoteAccount(USER, '%');
+    const identified = `IDENTIFIED BY ${quote(password)}`;
+    await session.execute(`CREATE USER IF NOT EXISTS ${account} ${identified} ACCOUNT LOCK`);
+    await session.execute(`GRANT BACKUP_ADMIN ON *.* TO ${account}`);
+    await session.execute(
+      `ALTER USER ${account} ${identified} REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0
+       PASSWORD REUSE INTERVAL 0 DAY ACCOUNT UNLOCK ATTRIBUTE ${quote(JSON.stringify({ fingerprint }))}`,
+    );
+  }
+  return { user: USER, password };
+}

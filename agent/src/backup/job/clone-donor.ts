@@ -1,0 +1,175 @@
+/** Copies a member into a folder with CLONE, through an empty server. */
+import { readFile, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CloneError, MysqlStatementError } from '../../mysqld/errors.ts';
+import { quote, quoteAccount } from '../../mysqld/quote.ts';
+import { OWN_DEFAULTS, only, Sessions } from '../../mysqld/sessions.ts';
+import { BackupError, messageOf } from '../errors.ts';
+import {
+  DATA_SETTINGS,
+  initializeServer,
+  type PrivateServer,
+  UNLIMITED_MS,
+  type Workplace,
+  withPrivateServer,
+} from '../private-server.ts';
+import type { BackupSource, Donor, Job } from './job.ts';
+
+/** A replay must create tables as the cluster did. */
+const REPLAY_SETTINGS = ['disabled_storage_engines', 'innodb_default_row_format'];
+/** A recipient needs every plugin that is active on the donor. */
+const PLUGINS = '--plugin-load=semisync_source.so;semisync_replica.so;mysql_clone.so';
+/** The empty server is thrown away, so nothing of it has to be durable. */
+const SCRATCH_ARGS = ['--innodb-flush-method=nosync', '--innodb-doublewrite=OFF'];
+const ER_CLONE_DONOR = 3862;
+const DONOR_BUSY = /\b3634\b/;
+/** A donor keeps the state of a killed recipient for five minutes. */
+const BUSY_PATIENCE_MS = 6 * 60_000;
+const DONOR_SILENCE_MS = 30_000;
+const WATCH_MS = 500;
+const QUERY_MS = 10_000;
+
+export interface CloneOrder {
+  readonly place: Workplace;
+  readonly source: BackupSource;
+  readonly donor: Donor;
+  readonly folder: string;
+  readonly maxBytesPerSecond?: number | undefined;
+}
+
+/** Resolves to the donor's settings. @throws BackupError CloneFailed or VolumeTooSmall */
+export async function cloneDonor(job: Job, order: CloneOrder): Promise<Record<string, string>> {
+  const { place, donor } = order;
+  const { host, port, user, password } = donor;
+  const ssl = { ca: await readFile(donor.caFile, 'utf8') };
+  const donorSql = new Sessions({ host, port, user, password, ssl }, OWN_DEFAULTS);
+  const folder = join(place.directory, 'scratch');
+  try {
+    const settings = await readSettings(donorSql, job.signal);
+    const scratch = { folder, settings, signal: job.signal, args: SCRATCH_ARGS };
+    await initializeServer(place, scratch);
+    await withPrivateServer(place, { ...scratch, args: [...SCRATCH_ARGS, PLUGINS] }, ({ sql }) =>
+      cloneWhenFree(job, order, { sql, donorSql }),
+    );
+    return settings;
+  } catch (cause) {
+    job.signal.throwIfAborted();
+    if (cause instanceof BackupError) throw cause;
+    const problem = `Cannot clone ${donor.member}: ${messageOf(cause)}`;
+    throw new CloneError(problem, { cause }).hasNoRoom
+      ? new BackupError('VolumeTooSmall', `The volume of the Job is too small. ${problem}`)
+      : new BackupError('CloneFailed', problem, { cause });
+  } finally {
+    donorSql.close();
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+interface Connections {
+  readonly sql: PrivateServer['sql'];
+  readonly donorSql: PrivateServer['sql'];
+}
+
+async function readSettings(sql: Sessions, signal: AbortSignal): Promise<Record<string, string>> {
+  const columns = [...DATA_SETTINGS, ...REPLAY_SETTINGS].map((it) => `@@GLOBAL.${it} AS ${it}`);
+  const what = 'read the settings of the donor';
+  const rows = await sql.use({ what, deadlineMs: QUERY_MS, signal }, (session) =>
+    session.rows(`SELECT ${columns.join(', ')}`),
+  );
+  const entries = Object.entries(only(rows, what));
+  return Object.fromEntries(entries.map(([name, value]) => [name, String(value ?? '')]));
+}
+
+async function cloneWhenFree(job: Job, order: CloneOrder, connections: Connections): Promise<void> {
+  for (const deadline = performance.now() + BUSY_PATIENCE_MS; ; ) {
+    try {
+      return await clone(job, order, connections);
+    } catch (error) {
+      const isFromDonor = error instanceof MysqlStatementError && error.errno === ER_CLONE_DONOR;
+      if (!isFromDonor || !DONOR_BUSY.test(error.message) || performance.now() > deadline) {
+        throw error;
+      }
+    }
+    job.report({ phase: 'Waiting', message: `${order.donor.member} is serving another clone` });
+    await rm(order.folder, { recursive: true, force: true });
+    await sleep(5_000, undefined, { signal: job.signal });
+  }
+}
+
+async function clone(job: Job, order: CloneOrder, connections: Connections): Promise<void> {
+  const { donor, folder, maxBytesPerSecond } = order;
+  const { sql } = connections;
+  const mibPerSecond = maxBytesPerSecond ? Math.max(1, Math.floor(maxBytesPerSecond / 2 ** 20)) : 0;
+  const ended = new AbortController();
+  await sql.use({ what: 'CLONE', deadlineMs: UNLIMITED_MS }, async (session) => {
+    await session.execute(
+      `SET GLOBAL clone_valid_donor_list=${quote(`${donor.host}:${donor.port}`)},
+       GLOBAL clone_ssl_ca=${quote(donor.caFile)}, GLOBAL clone_max_data_bandwidth=${mibPerSecond}`,
+    );
+    const cloning = session.execute(
+      `CLONE INSTANCE FROM ${quoteAccount(donor.user, donor.host)}:${donor.port}
+       IDENTIFIED BY ${quote(donor.password)} DATA DIRECTORY=${quote(folder)} REQUIRE SSL`,
+    );
+    const signal = AbortSignal.any([job.signal, ended.signal]);
+    const watchers = [
+      followProgress(job, donor.member, sql, signal),
+      watchDonor(connections.donorSql, signal),
+      yieldToRebuild(order, signal),
+    ];
+    try {
+      await Promise.race([cloning, ...watchers]);
+    } catch (error) {
+      // A clone that is cancelled releases the donor at once, unlike a recipient that is killed.
+      const cancel = { what: 'cancel the clone', deadlineMs: QUERY_MS };
+      await sql.use(cancel, (other) => other.execute(`KILL QUERY ${session.id}`)).catch(() => {});
+      await Promise.race([cloning.catch(() => {}), sleep(3_000, undefined, { ref: false })]);
+      throw error;
+    } finally {
+      ended.abort();
+      await Promise.allSettled(watchers);
+    }
+  });
+}
+
+async function followProgress(
+  job: Job,
+  donor: string,
+  sql: PrivateServer['sql'],
+  signal: AbortSignal,
+): Promise<never> {
+  const query = `SELECT COALESCE(SUM(ESTIMATE), 0) AS total, COALESCE(SUM(DATA), 0) AS done
+    FROM performance_schema.clone_progress`;
+  for (;;) {
+    await sleep(WATCH_MS, undefined, { signal });
+    const use = { what: 'read the progress', deadlineMs: UNLIMITED_MS, signal };
+    const row = only(await sql.use(use, (session) => session.rows(query)), use.what);
+    const [bytesDone, bytesTotal] = [Number(row['done']), Number(row['total'])];
+    job.report({ phase: 'Cloning', bytesDone, bytesTotal, message: `Cloning ${donor}` });
+  }
+}
+
+/** MySQL itself would wait five minutes for a donor that has died. */
+async function watchDonor(sql: PrivateServer['sql'], signal: AbortSignal): Promise<never> {
+  for (let heardAtMs = performance.now(); ; ) {
+    await sleep(WATCH_MS, undefined, { signal });
+    try {
+      const use = { what: 'the donor stopped answering', deadlineMs: QUERY_MS, signal };
+      await sql.use(use, (session) => session.rows('SELECT 1'));
+      heardAtMs = performance.now();
+    } catch (error) {
+      if (performance.now() - heardAtMs > DONOR_SILENCE_MS) throw error;
+    }
+  }
+}
+
+/** B6: a member that needs the donor comes first, because commits may be waiting for it. */
+async function yieldToRebuild({ source, donor }: CloneOrder, signal: AbortSignal): Promise<never> {
+  for (;;) {
+    await sleep(WATCH_MS, undefined, { signal });
+    if ((await source.check(donor.member, '', signal)).donorNeeded) {
+      const problem = `The backup was cancelled because a member must clone ${donor.member}`;
+      throw new BackupError('ClusterUnavailable', problem);
+    }
+  }
+}

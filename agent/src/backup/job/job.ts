@@ -1,0 +1,24 @@
+import type { BackupCheck, BackupDonor } from '@radondb/api/agent-protocol/backup';
+import type { Timeline } from '@radondb/api/backup/layout';
+import type { Store } from '../store/store.ts';
+import type { Report } from './progress.ts';
+
+/** What every task of a Job works with. */
+export interface Job {
+  readonly store: Store;
+  readonly timeline: Timeline;
+  readonly signal: AbortSignal;
+  readonly report: Report;
+}
+
+export interface Donor extends BackupDonor {
+  readonly host: string;
+  readonly port: number;
+  readonly caFile: string;
+}
+
+/** The cluster, as a backup sees it. Both methods reach whichever member is the primary now. */
+export interface BackupSource {
+  donor(signal: AbortSignal): Promise<Donor>;
+  check(donor: string, gtids: string, signal: AbortSignal): Promise<BackupCheck>;
+}

@@ -1,0 +1,58 @@
+/** Turns the files of a clone into a cleanly stopped data directory, and learns what it contains. */
+import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { logSize } from '../../mysqld/log-tail.ts';
+import { rolledBackSince } from '../../mysqld/rewind-check.ts';
+import { only } from '../../mysqld/sessions.ts';
+import { BackupError } from '../errors.ts';
+import {
+  logFileOf,
+  type ServerOptions,
+  UNLIMITED_MS,
+  type Workplace,
+  withPrivateServer,
+} from '../private-server.ts';
+
+/** MEMORY tables are empty after every restart, so a backup loses nothing that a restart keeps. */
+const NOT_CLONED = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE, ')') AS name
+  FROM information_schema.TABLES
+  WHERE ENGINE IN ('MyISAM', 'ARCHIVE', 'CSV') AND TABLE_SCHEMA <> 'mysql' ORDER BY 1`;
+const NAMED_TABLES = 10;
+
+/** @throws BackupError UnsupportedTables or CloneFailed; MysqldStartError */
+export async function prepareCopy(
+  place: Workplace,
+  options: ServerOptions,
+): Promise<{ gtids: string; version: string }> {
+  const { signal } = options;
+  const logStart = await logSize(logFileOf(place));
+  const args = ['--super-read-only=ON', '--performance-schema=OFF'];
+  const facts = await withPrivateServer(place, { ...options, args }, async ({ sql, stop }) => {
+    const what = 'inspect the clone';
+    const row = await sql.use({ what, deadlineMs: UNLIMITED_MS, signal }, async (session) => {
+      requireNone((await session.rows(NOT_CLONED)).map(({ name }) => String(name)));
+      // This also removes the password with which the donor replicates.
+      await session.execute('RESET REPLICA ALL');
+      const query = 'SELECT @@GLOBAL.gtid_executed AS gtids, @@version AS version';
+      return only(await session.rows(query), what);
+    });
+    await stop();
+    const version = String(row['version']).replace(/[^\d.].*/, '');
+    return { gtids: formatGtidSet(parseGtidSet(String(row['gtids']))), version };
+  });
+  // Recovery can confuse XA transactions of different format IDs (docs/design/mysql-facts.md).
+  const { xa } = await rolledBackSince(logFileOf(place), logStart);
+  if (xa > 0) {
+    const problem = `The clone rolled back ${xa} XA transaction(s) that the donor may hold prepared`;
+    throw new BackupError('CloneFailed', problem);
+  }
+  return facts;
+}
+
+function requireNone(tables: readonly string[]): void {
+  if (tables.length === 0) return;
+  const more = tables.length > NAMED_TABLES ? ` and ${tables.length - NAMED_TABLES} more` : '';
+  throw new BackupError(
+    'UnsupportedTables',
+    `A backup copies only InnoDB tables, so these would be restored empty: ${tables.slice(0, NAMED_TABLES).join(', ')}${more}. Convert them with ALTER TABLE ... ENGINE=InnoDB`,
+  );
+}

@@ -1,0 +1,97 @@
+/** The `verify` task: restores a backup from the store and checks its tables. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { JobResult } from '@radondb/api/backup/job';
+import { BACKUP_FILES, backupFolder } from '@radondb/api/backup/layout';
+import { BACKUP_FORMAT_VERSION, type BackupManifest } from '@radondb/api/backup/manifest';
+import { equalGtids, parseGtidSet } from '@radondb/api/gtid';
+import { readBackup } from '../catalog.ts';
+import { readIdentities } from '../encryption.ts';
+import { BackupError, codeOf, messageOf } from '../errors.ts';
+import { withHold } from '../hold.ts';
+import { UNLIMITED_MS, type Workplace, withPrivateServer } from '../private-server.ts';
+import { downloadData, unpackBackup } from '../unpack-backup.ts';
+import { checkTables } from './check-tables.ts';
+import { shortened } from './failure.ts';
+import type { Job } from './job.ts';
+import { asJson } from './publish.ts';
+
+type Verification = NonNullable<JobResult['verification']>;
+
+/** These say that the backup cannot be restored. Other errors say nothing about the backup. */
+const VERDICTS = ['BackupDamaged', 'MYSQLD_START', 'MYSQL_UNREACHABLE', 'MYSQL_STATEMENT'];
+
+export async function verifyBackup(
+  job: Job,
+  id: string,
+  { place, keyDir }: { readonly place: Workplace; readonly keyDir: string | undefined },
+): Promise<Verification> {
+  const { store, timeline, signal } = job;
+  const key = backupFolder(timeline, id) + BACKUP_FILES.verified;
+  const verdict = (outcome: Verification['outcome'], message: string): Verification => ({
+    outcome,
+    message: shortened(message),
+    at: new Date().toISOString(),
+  });
+  try {
+    const { manifest, verified } = await readBackup(store, timeline, id, { signal });
+    return await withHold(store, manifest, async () => {
+      const identities = await readIdentities(keyDir);
+      if (manifest.data.recipients.length > 0 && identities.length === 0) {
+        for await (const _ of downloadData(store, manifest, downloading(job)));
+        return verdict(
+          'KeyMissing',
+          'The stored object has the expected SHA-256 digest, but it was not restored, because it is encrypted and no private key is configured',
+        );
+      }
+      const found = await restoreAndCheck(job, manifest, place, identities);
+      const result = verdict('Verified', `Restored the backup and checked ${found.tables} tables`);
+      // B2: the record of the first verification is not replaced.
+      if (verified === null) {
+        const record = { formatVersion: BACKUP_FORMAT_VERSION, verifiedAt: result.at, ...found };
+        await store.put(key, asJson(record), { signal });
+      }
+      return result;
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (codeOf(error) === 'KeyInvalid') return verdict('Failed', messageOf(error));
+    if (!VERDICTS.includes(codeOf(error))) throw error;
+    // B8: retention must not rely on this backup any longer.
+    await store.delete(key, { signal }).catch(() => {});
+    return verdict('Failed', messageOf(error));
+  }
+}
+
+function downloading({ signal, report }: Job) {
+  const onProgress = (bytes: { bytesDone: number; bytesTotal: number }): void =>
+    report({ phase: 'Downloading', ...bytes });
+  return { signal, onProgress };
+}
+
+async function restoreAndCheck(
+  job: Job,
+  manifest: BackupManifest,
+  place: Workplace,
+  identities: readonly string[],
+): Promise<{ gtids: string; tables: number }> {
+  const { signal } = job;
+  const folder = join(place.directory, 'verify');
+  try {
+    await unpackBackup(job.store, manifest, folder, { ...downloading(job), identities });
+    const options = { folder, settings: manifest.mysql.settings, signal };
+    return await withPrivateServer(place, options, ({ sql }) =>
+      sql.use({ what: 'check the tables', deadlineMs: UNLIMITED_MS, signal }, async (session) => {
+        const [row] = await session.rows('SELECT @@GLOBAL.gtid_executed AS gtids');
+        const gtids = String(row?.['gtids']);
+        if (!equalGtids(parseGtidSet(gtids), parseGtidSet(manifest.gtids))) {
+          const problem = `The restored data has the GTID set ${gtids} instead of ${manifest.gtids}`;
+          throw new BackupError('BackupDamaged', problem);
+        }
+        return { gtids: manifest.gtids, tables: await checkTables(session, job.report) };
+      }),
+    );
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}

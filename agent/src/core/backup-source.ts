@@ -1,0 +1,36 @@
+/** Which member a backup clones, and whether its content may be published. */
+import type { MemberHealth } from '@radondb/api';
+import type { BackupCheck } from '@radondb/api/agent-protocol/backup';
+import {
+  containsGtids,
+  countGtids,
+  type GtidSet,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+} from '@radondb/api/gtid';
+import type { Primaryship } from './cluster-log.ts';
+import { beyond } from './content.ts';
+
+/** The healthy replica that has applied the most, or null if there is none. */
+export function chooseDonor(replicas: readonly MemberHealth[]): string | null {
+  const applied = ({ executed }: MemberHealth): number =>
+    Number(countGtids(parseGtidSet(executed)));
+  const healthy = replicas.filter((it) => it.mysqld === 'up' && it.candidate && it.synced);
+  return healthy.toSorted((a, b) => applied(b) - applied(a))[0]?.member ?? null;
+}
+
+/**
+ * B1: a replica can apply a transaction before any acknowledgement reaches the primary, so a clone
+ * may contain transactions that a failover discards.
+ * @param watermark null if the primary cannot vouch for its transactions now
+ */
+export function settlement(
+  gtids: GtidSet,
+  watermark: GtidSet | null,
+  primaryship: Primaryship,
+): BackupCheck['verdict'] {
+  if (watermark === null) return 'pending';
+  if (containsGtids(watermark, gtids)) return 'settled';
+  return isEmptyGtids(beyond(subtractGtids(gtids, watermark), primaryship)) ? 'pending' : 'void';
+}

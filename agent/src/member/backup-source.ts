@@ -1,0 +1,89 @@
+/** The primary's answers to a backup Job. */
+import type { MemberHealth } from '@radondb/api';
+import {
+  type BackupCheck,
+  type BackupCheckRequest,
+  type BackupDonor,
+  type BackupDonorRequest,
+  DONOR_WAIT_MS,
+} from '@radondb/api/agent-protocol/backup';
+import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { NotPrimaryError } from '../accounts/errors.ts';
+import { ensureBackupAccount } from '../backup/account.ts';
+import { BackupError } from '../backup/errors.ts';
+import { chooseDonor, settlement } from '../core/backup-source.ts';
+import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
+import { holdsNow, type MemberContext } from './context.ts';
+import { readWatermark } from './watermark.ts';
+
+const FRESH_MS = 2_000;
+const ACCOUNT_MS = 10_000;
+
+export async function offerDonor(
+  context: MemberContext,
+  { clusterId }: BackupDonorRequest,
+  signal: AbortSignal,
+): Promise<BackupDonor> {
+  const { server, config, credentials, cluster, peers } = context;
+  requirePrimary(context, clusterId);
+  const account = await server.sql.write(
+    { what: 'create the backup account', deadlineMs: ACCOUNT_MS, signal },
+    (session) => ensureBackupAccount(session, credentials.replication.password),
+  );
+  const replica = chooseDonor(healthOf(context, cluster.state.config.voters));
+  if (replica !== null) {
+    const executed = formatGtidSet((await server.sql.content()).executed);
+    try {
+      await peers.applied(replica, { executed, timeoutMs: DONOR_WAIT_MS }, { signal });
+      return { member: replica, ...account };
+    } catch {
+      signal.throwIfAborted();
+    }
+  }
+  if (isBeingCloned(context)) {
+    throw new BackupError('ClusterUnavailable', 'a member is being rebuilt from the only donor');
+  }
+  return { member: config.member, ...account };
+}
+
+export async function checkBackup(
+  context: MemberContext,
+  { clusterId, donor, gtids }: BackupCheckRequest,
+): Promise<BackupCheck> {
+  const primaryship = requirePrimary(context, clusterId);
+  const watermark = await readWatermark(context);
+  const isSameEpoch = requirePrimary(context, clusterId).epoch === primaryship.epoch;
+  return {
+    verdict: settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
+    donorNeeded: donor === context.config.member && isBeingCloned(context),
+  };
+}
+
+function requirePrimary(context: MemberContext, clusterId: string): Primaryship {
+  const { cluster, config, memory } = context;
+  if (clusterId !== config.clusterId) {
+    const problem = `The cluster has left timeline ${clusterId} for ${config.clusterId}`;
+    throw new BackupError('TimelineEnded', problem);
+  }
+  const primaryship = currentPrimaryship(cluster.state);
+  const isOpen = cluster.state.phase === 'open' && holdsNow(memory.serving, context) !== null;
+  if (primaryship?.primary === config.member && isOpen) return primaryship;
+  throw new NotPrimaryError(
+    primaryship?.primary === config.member ? null : (primaryship?.primary ?? null),
+  );
+}
+
+/** Members always clone the primary. */
+function isBeingCloned(context: MemberContext): boolean {
+  const members = context.config.peers.map(({ name }) => name);
+  return healthOf(context, members).some(({ clones }) => clones === true);
+}
+
+/** The recent reports of the other members. */
+function healthOf(context: MemberContext, members: readonly string[]): readonly MemberHealth[] {
+  const { config, health, clock } = context;
+  return members.flatMap((member) => {
+    const heard = member === config.member ? null : health?.of(member);
+    return heard && clock.monotonicMs() - heard.heardAtMs < FRESH_MS ? [heard.health] : [];
+  });
+}
