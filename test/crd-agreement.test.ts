@@ -12,7 +12,9 @@ import {
   validateMysqlUser,
   validateMysqlUserUpdate,
 } from '@radondb/api';
+import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
 import { ACCOUNT_CASES } from './integration/crd/account-cases.ts';
+import { BACKUP_CASES } from './integration/crd/backup-cases.ts';
 import { goodObject, type Kind, named, objectOf } from './integration/crd/case.ts';
 import { CLUSTER_CASES } from './integration/crd/cluster-cases.ts';
 
@@ -22,11 +24,15 @@ const CREATE: Readonly<Record<Kind, (value: unknown) => Result>> = {
   MysqlCluster: validateMysqlCluster,
   MysqlUser: validateMysqlUser,
   MysqlDatabase: validateMysqlDatabase,
+  Backup: validateBackup,
+  BackupSchedule: validateBackupSchedule,
 };
 const UPDATE: Readonly<Record<Kind, (before: unknown, value: unknown) => Result>> = {
   MysqlCluster: (before, value) => validateMysqlClusterUpdate(before as MysqlCluster, value),
   MysqlUser: (before, value) => validateMysqlUserUpdate(before as MysqlUser, value),
   MysqlDatabase: (before, value) => validateMysqlDatabaseUpdate(before as MysqlDatabase, value),
+  Backup: (before, value) => validateBackup(value, before),
+  BackupSchedule: (before, value) => validateBackupSchedule(value, before),
 };
 
 /** `spec.pod.labels` and `spec.pod.labels[a.b/c]` are about the same. */
@@ -36,7 +42,7 @@ const isAbout = (a: string, b: string): boolean => {
 };
 
 describe('our own checks say what the API server says', () => {
-  for (const rule of named([...CLUSTER_CASES, ...ACCOUNT_CASES])) {
+  for (const rule of named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES])) {
     const { name, kind, objectName, before, bad, refused } = rule;
     const check = (value: unknown): Result =>
       before === undefined

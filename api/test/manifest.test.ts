@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import { parseAllDocuments } from 'yaml';
+import { validateBackupSchedule } from '../src/validate/backup.ts';
 import { parseManifest } from '../src/validate/manifest.ts';
 import { validateMysqlCluster } from '../src/validate/mysql-cluster.ts';
 import { validateMysqlDatabase } from '../src/validate/mysql-database.ts';
@@ -37,6 +38,7 @@ describe('the samples', () => {
         MysqlCluster: validateMysqlCluster,
         MysqlUser: validateMysqlUser,
         MysqlDatabase: validateMysqlDatabase,
+        BackupSchedule: validateBackupSchedule,
       };
       for (const object of read(name)) {
         const { kind } = object as { kind: keyof typeof checks };

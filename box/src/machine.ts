@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { clusterOfMember, possibleMembers } from '@radondb/api';
 import { LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
+import { BACKUP_OF_LABEL } from '@radondb/api/v1/backup';
 import type { KubeClient, KubeObject } from '@radondb/controller/runtime/index';
 import type { Logger } from 'pino';
 import { localName } from './cluster/cluster-folders.ts';
@@ -11,6 +12,7 @@ import { type BoxLayout, clusterLayout, memberLayout } from './data-folder/layou
 import { agentEnvironment } from './kubelet/agent-command.ts';
 import type { PodAddresses } from './pods/addresses.ts';
 import { prepareImages } from './pods/images.ts';
+import { runsOnce } from './pods/pod-status.ts';
 import { type RunningNode, runNode } from './pods/run-node.ts';
 import { type IssueToken, serviceAccountFolder } from './pods/service-account.ts';
 import type { Programs } from './programs.ts';
@@ -37,18 +39,20 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
     workerBundle: programs.worker,
     installBundle: programs.install,
   });
+  const podFolder = ({ metadata }: KubeObject): string =>
+    join(layout.node, 'pods', metadata.namespace ?? '', metadata.name, metadata.uid);
   return runNode({
     ...{ client, logger: log, addresses, imageRoot, setpriv },
     folders: {
-      pod: ({ metadata }) =>
-        join(layout.node, 'pods', metadata.namespace ?? '', metadata.name, metadata.uid),
+      pod: podFolder,
       claim: (namespace, claim) =>
         memberFolder(layout, namespace, /^data-(.+-\d+)$/.exec(claim)?.[1]) ??
         (claim === LOCAL_STORE_CLAIM
           ? layout.backups
           : join(layout.node, 'volumes', namespace, claim)),
-      log: ({ metadata }, container) => {
-        const { namespace = 'default', name } = metadata;
+      log: (pod, container) => {
+        if (runsOnce(pod)) return join(podFolder(pod), `${container}.log`);
+        const { namespace = 'default', name } = pod.metadata;
         const folder = memberFolder(layout, namespace, name) ?? join(layout.node, 'logs', name);
         return join(folder, 'logs', container === 'mysql' ? 'agent.log' : `${container}.log`);
       },
@@ -81,7 +85,9 @@ async function environmentOf(
   { layout, api, addresses, env, issueToken }: MachineOptions,
 ): Promise<Readonly<Record<string, string>>> {
   const { namespace = 'default', name } = pod.metadata;
-  const peers = possibleMembers(clusterOfMember(name) ?? name);
+  const peers = possibleMembers(
+    pod.metadata.labels?.[BACKUP_OF_LABEL] ?? clusterOfMember(name) ?? name,
+  );
   const known = Object.fromEntries(peers.map((it) => [it, addresses.of(`${namespace}/${it}`)]));
   await addresses.kept();
   const ip = addresses.of(`${namespace}/${name}`);

@@ -7,6 +7,7 @@ import { collectDefaultMetrics, Registry } from 'prom-client';
 import { ConfigError, readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
+import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { createKubeClient } from './runtime/kube/kube-client.ts';
 import { connectByKubeconfig } from './runtime/kube/kubeconfig-connection.ts';
 import { createTransport } from './runtime/kube/transport.ts';
@@ -56,6 +57,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
     ...(watchNamespace !== null && { namespace: watchNamespace }),
   });
   for (const reflector of sources.reflectors) metrics.watchReflector(reflector);
+  registerBackupMetrics(registry, sources);
   const health = await startHealthServer({
     ...listen,
     registry,

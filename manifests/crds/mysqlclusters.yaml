@@ -839,6 +839,21 @@ spec:
                                   anyOf:
                                     - type: integer
                                     - type: string
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels for the pods. They do not get those of spec.pod.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
                         storageClassName:
                           type: string
                           minLength: 1

@@ -1,6 +1,7 @@
 import { MYSQL_CLUSTER_KIND, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { MYSQL_DATABASE_KIND, mysqlDatabaseSchema } from '../v1/mysql-database.ts';
 import { MYSQL_USER_KIND, mysqlUserSchema } from '../v1/mysql-user.ts';
+import { BACKUP, BACKUP_SCHEDULE } from './backup-kinds.ts';
 import { age, cluster, message, ready, status } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
 
@@ -107,4 +108,10 @@ export const MYSQL_DATABASE: KindDescription = {
  * Every kind, in the order of the API reference. The CRDs, the controller's permissions, the
  * webhook's registration and `radondb report` are derived from this list.
  */
-export const KINDS: readonly KindDescription[] = [MYSQL_CLUSTER, MYSQL_USER, MYSQL_DATABASE];
+export const KINDS: readonly KindDescription[] = [
+  MYSQL_CLUSTER,
+  MYSQL_USER,
+  MYSQL_DATABASE,
+  BACKUP,
+  BACKUP_SCHEDULE,
+];

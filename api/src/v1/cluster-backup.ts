@@ -49,6 +49,9 @@ const jobSchema = Type.Object(
         description: 'CPU and memory of a backup Job, which runs a temporary MySQL server.',
       }),
     ),
+    labels: Type.Optional(
+      textMap('labels', 'Additional labels for the pods. They do not get those of spec.pod.'),
+    ),
     storageClassName: Type.Optional(
       Type.String({
         ...storageSchema.properties.storageClassName,

@@ -54,6 +54,11 @@ export class PodAddresses {
     throw new Error(`there is no address left for ${key}: this machine runs ${MOST} pods at most`);
   }
 
+  /** For a pod whose name is never used again. */
+  release(key: string): void {
+    this.#known.delete(key);
+  }
+
   /** Resolves when everything that was given out is on the disk: before a process uses it. */
   async kept(): Promise<void> {
     const kept = {

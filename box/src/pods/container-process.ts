@@ -21,6 +21,8 @@ export interface ContainerProcess {
   readonly file: string;
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Where it writes its termination message, if that is in one of its volumes. */
+  readonly messageFile?: string;
 }
 
 /** What cannot be run here. */
@@ -40,7 +42,15 @@ export function containerProcess(container: Container, place: ContainerPlace): C
   const env = Object.fromEntries(
     (container.env ?? []).map((it) => [it.name, at(envValue(it, place))]),
   );
-  return { file: at(file), args: rest.map(at), env: { ...env, ...place.extraEnv } };
+  const { terminationMessagePath: message = '/dev/' } = container as {
+    terminationMessagePath?: string;
+  };
+  return {
+    file: at(file),
+    args: rest.map(at),
+    env: { ...env, ...place.extraEnv },
+    ...(!message.startsWith('/dev/') && { messageFile: at(message) }),
+  };
 }
 
 /** Only whole absolute paths are replaced: `/a/b`, not `--x=/a/b`. */

@@ -1,5 +1,6 @@
 /** Runs every pod of the API as processes of this machine, and writes what becomes of them into their status. */
-import { rm } from 'node:fs/promises';
+import { rm, rmdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import {
   isNotFound,
   type KubeClient,
@@ -14,6 +15,7 @@ import { messageOf } from '../errors.ts';
 import type { PodAddresses } from './addresses.ts';
 import { PodRunner } from './pod-runner.ts';
 import { podSpecOf } from './pod-spec.ts';
+import { runsOnce } from './pod-status.ts';
 
 export interface KubeletOptions {
   readonly client: KubeClient;
@@ -157,6 +159,12 @@ export class Kubelet {
       await runner.stop(seconds * 1_000, 'SIGTERM');
       if (this.#runners.get(key) === runner) this.#runners.delete(key);
       await rm(runner.folder, { recursive: true, force: true });
+      if (runsOnce(pod)) {
+        // A Job never uses the name again.
+        this.#options.addresses.release(key);
+        this.#written.delete(key);
+        await rmdir(dirname(runner.folder)).catch(() => {});
+      }
       then();
     });
   }

@@ -10,9 +10,18 @@ import {
   UnsupportedPodError,
 } from './container-process.ts';
 import { ContainerRunner } from './container-runner.ts';
+import { OneTimeContainer } from './one-time-container.ts';
 import { type Container, podSpecOf } from './pod-spec.ts';
-import { type ContainerView, podStatus, waitingContainers } from './pod-status.ts';
+import {
+  type ContainerView,
+  endedEarlier,
+  podStatus,
+  runsOnce,
+  waitingContainers,
+} from './pod-status.ts';
 import { prepareVolumes, refreshVolumes, type VolumeFolders } from './volumes.ts';
+
+type Runner = ContainerRunner | OneTimeContainer;
 
 const RETRY_MS = 500;
 const INIT_DEADLINE_MS = 120_000;
@@ -38,7 +47,8 @@ export class PodRunner {
   readonly #end = new AbortController();
   readonly #startTime = new Date().toISOString();
   #pod: KubeObject;
-  #containers: readonly ContainerRunner[] = [];
+  readonly #endedEarlier: readonly ContainerView[] | null;
+  #containers: readonly Runner[] = [];
   #waiting: { readonly reason: string; readonly message: string } = {
     reason: 'ContainerCreating',
     message: '',
@@ -52,6 +62,7 @@ export class PodRunner {
   constructor(pod: KubeObject, options: PodRunnerOptions) {
     this.#pod = pod;
     this.#options = options;
+    this.#endedEarlier = endedEarlier(pod);
   }
 
   get uid(): string {
@@ -68,7 +79,8 @@ export class PodRunner {
   }
 
   start(): void {
-    this.#starting = this.#startWhenPossible();
+    if (this.#endedEarlier === null) this.#starting = this.#startWhenPossible();
+    else this.#options.onChange();
   }
 
   /** The object has changed. */
@@ -90,7 +102,7 @@ export class PodRunner {
   }
 
   status() {
-    const started = this.#containers.length > 0;
+    const started = this.views().length > 0;
     const { reason, message } = this.#waiting;
     return podStatus(this.#pod, {
       podIp: this.#options.podIp,
@@ -102,7 +114,7 @@ export class PodRunner {
   }
 
   views(): readonly ContainerView[] {
-    return this.#containers.map((it) => it.view());
+    return this.#endedEarlier ?? this.#containers.map((it) => it.view());
   }
 
   /** Of its first container: what is known of the process. */
@@ -144,7 +156,7 @@ export class PodRunner {
     }
   }
 
-  async #make(): Promise<readonly ContainerRunner[]> {
+  async #make(): Promise<readonly Runner[]> {
     const { client, folders, podIp, setpriv, logFile, lastWordsFile, onChange } = this.#options;
     const { signal } = this.#end;
     const volumes = await prepareVolumes(this.#pod, folders, { client, signal });
@@ -152,9 +164,10 @@ export class PodRunner {
     const { initContainers = [], containers } = podSpecOf(this.#pod);
     for (const container of initContainers)
       await this.#runInit(this.#processOf(container, volumes, extraEnv), container.name);
+    const Runner = runsOnce(this.#pod) ? OneTimeContainer : ContainerRunner;
     return containers.map(
       (container) =>
-        new ContainerRunner({
+        new Runner({
           container,
           process: this.#processOf(container, volumes, extraEnv),
           podIp,

@@ -4,7 +4,8 @@ import { podSpecOf } from './pod-spec.ts';
 
 export type ContainerState =
   | { readonly phase: 'waiting'; readonly reason: string; readonly message: string }
-  | { readonly phase: 'running'; readonly pid: number; readonly since: string };
+  | { readonly phase: 'running'; readonly pid: number; readonly since: string }
+  | { readonly phase: 'terminated'; readonly exitCode: number; readonly message: string };
 
 export interface ContainerView {
   readonly name: string;
@@ -54,7 +55,7 @@ export function podStatus(pod: KubeObject, facts: PodFacts) {
     return { type, status: text, lastTransitionTime, ...(status ? {} : more) };
   };
   return {
-    phase: running ? 'Running' : 'Pending',
+    phase: endPhaseOf(containers) ?? (running ? 'Running' : 'Pending'),
     hostIP: HOST_IP,
     podIP: podIp,
     podIPs: [{ ip: podIp }],
@@ -78,11 +79,48 @@ function containerStatus({ name, image, state, restarts, started, ready }: Conta
     ready,
     started,
     restartCount: restarts,
-    state:
-      state.phase === 'running'
-        ? { running: { startedAt: state.since } }
-        : { waiting: { reason: state.reason, message: state.message } },
+    state: stateOf(state),
   };
+}
+
+function stateOf(state: ContainerState) {
+  if (state.phase === 'running') return { running: { startedAt: state.since } };
+  const { message } = state;
+  if (state.phase === 'waiting') return { waiting: { reason: state.reason, message } };
+  const { exitCode } = state;
+  return { terminated: { exitCode, reason: exitCode === 0 ? 'Completed' : 'Error', message } };
+}
+
+function endPhaseOf(containers: readonly ContainerView[]): 'Succeeded' | 'Failed' | null {
+  const codes = containers.map(({ state }) =>
+    state.phase === 'terminated' ? state.exitCode : null,
+  );
+  if (codes.length === 0 || codes.includes(null)) return null;
+  return codes.every((code) => code === 0) ? 'Succeeded' : 'Failed';
+}
+
+interface StoredStatus {
+  readonly phase?: string;
+  readonly containerStatuses?: readonly {
+    readonly name: string;
+    readonly image: string;
+    readonly state?: { readonly terminated?: { exitCode: number; message?: string } };
+  }[];
+}
+
+export function runsOnce(pod: KubeObject): boolean {
+  return (pod['spec'] as { readonly restartPolicy?: string }).restartPolicy === 'Never';
+}
+
+/** The containers of a pod that runs once and was started before the box stopped; else null. */
+export function endedEarlier(pod: KubeObject): readonly ContainerView[] | null {
+  const { phase = 'Pending', containerStatuses = [] } = (pod['status'] ?? {}) as StoredStatus;
+  if (!runsOnce(pod) || phase === 'Pending') return null;
+  return containerStatuses.map(({ name, image, state }) => {
+    const { exitCode = 137, message = 'the local cluster was stopped' } = state?.terminated ?? {};
+    const ended = { phase: 'terminated', exitCode, message } as const;
+    return { name, image, state: ended, restarts: 0, started: false, ready: false };
+  });
 }
 
 /** Before anything of a pod runs. */

@@ -36,7 +36,7 @@ Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, 
       const objects = converted.flatMap((it) => it.objects);
       if (objects.length === 0)
         throw new UsageError(
-          `${files.join(', ')}: found nothing that converts to a MysqlCluster or MysqlUser of radondb.com/v1`,
+          `${files.join(', ')}: found nothing that converts to an object of radondb.com/v1`,
         );
       terminal.out(converted.map(render).join(''));
       terminal.err(

@@ -32,10 +32,11 @@ export async function complete(
       commands.map((it) => [it.name(), it.description()]),
     );
   }
+  if (command.commands.length > 0) return await complete(context, command, words.slice(1));
   const typed = readWords(command, before.slice(1));
   if (typed.awaits !== null) return await ofOption(context, typed.awaits, typed, current);
   if (current.startsWith('-')) {
-    const options = [...command.options].filter((it) => !it.hidden && it.long != null);
+    const options = optionsOf(command).filter((it) => !it.hidden && it.long != null);
     return answer(
       current,
       options.map((it) => [it.long ?? '', it.description]),
@@ -43,6 +44,11 @@ export async function complete(
   }
   const argument = command.registeredArguments[typed.values.length];
   return await ofArgument(context, argument, typed, current);
+}
+
+/** A subcommand also takes the options of its group. */
+function optionsOf({ options, parent }: Command): readonly Option[] {
+  return [...options, ...(parent?.parent ? parent.options : [])];
 }
 
 interface Typed {
@@ -67,7 +73,7 @@ function readWords(command: Command, words: readonly string[]): Typed {
       continue;
     }
     const [flag = '', value] = word.split('=', 2);
-    const option = command.options.find((it) => it.long === flag || it.short === flag);
+    const option = optionsOf(command).find((it) => it.long === flag || it.short === flag);
     if (option === undefined || option.isBoolean()) continue;
     if (value === undefined) awaits = option;
     else options[option.attributeName()] = value;

@@ -1,14 +1,60 @@
-/** Backups of RadonDB have nothing to become yet: what they were for is told, so that nobody believes to have backups. */
-import type { OldObject } from './old-object.ts';
+/** The backups and backup schedules of RadonDB as ours. Pure. */
+import { API_VERSION } from '@radondb/api';
+import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
+import type { OldMetadata, OldObject } from './old-object.ts';
 
-export function convertBackup(old: OldObject): readonly Record<string, unknown>[] {
-  const cluster = old.text('clusterName') ?? 'its cluster';
+type Plain = Record<string, unknown>;
+
+export function convertBackup(old: OldObject): readonly Plain[] {
+  const cluster = old.text('clusterName') ?? '';
   const cron = old.text('schedule.cronExpression');
-  const what = cron === undefined ? 'A backup' : `Backups by the schedule "${cron}"`;
+  // These only name the tool and the kind of store.
+  for (const path of ['method', 'manual.type', 'schedule.type']) old.take(path);
+  if (old.take('backupops.s3binlog') !== undefined) {
+    old.note(
+      'backupops.s3binlog',
+      `no object is needed: binary logs are archived continuously once ${needsStore(cluster)}`,
+    );
+    old.take('schedule');
+    return [];
+  }
+  old.note('', `NO BACKUPS ARE TAKEN until ${needsStore(cluster)}`);
+  if (cron !== undefined) return [scheduleOf(old, old.metadata(), cluster, cron)];
+  const spec = { clusterRef: { name: cluster } };
+  return [{ apiVersion: API_VERSION, kind: 'Backup', metadata: old.metadata(), spec }];
+}
+
+/** The schedules that a v1alpha1 MysqlCluster has in its own spec. They start with seconds. */
+export function schedulesOfCluster(old: OldObject): readonly Plain[] {
+  const { name, namespace } = old.metadata();
+  const paths = {
+    backup: 'backupSchedule',
+    s3: 'bothS3NFS.s3Schedule',
+    nfs: 'bothS3NFS.nfsSchedule',
+  };
+  return Object.entries(paths).flatMap(([suffix, path]) => {
+    const fields = old.text(path)?.trim().split(/\s+/) ?? [''];
+    if (fields[0] === '') return [];
+    old.note(path, `became a BackupSchedule. NO BACKUPS ARE TAKEN until ${needsStore(name)}`);
+    const metadata = { name: `${name}-${suffix}`, ...(namespace !== undefined && { namespace }) };
+    // Its parser reads five fields as seconds to month, with any day of the week.
+    const cron = fields.length < 5 ? fields : [...fields, '*'].slice(1, 6);
+    return [scheduleOf(old, metadata, name, cron.join(' '))];
+  });
+}
+
+function needsStore(cluster: string): string {
+  return `you set spec.backup.store of the MysqlCluster ${cluster} (docs/guides/backup.md)`;
+}
+
+function scheduleOf(old: OldObject, metadata: OldMetadata, cluster: string, cron: string): Plain {
+  const days = Number(old.take('schedule.backupRetention'));
+  const keep = days > 0 ? `${days * 24}h` : DEFAULT_KEEP.for;
   old.note(
     '',
-    `${what} of ${cluster}: this version makes no backups. After moving over THERE ARE NO BACKUPS until you make some by your own means (mysqldump through "kubectl radondb mysql"'s account, or snapshots of volumes)`,
+    `the schedule "${cron}" runs in UTC unless you set spec.timeZone. RadonDB never deleted a backup; this schedule deletes those older than ${keep} (spec.keep)`,
   );
-  for (const { path } of old.left()) old.take(path);
-  return [];
+  const schedule = cron.replaceAll('?', '*').replace('@midnight', '@daily');
+  const spec = { clusterRef: { name: cluster }, schedule, keep: { for: keep } };
+  return { apiVersion: API_VERSION, kind: 'BackupSchedule', metadata, spec };
 }

@@ -8,6 +8,7 @@ import {
   RESERVED_USERS,
 } from '@radondb/api/v1/identifiers';
 import { fieldsOf } from '../kube/fields.ts';
+import { schedulesOfCluster } from './convert-backup.ts';
 import { type OldObject, textsOf } from './old-object.ts';
 
 /** Where the two versions have the same thing. */
@@ -69,7 +70,12 @@ export function convertCluster(old: OldObject): readonly Plain[] {
       pod,
     }),
   };
-  return [cluster, ...databaseOf(old, name, where), ...userOf(old, places.user, name, where)];
+  return [
+    cluster,
+    ...databaseOf(old, name, where),
+    ...userOf(old, places.user, name, where),
+    ...schedulesOfCluster(old),
+  ];
 }
 
 /** In seconds there. Some builds of v1beta1 call it `lag`. */

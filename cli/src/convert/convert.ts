@@ -5,6 +5,7 @@ import {
   validateMysqlDatabase,
   validateMysqlUser,
 } from '@radondb/api';
+import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
 import { fieldsOf, textOf } from '../kube/fields.ts';
 import { convertBackup } from './convert-backup.ts';
 import { convertCluster } from './convert-cluster.ts';
@@ -79,6 +80,10 @@ function problemsOf(object: Record<string, unknown>): readonly FieldProblem[] {
       return validateMysqlCluster(object).problems;
     case 'MysqlUser':
       return validateMysqlUser(object).problems;
+    case 'Backup':
+      return validateBackup(object).problems;
+    case 'BackupSchedule':
+      return validateBackupSchedule(object).problems;
     default:
       return validateMysqlDatabase(object).problems;
   }

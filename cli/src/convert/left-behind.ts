@@ -1,6 +1,13 @@
 /** What RadonDB's clusters have and ours have not (yet): why, and what to do instead. Keys are the first words of a field's path, the longest one counts. */
-const BACKUPS =
-  'this version has no built-in backup or restore: keep your own backups (docs/limitations.md)';
+const BACKUPS = 'backups are taken by Jobs, which spec.backup.job of the MysqlCluster configures';
+const S3 =
+  'set spec.backup.store.s3 of the MysqlCluster: copy s3-bucket and s3-endpoint from that Secret, and put its keys into a Secret as AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY';
+const NFS =
+  'create a ReadWriteMany PersistentVolumeClaim for that export, and name it in spec.backup.store.volume of the MysqlCluster';
+const KEEP = 'spec.keep of a BackupSchedule decides what is kept; a single Backup never expires';
+const DONOR = 'the operator chooses a healthy replica for each backup';
+const OLD_BACKUP =
+  "RadonDB's XtraBackup files cannot be restored here: restore them with RadonDB, and load a dump";
 const MOVE =
   'data is not taken over from another server by this version: make the new cluster, and load a dump into it';
 const IMAGES =
@@ -48,16 +55,21 @@ const LEFT_BEHIND: Readonly<Record<string, string>> = Object.freeze({
   logOpts: LOGS,
   image: IMAGES,
   backupOpts: BACKUPS,
-  backupSecretName: BACKUPS,
-  backupSchedule: BACKUPS,
-  bothS3NFS: BACKUPS,
-  backupScheduleJobsHistoryLimit: BACKUPS,
-  nfsServerAddress: BACKUPS,
-  restoreFrom: BACKUPS,
-  restorePoint: BACKUPS,
-  'dataSource.S3backup': BACKUPS,
-  'dataSource.Nfsbackup': BACKUPS,
-  'dataSource.restorePoint': BACKUPS,
+  backupSecretName: S3,
+  'backupops.s3': S3,
+  nfsServerAddress: NFS,
+  'backupops.nfs': NFS,
+  'backupops.host': DONOR,
+  hostName: DONOR,
+  backupScheduleJobsHistoryLimit: KEEP,
+  historyLimit: KEEP,
+  'manual.backupRetention': KEEP,
+  'schedule.jobhistoryLimit': KEEP,
+  restoreFrom: OLD_BACKUP,
+  restorePoint: OLD_BACKUP,
+  'dataSource.S3backup': OLD_BACKUP,
+  'dataSource.Nfsbackup': OLD_BACKUP,
+  'dataSource.restorePoint': OLD_BACKUP,
   'dataSource.remote': MOVE,
   sourceConfig: MOVE,
   remoteCluster: MOVE,

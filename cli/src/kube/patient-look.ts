@@ -32,7 +32,7 @@ export function patientLook(
   };
 }
 
-function isPassing(error: unknown): boolean {
+export function isPassing(error: unknown): boolean {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   if (cause instanceof ApiError) return cause.code === 429 || cause.code >= 500;
   // A login that fails would only be asked for again and again.

@@ -36,7 +36,12 @@ describe('convert of RadonDB manifests', () => {
       objects.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? '-'}/${metadata.name}`),
       [
         ...['MysqlCluster shop/sample', 'MysqlDatabase shop/sample-shop'],
-        ...['MysqlUser shop/sample-shop-app', 'MysqlCluster -/beta', 'MysqlUser -/sample-user'],
+        ...[
+          'MysqlUser shop/sample-shop-app',
+          'BackupSchedule shop/sample-backup',
+          'MysqlCluster -/beta',
+          'MysqlUser -/sample-user',
+        ],
       ],
     );
     const [sample, database, app, beta, user] = objects;
@@ -124,10 +129,23 @@ describe('convert of RadonDB manifests', () => {
     assert.deepEqual(validateMysqlCluster(made).problems, []);
   });
 
-  it('of a Backup makes nothing and says loudly that there are no backups', () => {
-    const backup = old('Backup', { clusterName: 'x', schedule: { cronExpression: '0 3 * * *' } });
-    assert.deepEqual(objectsOf(backup), []);
-    assert.match(notesOf(backup), /0 3 \* \* \*.*THERE ARE NO BACKUPS/);
+  it('converts backups and schedules, and says that the store must be set', () => {
+    const specsOf = (object) => objectsOf(object).map(({ kind, spec }) => ({ kind, ...spec }));
+    const clusterRef = { name: 'sample' };
+    const scheduled = old('Backup', {
+      clusterName: 'sample',
+      schedule: { cronExpression: '0 3 * * *', backupRetention: 14, type: 's3' },
+      backupops: { s3: { secretName: 'old' } },
+    });
+    assert.deepEqual(specsOf(scheduled), [
+      { kind: 'BackupSchedule', clusterRef, schedule: '0 3 * * *', keep: { for: '336h' } },
+    ]);
+    assert.match(notesOf(scheduled), /NO BACKUPS ARE TAKEN until.*AWS_ACCESS_KEY_ID/s);
+    assert.doesNotMatch(notesOf(scheduled), /not a known field|not accepted/);
+    const manual = old('Backup', { clusterName: 'sample' });
+    assert.deepEqual(specsOf(manual), [{ kind: 'Backup', clusterRef }]);
+    const [, inCluster] = specsOf(old('MysqlCluster', { backupSchedule: '0 30 2 * * 6' }));
+    assert.equal(inCluster.schedule, '30 2 * * 6');
   });
 
   it('does not give an account a name or a privilege that would be refused', () => {
@@ -209,6 +227,6 @@ describe('convert of RadonDB manifests', () => {
     writeFileSync(file, 'kind: Pod');
     const { code, err } = await runCli(['convert', '-f', file]);
     assert.equal(code, 2);
-    assert.match(err, /found nothing that converts to a MysqlCluster/);
+    assert.match(err, /found nothing that converts to an object/);
   });
 });

@@ -1,5 +1,6 @@
 /** The resources of Kubernetes that the controller reads or writes. */
 import { type KindDescription, MYSQL_CLUSTER, MYSQL_DATABASE, MYSQL_USER } from '@radondb/api/crd';
+import { BACKUP, BACKUP_SCHEDULE } from '@radondb/api/crd/backup-kinds';
 import { API_GROUP } from '@radondb/api/v1/group';
 import type { Resource } from './kube-object.ts';
 
@@ -22,6 +23,8 @@ export const STATEFUL_SETS: Resource = {
   kind: 'StatefulSet',
   namespaced: true,
 };
+
+export const JOBS: Resource = { ...core('jobs', 'Job'), group: 'batch' };
 
 export const POD_DISRUPTION_BUDGETS: Resource = {
   group: 'policy',
@@ -79,3 +82,5 @@ export function resourceOf({ kind, plural }: KindDescription): Resource {
 export const MYSQL_CLUSTERS = resourceOf(MYSQL_CLUSTER);
 export const MYSQL_USERS = resourceOf(MYSQL_USER);
 export const MYSQL_DATABASES = resourceOf(MYSQL_DATABASE);
+export const BACKUPS = resourceOf(BACKUP);
+export const BACKUP_SCHEDULES = resourceOf(BACKUP_SCHEDULE);

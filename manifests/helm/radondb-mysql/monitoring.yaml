@@ -196,6 +196,37 @@ rules:
                 summary: "{{ $labels.namespace }}/{{ $labels.persistentvolumeclaim }} has {{ $value | humanizePercentage }} left"
                 description: A full disk stops writes. Increase spec.storage.size if the StorageClass allows expansion.
                 runbook: docs/runbook/availability.md#radondbvolumefillsup
+        - name: radondb-backup
+          rules:
+            - alert: RadonDBBackupTooOld
+              expr: |
+                time() - max by (namespace, cluster) (radondb_backup_last_success_timestamp_seconds)
+                  > max by (namespace, cluster) (radondb_backup_max_age_seconds)
+              for: 1h
+              labels:
+                severity: critical
+              annotations:
+                summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has no recent backup"
+                description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
+                runbook: docs/runbook/backup.md#radondbbackuptooold
+            - alert: RadonDBBackupFailed
+              expr: max by (namespace, cluster) (radondb_backup_failed) == 1
+              for: 5m
+              labels:
+                severity: warning
+              annotations:
+                summary: The last backup of {{ $labels.namespace }}/{{ $labels.cluster }} failed
+                description: The status of the Backup names the cause.
+                runbook: docs/runbook/backup.md#radondbbackupfailed
+            - alert: RadonDBBackupVerificationFailed
+              expr: max by (namespace, cluster) (radondb_backup_verification_failed) == 1
+              for: 5m
+              labels:
+                severity: critical
+              annotations:
+                summary: A backup of {{ $labels.namespace }}/{{ $labels.cluster }} did not pass verification
+                description: The backup or its archive could not be restored, or a table failed its check.
+                runbook: docs/runbook/backup.md#radondbbackupverificationfailed
         - name: radondb-server
           rules:
             - alert: RadonDBConnectionsNearLimit

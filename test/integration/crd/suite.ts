@@ -10,6 +10,7 @@ import { customResourceDefinition, KINDS } from '@radondb/api/crd';
 import { type KubectlTarget, kubectl } from '../../support/kube/kubectl.ts';
 import { ACCOUNT_CASES } from './account-cases.ts';
 import { type Answers, answerTo, applyBad, applyBefore, applyGood, run } from './applied.ts';
+import { BACKUP_CASES } from './backup-cases.ts';
 import { named } from './case.ts';
 import { CLUSTER_CASES } from './cluster-cases.ts';
 import { describeSamples } from './samples.ts';
@@ -17,7 +18,7 @@ import { describeShape } from './shape.ts';
 
 const CRDS = fileURLToPath(new URL('../../../manifests/crds/', import.meta.url));
 const NAMESPACE = 'crd-rules';
-const CASES = named([...CLUSTER_CASES, ...ACCOUNT_CASES]);
+const CASES = named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES]);
 
 /** An API server that the suite may fill and that is stopped after it. */
 export interface Server extends KubectlTarget {

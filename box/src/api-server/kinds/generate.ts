@@ -19,6 +19,7 @@ const KEPT: Readonly<Record<string, readonly string[]>> = {
     'services',
   ],
   'apps/v1': ['statefulsets'],
+  'batch/v1': ['jobs'],
   'events.k8s.io/v1': ['events'],
   'policy/v1': ['poddisruptionbudgets'],
   'networking.k8s.io/v1': ['networkpolicies'],

@@ -95,6 +95,7 @@ function fillSystemFields(api: Api, request: WriteRequest, object: KubeObject): 
 
 const WITH_GENERATION = new Set([
   'apps/statefulsets',
+  'batch/jobs',
   'policy/poddisruptionbudgets',
   'networking.k8s.io/networkpolicies',
   'discovery.k8s.io/endpointslices',

@@ -74,6 +74,7 @@ const COLUMNS: Readonly<Record<string, readonly PrinterColumn[]>> = {
     column('Containers', '=containers', WIDE),
     column('Images', '=images', WIDE),
   ],
+  'batch/jobs': [column('Status', '.status.conditions[0].type'), AGE],
   'policy/poddisruptionbudgets': [
     column('Min Available', '=minAvailable'),
     column('Max Unavailable', '=maxUnavailable'),

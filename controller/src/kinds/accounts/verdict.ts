@@ -2,10 +2,10 @@
 import { CONDITION_TYPES, type Condition } from '@radondb/api';
 import { ACCOUNT_REASONS, type AccountReason } from './reasons.ts';
 
-export interface Verdict {
+export interface Verdict<Reason extends string = AccountReason> {
   /** `ready`: in force. `waiting`: goes on by itself. `stalled`: needs a person. */
   readonly state: 'ready' | 'waiting' | 'stalled';
-  readonly reason: AccountReason;
+  readonly reason: Reason;
   /** Says what to do, or what is waited for. */
   readonly message: string;
   /**
@@ -22,7 +22,7 @@ export interface ConditionContext {
   readonly now: string;
 }
 
-export function conditionsOf(verdict: Verdict, context: ConditionContext): Condition[] {
+export function conditionsOf(verdict: Verdict<string>, context: ConditionContext): Condition[] {
   const { ready, reconciling, stalled } = CONDITION_TYPES;
   const { state, reason, message } = verdict;
   const { before, generation, now } = context;

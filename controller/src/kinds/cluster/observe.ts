@@ -24,6 +24,7 @@ import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object
 import * as resources from '../../runtime/resources.ts';
 import { agentImageFor } from './agent-image.ts';
 import { type Observation, objectKey, recordOf, secretTexts } from './observation.ts';
+import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
@@ -109,7 +110,7 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
     [resources.ROLES, [set]],
     [resources.ROLE_BINDINGS, [set]],
     [resources.POD_DISRUPTION_BUDGETS, [set]],
-    [resources.NETWORK_POLICIES, [set]],
+    [resources.NETWORK_POLICIES, [set, backupPolicyName(name)]],
     [resources.STATEFUL_SETS, [set, readersSetName(name)]],
     [resources.CONFIG_MAPS, [configMapName(name)]],
     [

@@ -843,6 +843,21 @@ spec:
                                   anyOf:
                                     - type: integer
                                     - type: string
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels for the pods. They do not get those of spec.pod.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
                         storageClassName:
                           type: string
                           minLength: 1
@@ -3291,4 +3306,600 @@ spec:
                 schema:
                   type: string
                   description: Name of the schema in MySQL.
+---
+# Generated from api/src/v1 by npm run generate.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: backups.radondb.com
+  labels:
+    app.kubernetes.io/name: radondb-mysql
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: radondb.com
+  names:
+    kind: Backup
+    listKind: BackupList
+    plural: backups
+    singular: backup
+    shortNames:
+      - mybk
+    categories:
+      - radondb
+      - all
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Status
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          description: Reason of the Ready condition.
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+          description: Name of the MysqlCluster.
+        - name: Consistent-At
+          type: string
+          jsonPath: .status.consistentAt
+          description: The time that the backup restores to.
+        - name: Bytes
+          type: integer
+          jsonPath: .status.storedBytes
+          description: Size in the store.
+        - name: Verification
+          type: string
+          jsonPath: .status.verification.outcome
+          description: Result of the last verification.
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+          description: Creation time.
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+          description: Message of the Ready condition.
+          priority: 1
+      selectableFields:
+        - jsonPath: .spec.clusterRef.name
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          description: One full backup of a MysqlCluster, in the cluster's store.
+          properties:
+            apiVersion:
+              type: string
+              description: "Group and version of the kind: radondb.com/v1."
+            kind:
+              type: string
+              description: Kind of the object.
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                  maxLength: 253
+                  description: Name of the object.
+            spec:
+              type: object
+              required:
+                - clusterRef
+              description: The backup to take.
+              properties:
+                clusterRef:
+                  type: object
+                  required:
+                    - name
+                  description: A cluster in the same namespace. Immutable.
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
+                      reason: FieldValueForbidden
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 40
+                      description: Name of the MysqlCluster.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                          message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
+                          reason: FieldValueInvalid
+                verify:
+                  type: boolean
+                  default: true
+                  description: Whether the backup is restored from the store, with the archive, and its tables are checked.
+                reclaimPolicy:
+                  enum:
+                    - Retain
+                    - Delete
+                  type: string
+                  default: Retain
+                  description: Whether deleting this object also deletes the backup from the store. With Retain, it stays until retention removes it.
+            status:
+              type: object
+              description: Observed state of the backup.
+              properties:
+                observedGeneration:
+                  type: integer
+                  description: The metadata.generation that this status is based on.
+                conditions:
+                  type: array
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                    description: One aspect of the current state.
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        type: string
+                        description: Status of the condition.
+                      reason:
+                        type: string
+                        description: Machine-readable reason in CamelCase.
+                      message:
+                        type: string
+                        description: Human-readable details, including what to do next.
+                      lastTransitionTime:
+                        type: string
+                        description: When the status last changed (RFC 3339).
+                      observedGeneration:
+                        type: integer
+                        description: The metadata.generation that the condition is based on.
+                store:
+                  type: object
+                  description: Where backups and archived binary logs are stored.
+                  properties:
+                    s3:
+                      type: object
+                      required:
+                        - bucket
+                      description: A bucket of Amazon S3 or a compatible service.
+                      properties:
+                        bucket:
+                          type: string
+                          maxLength: 63
+                          pattern: ^[a-z0-9][a-z0-9._-]{1,61}[a-z0-9]$
+                          description: Name of an existing bucket.
+                        prefix:
+                          type: string
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$
+                          description: Prefix of all keys. Several clusters can share one.
+                        endpoint:
+                          type: string
+                          maxLength: 256
+                          pattern: ^https?://([A-Za-z0-9][A-Za-z0-9.-]*|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?/?$
+                          description: URL of an S3-compatible service. Omit it for Amazon S3.
+                        region:
+                          type: string
+                          maxLength: 64
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9_-]*$
+                          description: Region of the bucket. Defaults to us-east-1.
+                        pathStyle:
+                          type: boolean
+                          description: Whether the bucket is addressed in the path instead of the host name. Defaults to true when endpoint is set.
+                        credentialsSecret:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          maxLength: 253
+                          description: Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. New values are used without a restart. Omit it to use workload identity.
+                        caSecret:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          maxLength: 253
+                          description: Secret whose ca.crt holds the CA certificates of the endpoint.
+                        serverSideEncryption:
+                          enum:
+                            - AES256
+                            - aws:kms
+                          type: string
+                          description: Server-side encryption to request. Defaults to aws:kms when kmsKeyId is set, and otherwise to the setting of the bucket.
+                        kmsKeyId:
+                          type: string
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9][A-Za-z0-9:/_.-]*$
+                          description: KMS key for server-side encryption.
+                    volume:
+                      type: object
+                      required:
+                        - claimName
+                      description: A shared volume, such as NFS.
+                      properties:
+                        claimName:
+                          type: string
+                          pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                          maxLength: 253
+                          description: An existing ReadWriteMany PersistentVolumeClaim that user 999 can write to. Members cannot start while it cannot be mounted.
+                        path:
+                          type: string
+                          maxLength: 256
+                          pattern: ^[A-Za-z0-9_][A-Za-z0-9_.=-]*(/[A-Za-z0-9_][A-Za-z0-9_.=-]*)*/?$
+                          description: Directory in the volume. Several clusters can share one.
+                timeline:
+                  type: string
+                  description: ID of the cluster history that the backup belongs to.
+                id:
+                  type: string
+                  description: ID of the backup in the store. It is set once the backup is complete.
+                donor:
+                  type: string
+                  description: The member that was cloned.
+                mysqlVersion:
+                  type: string
+                  description: MySQL version of the data.
+                gtids:
+                  type: string
+                  description: GTID set of the data. Omitted if it is very long.
+                startedAt:
+                  type: string
+                  description: When the last attempt started.
+                consistentAt:
+                  type: string
+                  description: The backup contains no transaction committed after this time.
+                completedAt:
+                  type: string
+                  description: When the backup was stored, or when it failed.
+                bytes:
+                  type: integer
+                  description: Size of the data files.
+                storedBytes:
+                  type: integer
+                  description: Size in the store.
+                encrypted:
+                  type: boolean
+                  description: Whether it is encrypted with age.
+                failure:
+                  type: object
+                  required:
+                    - reason
+                    - message
+                  description: Why the backup failed. It is not attempted again.
+                  properties:
+                    reason:
+                      type: string
+                      description: Machine-readable reason.
+                    message:
+                      type: string
+                      description: What went wrong.
+                verification:
+                  type: object
+                  required:
+                    - outcome
+                    - message
+                    - at
+                    - request
+                  description: The last verification.
+                  properties:
+                    outcome:
+                      enum:
+                        - Verified
+                        - Failed
+                        - KeyMissing
+                        - Incomplete
+                      type: string
+                      description: "KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish."
+                    message:
+                      type: string
+                      description: Details.
+                    at:
+                      type: string
+                      description: When the verification ended.
+                    request:
+                      type: string
+                      description: The value of the annotation radondb.com/verify that it answers.
+                retention:
+                  type: object
+                  required:
+                    - deleted
+                  description: What retention did after this backup.
+                  properties:
+                    deleted:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: IDs of the backups that were deleted.
+                      items:
+                        type: string
+                    problem:
+                      type: string
+                      description: Why something could not be deleted.
+                progress:
+                  type: object
+                  required:
+                    - phase
+                  description: Progress of the current Job.
+                  properties:
+                    phase:
+                      type: string
+                      description: Such as Cloning, Uploading or Checking.
+                    bytesDone:
+                      type: integer
+                      description: Bytes done in this phase.
+                    bytesTotal:
+                      type: integer
+                      description: Total bytes of this phase.
+                    secondsLeft:
+                      type: integer
+                      description: Estimated time left in this phase.
+                    message:
+                      type: string
+                      description: Details.
+                job:
+                  type: object
+                  required:
+                    - name
+                    - task
+                    - request
+                  description: The current Job.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the Job.
+                    task:
+                      enum:
+                        - backup
+                        - verify
+                        - delete
+                      type: string
+                      description: What the Job does.
+                    request:
+                      type: string
+                      description: The value of the annotation radondb.com/verify when it started.
+                jobs:
+                  type: integer
+                  description: Number of Jobs so far.
+                retry:
+                  type: object
+                  required:
+                    - task
+                    - failures
+                    - at
+                    - message
+                  description: Set while a failed Job is being retried.
+                  properties:
+                    task:
+                      enum:
+                        - backup
+                        - verify
+                        - delete
+                      type: string
+                      description: What the Job does.
+                    failures:
+                      type: integer
+                      description: Failed attempts so far.
+                    at:
+                      type: string
+                      description: When the next attempt starts.
+                    message:
+                      type: string
+                      description: Why the last attempt failed.
+---
+# Generated from api/src/v1 by npm run generate.
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: backupschedules.radondb.com
+  labels:
+    app.kubernetes.io/name: radondb-mysql
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: radondb.com
+  names:
+    kind: BackupSchedule
+    listKind: BackupScheduleList
+    plural: backupschedules
+    singular: backupschedule
+    shortNames:
+      - mybs
+    categories:
+      - radondb
+      - all
+  scope: Namespaced
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources:
+        status: {}
+      additionalPrinterColumns:
+        - name: Status
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].reason
+          description: Reason of the Ready condition.
+        - name: Cluster
+          type: string
+          jsonPath: .spec.clusterRef.name
+          description: Name of the MysqlCluster.
+        - name: Schedule
+          type: string
+          jsonPath: .spec.schedule
+          description: The cron expression.
+        - name: Last
+          type: date
+          jsonPath: .status.lastScheduleTime
+          description: The last scheduled time.
+        - name: Next
+          type: string
+          jsonPath: .status.nextScheduleTime
+          description: The next scheduled time.
+        - name: Age
+          type: date
+          jsonPath: .metadata.creationTimestamp
+          description: Creation time.
+        - name: Message
+          type: string
+          jsonPath: .status.conditions[?(@.type=="Ready")].message
+          description: Message of the Ready condition.
+          priority: 1
+      selectableFields:
+        - jsonPath: .spec.clusterRef.name
+      schema:
+        openAPIV3Schema:
+          type: object
+          required:
+            - spec
+          description: Creates Backups of a MysqlCluster on a schedule.
+          properties:
+            apiVersion:
+              type: string
+              description: "Group and version of the kind: radondb.com/v1."
+            kind:
+              type: string
+              description: Kind of the object.
+            metadata:
+              type: object
+              properties:
+                name:
+                  type: string
+                  pattern: ^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$
+                  maxLength: 48
+                  description: "At most 48 characters: the names of its Backups start with it."
+            spec:
+              type: object
+              required:
+                - clusterRef
+                - schedule
+              description: When backups are taken and how long they are kept.
+              properties:
+                clusterRef:
+                  type: object
+                  required:
+                    - name
+                  description: A cluster in the same namespace. Immutable.
+                  x-kubernetes-validations:
+                    - rule: self == oldSelf
+                      message: "cannot be changed: restore the previous value, and create another object for the other cluster"
+                      reason: FieldValueForbidden
+                  properties:
+                    name:
+                      type: string
+                      minLength: 1
+                      maxLength: 40
+                      description: Name of the MysqlCluster.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                          message: 'must be the name of a MysqlCluster: lower case letters, digits and "-", at most 40'
+                          reason: FieldValueInvalid
+                schedule:
+                  type: string
+                  maxLength: 256
+                  description: A cron expression with five fields, or @hourly, @daily, @weekly or @monthly.
+                  x-kubernetes-validations:
+                    - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
+                      message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
+                      reason: FieldValueInvalid
+                timeZone:
+                  type: string
+                  maxLength: 64
+                  default: UTC
+                  description: IANA time zone of the schedule.
+                  x-kubernetes-validations:
+                    - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
+                      message: must be a time zone name such as Europe/Berlin
+                      reason: FieldValueInvalid
+                suspend:
+                  type: boolean
+                  default: false
+                  description: No backups are started while this is true.
+                verify:
+                  type: boolean
+                  default: true
+                  description: Whether the backup is restored from the store, with the archive, and its tables are checked.
+                keep:
+                  type: object
+                  description: Retention of backups and of the archive. If a cluster has several schedules, the largest values apply to all of them.
+                  properties:
+                    last:
+                      type: integer
+                      minimum: 1
+                      maximum: 1000
+                      default: 2
+                      description: Number of newest backups that are kept whatever their age.
+                    for:
+                      type: string
+                      maxLength: 32
+                      default: 168h
+                      description: Every moment of this period stays recoverable.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration in hours, such as 168h for 7 days
+                          reason: FieldValueInvalid
+            status:
+              type: object
+              description: Observed state of the schedule.
+              properties:
+                observedGeneration:
+                  type: integer
+                  description: The metadata.generation that this status is based on.
+                conditions:
+                  type: array
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  description: Current conditions. Ready, Reconciling and Stalled follow the kstatus conventions.
+                  items:
+                    type: object
+                    required:
+                      - type
+                      - status
+                      - reason
+                      - message
+                      - lastTransitionTime
+                    description: One aspect of the current state.
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition.
+                      status:
+                        enum:
+                          - "True"
+                          - "False"
+                          - Unknown
+                        type: string
+                        description: Status of the condition.
+                      reason:
+                        type: string
+                        description: Machine-readable reason in CamelCase.
+                      message:
+                        type: string
+                        description: Human-readable details, including what to do next.
+                      lastTransitionTime:
+                        type: string
+                        description: When the status last changed (RFC 3339).
+                      observedGeneration:
+                        type: integer
+                        description: The metadata.generation that the condition is based on.
+                lastScheduleTime:
+                  type: string
+                  description: The scheduled time of the last Backup.
+                lastBackup:
+                  type: string
+                  description: Name of the last Backup.
+                nextScheduleTime:
+                  type: string
+                  description: The next scheduled time.
 {{- end }}

@@ -2,6 +2,7 @@ import { statefulSetName } from '@radondb/api';
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
 import { EXPORTER_PORT } from '@radondb/api/v1/monitoring';
 import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
+import { backupPodLabels } from './backup-network-policy.ts';
 import { linkIngress } from './link.ts';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
@@ -15,12 +16,7 @@ export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'rado
  */
 export function networkPolicy(model: ClusterModel): DesiredObject {
   const members = { podSelector: { matchLabels: memberSelector(model) } };
-  const controller = {
-    namespaceSelector: {
-      matchLabels: { 'kubernetes.io/metadata.name': model.operator.namespace },
-    },
-    podSelector: { matchLabels: CONTROLLER_LABELS },
-  };
+  const jobs = model.backup ? [{ podSelector: { matchLabels: backupPodLabels(model.name) } }] : [];
   return objectOf({
     resource: NETWORK_POLICIES,
     model,
@@ -32,13 +28,22 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
         ingress: [
           { ports: portsOf('mysql', 'primaryProxy', 'replicasProxy', 'metrics') },
           { from: [members], ports: portsOf('raft') },
-          { from: [members, controller], ports: portsOf('api') },
+          { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
           ...linkIngress(model),
           ...(model.exporter ? [{ ports: [{ protocol: 'TCP', port: EXPORTER_PORT }] }] : []),
         ],
       },
     },
   });
+}
+
+export function controllerPeer(model: ClusterModel) {
+  return {
+    namespaceSelector: {
+      matchLabels: { 'kubernetes.io/metadata.name': model.operator.namespace },
+    },
+    podSelector: { matchLabels: CONTROLLER_LABELS },
+  };
 }
 
 function portsOf(...names: readonly MemberPortName[]) {

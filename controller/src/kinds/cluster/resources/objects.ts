@@ -1,10 +1,11 @@
 /** Everything that exists for a cluster but its Secrets, in the order in which it is made. */
 import { anyService } from './any-service.ts';
+import { backupNetworkPolicy } from './backup-network-policy.ts';
 import { configMap } from './config-map.ts';
 import { linkService } from './link.ts';
 import { membersService } from './members-service.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
-import { networkPolicy } from './network-policy.ts';
+import { controllerPeer, networkPolicy } from './network-policy.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { primaryService } from './primary-service.ts';
 import { replicasService } from './replicas-service.ts';
@@ -27,6 +28,7 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
     ...linkService(model),
     podDisruptionBudget(model),
     networkPolicy(model),
+    ...(model.backup ? [backupNetworkPolicy(model, controllerPeer(model))] : []),
     statefulSet(model),
     ...readersSet(model),
   ];

@@ -1,0 +1,102 @@
+import { type Static, Type } from 'typebox';
+import { localClusterRefSchema, verifySchema } from './backup.ts';
+import { conditionsSchema, observedGenerationSchema } from './condition.ts';
+import { API_VERSION } from './group.ts';
+import { metadataOf } from './metadata.ts';
+import { closed } from './structural.ts';
+import { DURATION_PATTERN, objectNameSchema } from './values.ts';
+
+export const BACKUP_SCHEDULE_KIND = 'BackupSchedule';
+
+/** Also the retention of a cluster that has no schedule. */
+export const DEFAULT_KEEP = Object.freeze({ last: 2, for: '168h' });
+
+const keepSchema = Type.Object(
+  {
+    last: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 1_000,
+        default: DEFAULT_KEEP.last,
+        description: 'Number of newest backups that are kept whatever their age.',
+      }),
+    ),
+    for: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        default: DEFAULT_KEEP.for,
+        description: 'Every moment of this period stays recoverable.',
+        'x-radondb-message': 'must be a duration in hours, such as 168h for 7 days',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Retention of backups and of the archive. If a cluster has several schedules, the largest values apply to all of them.',
+  },
+);
+
+const specSchema = Type.Object(
+  {
+    clusterRef: localClusterRefSchema,
+    schedule: Type.String({
+      maxLength: 256,
+      pattern:
+        '^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$',
+      description: 'A cron expression with five fields, or @hourly, @daily, @weekly or @monthly.',
+      'x-radondb-message':
+        'must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"',
+    }),
+    timeZone: Type.Optional(
+      Type.String({
+        maxLength: 64,
+        pattern: '^[A-Za-z][-A-Za-z0-9_+/]*$',
+        default: 'UTC',
+        description: 'IANA time zone of the schedule.',
+        'x-radondb-message': 'must be a time zone name such as Europe/Berlin',
+      }),
+    ),
+    suspend: Type.Optional(
+      Type.Boolean({ default: false, description: 'No backups are started while this is true.' }),
+    ),
+    verify: Type.Optional(verifySchema),
+    keep: Type.Optional(keepSchema),
+  },
+  { ...closed, description: 'When backups are taken and how long they are kept.' },
+);
+
+const statusSchema = Type.Object(
+  {
+    observedGeneration: Type.Optional(observedGenerationSchema),
+    conditions: Type.Optional(conditionsSchema),
+    lastScheduleTime: Type.Optional(
+      Type.String({ description: 'The scheduled time of the last Backup.' }),
+    ),
+    lastBackup: Type.Optional(Type.String({ description: 'Name of the last Backup.' })),
+    nextScheduleTime: Type.Optional(Type.String({ description: 'The next scheduled time.' })),
+  },
+  { description: 'Observed state of the schedule.' },
+);
+
+const nameSchema = Type.String({
+  ...objectNameSchema,
+  maxLength: 48,
+  description: 'At most 48 characters: the names of its Backups start with it.',
+  'x-radondb-message': 'must be at most 48 lower case letters, digits, "-" and "."',
+});
+
+export const backupScheduleSchema = Type.Object(
+  {
+    apiVersion: Type.Literal(API_VERSION),
+    kind: Type.Literal(BACKUP_SCHEDULE_KIND),
+    metadata: metadataOf(nameSchema),
+    spec: specSchema,
+    status: Type.Optional(statusSchema),
+  },
+  { ...closed, description: 'Creates Backups of a MysqlCluster on a schedule.' },
+);
+
+export type BackupSchedule = Static<typeof backupScheduleSchema>;
+export type BackupScheduleStatus = Static<typeof statusSchema>;

@@ -1,0 +1,176 @@
+import { type Static, Type } from 'typebox';
+import { type BackupStoreSpec, backupStoreSchema } from './backup-store.ts';
+import { clusterRefSchema } from './cluster-ref.ts';
+import { conditionsSchema, observedGenerationSchema } from './condition.ts';
+import { API_VERSION } from './group.ts';
+import { metadataOf } from './metadata.ts';
+import { closed, listAtomic } from './structural.ts';
+import { objectNameSchema } from './values.ts';
+
+export const BACKUP_KIND = 'Backup';
+
+/** On a Backup: a new value starts a verification. */
+export const VERIFY_ANNOTATION = 'radondb.com/verify';
+/** On a Backup that a BackupSchedule created: the name of the schedule. */
+export const SCHEDULE_LABEL = 'radondb.com/backup-schedule';
+/** On a Backup that the operator created by itself: why it did. */
+export const AUTOMATIC_LABEL = 'radondb.com/automatic-backup';
+/** On backup Jobs and their pods: the name of the cluster. */
+export const BACKUP_OF_LABEL = 'radondb.com/backup-of';
+/** On a Backup with `reclaimPolicy: Delete`. */
+export const BACKUP_FINALIZER = 'radondb.com/delete-backup';
+
+/** It has no namespace field, so its author cannot reach the data of another namespace. */
+export const localClusterRefSchema = Type.Object(
+  { name: clusterRefSchema.properties.name },
+  {
+    ...clusterRefSchema,
+    properties: { name: clusterRefSchema.properties.name },
+    description: 'A cluster in the same namespace. Immutable.',
+  },
+);
+
+export const verifySchema = Type.Boolean({
+  default: true,
+  description:
+    'Whether the backup is restored from the store, with the archive, and its tables are checked.',
+});
+
+const specSchema = Type.Object(
+  {
+    clusterRef: localClusterRefSchema,
+    verify: Type.Optional(verifySchema),
+    reclaimPolicy: Type.Optional(
+      Type.Enum(['Retain', 'Delete'], {
+        type: 'string',
+        default: 'Retain',
+        description:
+          'Whether deleting this object also deletes the backup from the store. With Retain, it stays until retention removes it.',
+      }),
+    ),
+  },
+  { ...closed, description: 'The backup to take.' },
+);
+
+const text = (description: string) => Type.String({ description });
+const optionalText = (description: string) => Type.Optional(text(description));
+const optionalCount = (description: string) => Type.Optional(Type.Integer({ description }));
+
+const taskSchema = Type.Enum(['backup', 'verify', 'delete'], {
+  type: 'string',
+  description: 'What the Job does.',
+});
+
+/** A copy of a schema for the status, where the rules for a user's input do not apply. */
+function withoutRules(schema: object): object {
+  const isRule = (key: string) => key === 'x-kubernetes-validations' || key === 'x-radondb-message';
+  const json = JSON.stringify(schema, (key, value: unknown) => (isRule(key) ? undefined : value));
+  return JSON.parse(json) as object;
+}
+
+const statusSchema = Type.Object(
+  {
+    observedGeneration: Type.Optional(observedGenerationSchema),
+    conditions: Type.Optional(conditionsSchema),
+    store: Type.Optional(Type.Unsafe<BackupStoreSpec>(withoutRules(backupStoreSchema))),
+    timeline: optionalText('ID of the cluster history that the backup belongs to.'),
+    id: optionalText('ID of the backup in the store. It is set once the backup is complete.'),
+    donor: optionalText('The member that was cloned.'),
+    mysqlVersion: optionalText('MySQL version of the data.'),
+    gtids: optionalText('GTID set of the data. Omitted if it is very long.'),
+    startedAt: optionalText('When the last attempt started.'),
+    consistentAt: optionalText('The backup contains no transaction committed after this time.'),
+    completedAt: optionalText('When the backup was stored, or when it failed.'),
+    bytes: optionalCount('Size of the data files.'),
+    storedBytes: optionalCount('Size in the store.'),
+    encrypted: Type.Optional(Type.Boolean({ description: 'Whether it is encrypted with age.' })),
+    failure: Type.Optional(
+      Type.Object(
+        { reason: text('Machine-readable reason.'), message: text('What went wrong.') },
+        { description: 'Why the backup failed. It is not attempted again.' },
+      ),
+    ),
+    verification: Type.Optional(
+      Type.Object(
+        {
+          outcome: Type.Enum(['Verified', 'Failed', 'KeyMissing', 'Incomplete'], {
+            type: 'string',
+            description:
+              'KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish.',
+          }),
+          message: text('Details.'),
+          at: text('When the verification ended.'),
+          request: text('The value of the annotation radondb.com/verify that it answers.'),
+        },
+        { description: 'The last verification.' },
+      ),
+    ),
+    retention: Type.Optional(
+      Type.Object(
+        {
+          deleted: Type.Array(Type.String(), {
+            ...listAtomic,
+            description: 'IDs of the backups that were deleted.',
+          }),
+          problem: optionalText('Why something could not be deleted.'),
+        },
+        { description: 'What retention did after this backup.' },
+      ),
+    ),
+    progress: Type.Optional(
+      Type.Object(
+        {
+          phase: text('Such as Cloning, Uploading or Checking.'),
+          bytesDone: optionalCount('Bytes done in this phase.'),
+          bytesTotal: optionalCount('Total bytes of this phase.'),
+          secondsLeft: optionalCount('Estimated time left in this phase.'),
+          message: optionalText('Details.'),
+        },
+        { description: 'Progress of the current Job.' },
+      ),
+    ),
+    job: Type.Optional(
+      Type.Object(
+        {
+          name: text('Name of the Job.'),
+          task: taskSchema,
+          request: text('The value of the annotation radondb.com/verify when it started.'),
+        },
+        { description: 'The current Job.' },
+      ),
+    ),
+    jobs: optionalCount('Number of Jobs so far.'),
+    retry: Type.Optional(
+      Type.Object(
+        {
+          task: taskSchema,
+          failures: Type.Integer({ description: 'Failed attempts so far.' }),
+          at: text('When the next attempt starts.'),
+          message: text('Why the last attempt failed.'),
+        },
+        { description: 'Set while a failed Job is being retried.' },
+      ),
+    ),
+  },
+  { description: 'Observed state of the backup.' },
+);
+
+export const backupSchema = Type.Object(
+  {
+    apiVersion: Type.Literal(API_VERSION),
+    kind: Type.Literal(BACKUP_KIND),
+    metadata: metadataOf(objectNameSchema),
+    spec: specSchema,
+    status: Type.Optional(statusSchema),
+  },
+  { ...closed, description: "One full backup of a MysqlCluster, in the cluster's store." },
+);
+
+export type Backup = Static<typeof backupSchema>;
+export type BackupStatus = Static<typeof statusSchema>;
+export type BackupTask = Static<typeof taskSchema>;
+
+/** The end of a generated Backup name: `2026-03-14T02:00:00.000Z` gives `20260314-020000`. */
+export function timeInName(time: Date): string {
+  return time.toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
+}

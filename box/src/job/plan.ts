@@ -1,0 +1,66 @@
+/** What the Job controller does next. Jobs here run one pod, once, as with `backoffLimit: 0`. */
+import type { KubeObject, ObjectToWrite } from '@radondb/controller/runtime/kube-object';
+import { NODE_NAME, type StatefulSetSpec } from '../stateful-set/pod-of.ts';
+
+interface JobSpec {
+  readonly template: StatefulSetSpec['template'];
+  readonly ttlSecondsAfterFinished?: number;
+}
+
+interface JobStatus {
+  readonly startTime?: string;
+  readonly conditions?: readonly { readonly lastTransitionTime: string }[];
+}
+
+export type JobStep =
+  | { readonly do: 'wait'; readonly forMs?: number }
+  | { readonly do: 'start'; readonly pod: ObjectToWrite; readonly status: object }
+  | { readonly do: 'finish'; readonly status: object }
+  | { readonly do: 'delete' };
+
+/** Derived from the UID, so that a repeated start cannot create a second pod. */
+export function podNameOf({ metadata }: KubeObject): string {
+  return `${metadata.name}-x${metadata.uid.slice(0, 4)}`;
+}
+
+/** @param pod null if the API server says that it does not exist */
+export function nextJobStep(job: KubeObject, pod: KubeObject | null, nowMs: number): JobStep {
+  const { ttlSecondsAfterFinished } = job['spec'] as JobSpec;
+  const { conditions = [], startTime } = (job['status'] ?? {}) as JobStatus;
+  const now = new Date(nowMs).toISOString();
+  const [end] = conditions;
+  if (job.metadata.deletionTimestamp !== undefined) return { do: 'wait' };
+  if (end !== undefined) {
+    if (ttlSecondsAfterFinished === undefined) return { do: 'wait' };
+    const forMs = Date.parse(end.lastTransitionTime) + ttlSecondsAfterFinished * 1e3 - nowMs;
+    return forMs > 0 ? { do: 'wait', forMs } : { do: 'delete' };
+  }
+  if (startTime === undefined)
+    return { do: 'start', pod: podOf(job), status: { startTime: now, active: 1 } };
+  const phase = pod === null ? 'Failed' : (pod['status'] as { readonly phase?: string }).phase;
+  const ended = { status: 'True', lastTransitionTime: now };
+  if (phase === 'Succeeded') {
+    const conditions = [{ type: 'Complete', ...ended }];
+    return { do: 'finish', status: { active: 0, succeeded: 1, completionTime: now, conditions } };
+  }
+  if (phase !== 'Failed') return { do: 'wait' };
+  const failed = { type: 'Failed', reason: 'BackoffLimitExceeded', ...ended };
+  return { do: 'finish', status: { active: 0, failed: 1, conditions: [failed] } };
+}
+
+function podOf(job: KubeObject): ObjectToWrite {
+  const { template } = job['spec'] as JobSpec;
+  const { name, namespace = 'default', uid } = job.metadata;
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      name: podNameOf(job),
+      namespace,
+      labels: { ...template.metadata?.labels, 'batch.kubernetes.io/job-name': name },
+      annotations: template.metadata?.annotations ?? {},
+      ownerReferences: [{ apiVersion: 'batch/v1', kind: 'Job', name, uid, controller: true }],
+    },
+    spec: { ...template.spec, restartPolicy: 'Never', nodeName: NODE_NAME },
+  };
+}

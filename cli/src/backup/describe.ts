@@ -1,0 +1,50 @@
+/** Backups in words and as a table. Pure. */
+import type { Condition } from '@radondb/api';
+import type { Backup } from '@radondb/api/v1/backup';
+import { renderTable } from '../output/table.ts';
+import { printable } from '../transfer/names.ts';
+import { megabytes } from '../transfer/progress.ts';
+
+export function conditionOf({ status }: Backup, type: string): Condition | undefined {
+  return status?.conditions?.find((it) => it.type === type);
+}
+
+/** Such as `Uploading: 120.0 MB of 480.0 MB, 36 s left`. */
+export function progressOf(backup: Backup): string {
+  const { progress } = backup.status ?? {};
+  if (progress === undefined)
+    return conditionOf(backup, 'Ready')?.message ?? 'Waiting for the controller.';
+  const { phase, bytesDone, bytesTotal, secondsLeft, message } = progress;
+  const total = bytesTotal === undefined ? '' : ` of ${megabytes(bytesTotal)}`;
+  const details = [
+    ...(bytesDone === undefined ? [] : [`${megabytes(bytesDone)}${total}`]),
+    ...(secondsLeft === undefined ? [] : [`${timeOf(secondsLeft)} left`]),
+    ...(message === undefined ? [] : [message]),
+  ];
+  return details.length === 0 ? phase : `${phase}: ${details.join(', ')}`;
+}
+
+function timeOf(seconds: number): string {
+  return seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`;
+}
+
+export function backupTable(backups: readonly Backup[]): string {
+  const header = ['NAME', 'CLUSTER', 'STATUS', 'CONSISTENT AT', 'SIZE', 'VERIFICATION', 'ID'];
+  const rows = backups.map((backup) => {
+    const { consistentAt, storedBytes, verification, id } = backup.status ?? {};
+    return [
+      backup.metadata.name,
+      backup.spec.clusterRef.name,
+      conditionOf(backup, 'Ready')?.reason ?? 'Queued',
+      consistentAt ?? '-',
+      storedBytes === undefined ? '-' : megabytes(storedBytes),
+      verification?.outcome ?? '-',
+      id ?? '-',
+    ];
+  });
+  const notes = backups
+    .filter((backup) => conditionOf(backup, 'Ready')?.status !== 'True')
+    .map((backup) => `${backup.metadata.name}: ${progressOf(backup)}`);
+  const lines = [...renderTable(header, rows), ...(notes.length > 0 ? ['', ...notes] : [])];
+  return `${lines.map(printable).join('\n')}\n`;
+}

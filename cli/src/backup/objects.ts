@@ -1,0 +1,32 @@
+/** Backups as the API server has them. */
+import type { Backup } from '@radondb/api/v1/backup';
+import { NotFoundError } from '@radondb/box';
+import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
+import { BACKUPS } from '@radondb/controller/runtime/resources';
+import type { KubeAccess } from '../kube/connect.ts';
+import { listAll } from '../kube/list-all.ts';
+
+export async function findBackup(access: KubeAccess, name: string): Promise<Backup | null> {
+  const { client, namespace, call } = access;
+  try {
+    return (await client.get(BACKUPS, { namespace, name }, call)) as unknown as Backup;
+  } catch (error) {
+    if (isNotFound(error)) return null;
+    throw error;
+  }
+}
+
+/** Oldest first. The cluster itself may have been deleted. */
+export async function listBackups(access: KubeAccess, cluster?: string): Promise<Backup[]> {
+  const all = await listAll(access, BACKUPS, { namespace: access.namespace });
+  const created = ({ metadata }: Backup): string => metadata.creationTimestamp ?? '';
+  return (all as unknown as Backup[])
+    .filter(({ spec }) => cluster === undefined || spec.clusterRef.name === cluster)
+    .toSorted((a, b) => created(a).localeCompare(created(b)));
+}
+
+export function noSuchBackup({ namespace, command, place }: KubeAccess, name: string): Error {
+  return new NotFoundError(
+    `There is no Backup ${name} in namespace ${namespace}. List them with: ${command} backup list${place}`,
+  );
+}

@@ -1,0 +1,97 @@
+import { createInterface } from 'node:readline/promises';
+import { Command, Option } from 'commander';
+import { stringify } from 'yaml';
+import { type Call, createBackup, deleteBackup, verifyBackup } from '../backup/actions.ts';
+import { backupTable } from '../backup/describe.ts';
+import { listBackups } from '../backup/objects.ts';
+import type { Context } from '../context.ts';
+import { durationOption } from '../duration-option.ts';
+import { NotDoneError } from '../exit-codes.ts';
+import { getCluster } from '../kube/clusters.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { withAccess } from '../kube/with-access.ts';
+import { STATUS_FORMATS } from './status-format.ts';
+
+const WAIT_MS = 24 * 3_600_000;
+
+/** The connection options belong to the group: a subcommand reads them with `optsWithGlobals()`. */
+export function backupCommand(context: Context): Command {
+  const group = new Command('backup').description('Create, list, verify and delete backups');
+  for (const create of [createCommand, listCommand, verifyCommand, deleteCommand])
+    group.addCommand(create(context).configureHelp({ showGlobalOptions: true }));
+  return withKubeOptions(group);
+}
+
+function createCommand(context: Context): Command {
+  return waiting('create')
+    .description('Take a backup and verify it')
+    .argument('<name>', 'name of the cluster')
+    .option('--name <backup>', 'name of the Backup (default: the cluster name and the time)')
+    .option('--no-verify', 'skip the verification')
+    .action(async (name: string, options: { name?: string; verify: boolean }, command: Command) => {
+      await perform(context, command, (call) => createBackup(call, name, options));
+    });
+}
+
+function listCommand(context: Context): Command {
+  return new Command('list')
+    .description('List the backups of a cluster, or of all clusters in the namespace')
+    .argument('[name]', 'name of the cluster')
+    .addOption(new Option('-o, --output <format>', 'output format').choices(STATUS_FORMATS))
+    .action(async (name: string | undefined, { output }: { output?: string }, command: Command) => {
+      const { terminal } = context;
+      await withAccess(context, command.optsWithGlobals<KubeOptions>(), async (access) => {
+        const items = await listBackups(access, name);
+        // A misspelled name must not look like a cluster without backups.
+        if (items.length === 0 && name !== undefined) await getCluster(access, name);
+        const list = { apiVersion: 'v1', kind: 'List', items };
+        if (output === 'json') terminal.out(`${JSON.stringify(list, null, 2)}\n`);
+        else if (output === 'yaml') terminal.out(stringify(list));
+        else if (items.length === 0) terminal.err('There are no backups.\n');
+        else terminal.out(backupTable(items));
+      });
+    });
+}
+
+function verifyCommand(context: Context): Command {
+  return waiting('verify')
+    .description('Restore a backup into a temporary server and check its tables')
+    .argument('<backup>', 'name of the Backup, or of a cluster for its newest Backup')
+    .action(async (backup: string, _options: unknown, command: Command) => {
+      await perform(context, command, (call) => verifyBackup(call, backup));
+    });
+}
+
+function deleteCommand(context: Context): Command {
+  return waiting('delete')
+    .description('Delete a Backup and its data in the store')
+    .argument('<backup>', 'name of the Backup')
+    .option('--yes', 'do not ask for confirmation')
+    .action(async (backup: string, { yes }: { yes?: boolean }, command: Command) => {
+      if (yes !== true && process.stdin.isTTY === true) await confirmDeletion(backup);
+      await perform(context, command, (call) => deleteBackup(call, backup));
+    });
+}
+
+function waiting(name: string): Command {
+  const text = 'how long to wait; the work continues after the timeout';
+  return new Command(name).addOption(durationOption('--timeout <duration>', text, WAIT_MS));
+}
+
+async function perform(
+  context: Context,
+  command: Command,
+  action: (call: Call) => Promise<string>,
+): Promise<void> {
+  const { terminal } = context;
+  const options = command.optsWithGlobals<KubeOptions & { timeout: number }>();
+  await withAccess(context, options, async (access) => {
+    terminal.out(`${await action({ access, terminal, waitMs: options.timeout })}\n`);
+  });
+}
+
+async function confirmDeletion(backup: string): Promise<void> {
+  using questions = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await questions.question(`Delete ${backup} from the store? Type yes: `);
+  if (answer.trim() !== 'yes') throw new NotDoneError('Nothing was deleted');
+}

@@ -1,0 +1,85 @@
+/** Whether a BackupSchedule creates a Backup now, and its status. Pure. */
+import { lastRunMs, nextRunMs } from '@radondb/api/backup/cron';
+import { type Backup, SCHEDULE_LABEL, timeInName } from '@radondb/api/v1/backup';
+import type { BackupSchedule, BackupScheduleStatus } from '@radondb/api/v1/backup-schedule';
+import { validateBackupSchedule } from '@radondb/api/validate/backup';
+import type { KubeObject } from '../../runtime/kube-object.ts';
+import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
+import type { StoredBackup } from '../backup/backups.ts';
+import { taskOf } from '../backup/plan.ts';
+import { BACKUP_REASONS as R } from '../backup/reasons.ts';
+import { conditionOf, type SourceCluster, whyNoStore } from '../backup/source-cluster.ts';
+
+export interface ScheduleObservation {
+  readonly nowMs: number;
+  readonly schedule: KubeObject;
+  readonly cluster: SourceCluster | null;
+  /** All Backups of the cluster, oldest first. */
+  readonly backups: readonly StoredBackup[];
+}
+
+export interface SchedulePlan {
+  /** Its name follows from the scheduled time, so repeating the plan creates no second one. */
+  readonly backup?: { name: string; labels: Record<string, string>; spec: Backup['spec'] };
+  readonly status: BackupScheduleStatus;
+}
+
+export function planSchedule(seen: ScheduleObservation): SchedulePlan {
+  const { nowMs, schedule: object, cluster } = seen;
+  const { name, generation = 1, creationTimestamp = '' } = object.metadata;
+  const { nextScheduleTime: _next, ...before } = (object['status'] ?? {}) as BackupScheduleStatus;
+  const statusOf = (verdict: Verdict<string>, fields = {}): BackupScheduleStatus => {
+    const now = new Date(nowMs).toISOString();
+    const conditions = conditionsOf(verdict, { before: before.conditions ?? [], generation, now });
+    return { ...before, ...fields, observedGeneration: generation, conditions };
+  };
+  const { value: schedule, problems } = validateBackupSchedule(object);
+  if (schedule === null) {
+    const message = `${problems.map((it) => `${it.field} ${it.message}`).join('; ')}.`;
+    return { status: statusOf({ state: 'stalled', reason: R.invalidSpec, message }) };
+  }
+  const { spec } = schedule;
+  if (spec.suspend === true) {
+    const message = 'spec.suspend is true: no backups are started.';
+    return { status: statusOf({ state: 'ready', reason: R.suspended, message }) };
+  }
+  const noStore = whyNoStore(spec.clusterRef.name, cluster);
+  if (noStore !== null) return { status: statusOf(noStore) };
+
+  const own = seen.backups.filter(({ metadata }) => metadata.labels?.[SCHEDULE_LABEL] === name);
+  const nextMs = nextRunMs(spec, nowMs);
+  const next = nextMs === null ? {} : { nextScheduleTime: new Date(nextMs).toISOString() };
+  // However many times were missed, only the last of them is due.
+  const dueMs = lastRunMs(spec, Date.parse(before.lastScheduleTime ?? creationTimestamp), nowMs);
+  const running = own.findLast(isRunning);
+  if (dueMs === null) return { status: statusOf(verdictOf(own, next.nextScheduleTime), next) };
+  const backup = backupAt(schedule, dueMs);
+  if (running !== undefined && running.metadata.name !== backup.name) {
+    const message = `A backup is due, but the Backup ${running.metadata.name} has not finished.`;
+    return { status: statusOf({ state: 'waiting', reason: R.queued, message }, next) };
+  }
+  const last = { lastScheduleTime: new Date(dueMs).toISOString(), lastBackup: backup.name };
+  return { backup, status: statusOf(verdictOf(own, next.nextScheduleTime), { ...last, ...next }) };
+}
+
+function isRunning(backup: StoredBackup): boolean {
+  const task = taskOf(backup);
+  return task === 'backup' || task === 'verify';
+}
+
+function backupAt({ metadata, spec }: BackupSchedule, dueMs: number) {
+  return {
+    name: `${metadata.name}-${timeInName(new Date(dueMs)).slice(0, -2)}`,
+    labels: { [SCHEDULE_LABEL]: metadata.name },
+    spec: { clusterRef: spec.clusterRef, verify: spec.verify ?? true },
+  };
+}
+
+function verdictOf(own: readonly StoredBackup[], next = 'no time'): Verdict<string> {
+  const last = own.findLast((backup) => taskOf(backup) === null);
+  const stalled = conditionOf(last?.status, 'Stalled');
+  if (stalled?.status !== 'True')
+    return { state: 'ready', reason: R.scheduled, message: `The next backup starts at ${next}.` };
+  const message = `The last Backup, ${last?.metadata.name}, failed: ${stalled.message}`;
+  return { state: 'stalled', reason: R.backupFailed, message };
+}

@@ -1,0 +1,88 @@
+/** Questions about the Backups and schedules of one cluster. Pure. */
+import { isDeepStrictEqual } from 'node:util';
+import { parseDurationMs } from '@radondb/api';
+import type { Retention } from '@radondb/api/backup/job';
+import { AUTOMATIC_LABEL, type Backup, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
+import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
+import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
+import { validateBackupSchedule } from '@radondb/api/validate/backup';
+import { changedBeyondStatus } from '../../runtime/keys-from.ts';
+import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
+import type { Store } from '../../runtime/ports.ts';
+import { recordOf } from '../cluster/observation.ts';
+
+/** The API server has checked the schema, which is all that a Backup needs to be valid. */
+export type StoredBackup = Backup & KubeObject;
+
+/** Where the backups of one timeline are. */
+export interface Place {
+  readonly store?: BackupStoreSpec;
+  readonly timeline?: string;
+}
+
+/** The index of the Backup and BackupSchedule caches. */
+export const BY_CLUSTER = { cluster: (object: KubeObject) => [clusterKeyOf(object)] };
+
+export function clusterKeyOf({ metadata, spec }: KubeObject): string {
+  return keyOf({ ...metadata, name: String(recordOf(recordOf(spec)['clusterRef'])['name']) });
+}
+
+/** Progress changes every second and triggers nothing. */
+export function changedBeyondProgress(now: KubeObject, old: KubeObject): boolean {
+  const rest = ({ status }: KubeObject) => ({ ...recordOf(status), progress: null });
+  return changedBeyondStatus(now, old) || !isDeepStrictEqual(rest(now), rest(old));
+}
+
+/** Oldest first. */
+export function backupsOf(store: Store<KubeObject>, clusterKey: string): readonly StoredBackup[] {
+  const order = ({ metadata }: KubeObject): string =>
+    `${metadata.creationTimestamp} ${metadata.name}`;
+  const all = store.byIndex('cluster', clusterKey) as readonly StoredBackup[];
+  return all.toSorted((a, b) => (order(a) < order(b) ? -1 : 1));
+}
+
+/** It is stored, and nothing is known against it. */
+export function isUsable({ metadata, status }: StoredBackup): boolean {
+  const isDamaged = status?.verification?.outcome === 'Failed';
+  return status?.id !== undefined && !isDamaged && metadata.deletionTimestamp === undefined;
+}
+
+/** It has neither been stored nor failed yet. */
+export function isUnfinished({ metadata, status }: StoredBackup): boolean {
+  return status?.completedAt === undefined && metadata.deletionTimestamp === undefined;
+}
+
+/** Credentials and other ways of reaching a store do not matter here. */
+export function isSamePlace(one: Place | undefined, other: Place | undefined): boolean {
+  const name = ({ store, timeline }: Place = {}): string => {
+    const { s3, volume } = store ?? {};
+    const parts = [timeline, s3?.endpoint, s3?.bucket, s3?.prefix, volume?.claimName, volume?.path];
+    return JSON.stringify(parts.map((part) => part?.replace(/\/$/, '')));
+  };
+  return name(one) === name(other);
+}
+
+/** Retention leaves alone what a user asked for, and the backups of a deleted schedule. */
+function isUnderRetention(backup: StoredBackup, schedules: readonly KubeObject[]): boolean {
+  const { labels = {} } = backup.metadata;
+  if (labels[AUTOMATIC_LABEL] !== undefined) return true;
+  return schedules.some(({ metadata }) => metadata.name === labels[SCHEDULE_LABEL]);
+}
+
+/** Undefined if a schedule is invalid, because it may ask for more than the others. */
+export function retentionOf(
+  backups: readonly StoredBackup[],
+  schedules: readonly KubeObject[],
+): Retention | undefined {
+  const valid = schedules.flatMap((it) => validateBackupSchedule(it).value ?? []);
+  if (valid.length < schedules.length) return undefined;
+  const keeps = valid.map(({ spec }) => ({ ...DEFAULT_KEEP, ...spec.keep }));
+  if (keeps.length === 0) keeps.push(DEFAULT_KEEP);
+  return {
+    last: Math.max(...keeps.map((keep) => keep.last)),
+    forMs: Math.max(...keeps.map((keep) => parseDurationMs(keep.for))),
+    exempt: backups
+      .filter((backup) => !isUnderRetention(backup, schedules))
+      .flatMap(({ status }) => status?.id ?? []),
+  };
+}

@@ -1,0 +1,85 @@
+/** The part of a cluster's reconcile that depends on its Backups. */
+import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
+import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1/backup';
+import { isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
+import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
+import { BACKUPS } from '../../runtime/resources.ts';
+import { backupsOf } from './backups.ts';
+import { stamped } from './conditions.ts';
+import {
+  automaticBackupReason,
+  backupRecent,
+  currentBackups,
+  obsoleteBackups,
+} from './protection.ts';
+import { BACKUP_EVENT_REASONS } from './reasons.ts';
+import { type BackupDeps, FIELD_MANAGER, unless } from './reconcile.ts';
+import { readSourceCluster } from './source-cluster.ts';
+
+/** A reconcile that repeats with a stale cache chooses the same name. */
+const NAME_CHANGES_EVERY_MS = 10_000;
+
+export type ClusterBackupsDeps = Pick<BackupDeps, 'client' | 'events' | 'read' | 'now' | 'backups'>;
+
+export class ClusterBackups {
+  readonly #deps: ClusterBackupsDeps;
+
+  constructor(deps: ClusterBackupsDeps) {
+    this.#deps = deps;
+  }
+
+  /** Adds BackupRecent to the status of a cluster that has `spec.backup`. */
+  withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus {
+    const { read, backups, now } = this.#deps;
+    const cluster = readSourceCluster(read, key);
+    if (cluster?.spec.backup === undefined) return status;
+    const { metadata, status: before } = cluster.object;
+    const current = currentBackups(cluster, backupsOf(backups, key));
+    const draft = backupRecent(cluster.spec.backup, current, now());
+    const condition = stamped(draft, before?.conditions, metadata.generation, now());
+    return { ...status, conditions: [...(status.conditions ?? []), condition] };
+  }
+
+  /** Creates the automatic Backup if one is due, and deletes the Backups that are obsolete. */
+  async maintain(object: KubeObject, status: MysqlClusterStatus, signal: AbortSignal) {
+    const deps = this.#deps;
+    const key = keyOf(object.metadata);
+    const stored = readSourceCluster(deps.read, key);
+    if (stored?.spec.backup === undefined) return;
+    const backups = backupsOf(deps.backups, key);
+    for (const { metadata } of obsoleteBackups(backups)) {
+      const options = { signal, preconditions: { uid: metadata.uid } };
+      await deps.client.delete(BACKUPS, metadata, options).catch(unless(isNotFound));
+    }
+    const nowMs = deps.now();
+    const cluster = { ...stored, object: { ...stored.object, status } };
+    const reason = automaticBackupReason(cluster, backups, nowMs);
+    if (reason === null) return;
+    const { name } = object.metadata;
+    const backup = {
+      name: `${name}-auto-${timeInName(new Date(nowMs - (nowMs % NAME_CHANGES_EVERY_MS)))}`,
+      labels: { [AUTOMATIC_LABEL]: reason },
+      spec: { clusterRef: { name } },
+    };
+    await createBackup(deps, object, backup, signal);
+  }
+}
+
+/** It has no owner, so it outlives the cluster or the schedule that it is created for. */
+export async function createBackup(
+  { client, events }: Pick<BackupDeps, 'client' | 'events'>,
+  regarding: KubeObject,
+  backup: { name: string; labels: Record<string, string>; spec: Backup['spec'] },
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, labels, spec } = backup;
+  const metadata = { name, namespace: regarding.metadata.namespace ?? 'default', labels };
+  const object = { apiVersion: API_VERSION, kind: BACKUP_KIND, metadata, spec };
+  const created = await client
+    .create(BACKUPS, object, { signal, fieldManager: FIELD_MANAGER })
+    .catch(unless(isAlreadyExists));
+  if (created === null) return;
+  const reason = BACKUP_EVENT_REASONS.created;
+  const note = `Created the Backup ${name}`;
+  events.record({ regarding, type: 'Normal', reason, action: 'Create', note });
+}

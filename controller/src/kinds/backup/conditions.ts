@@ -1,0 +1,86 @@
+/** The conditions of a Backup follow from the rest of its status. Pure. */
+import type { Condition } from '@radondb/api';
+import type { BackupStatus } from '@radondb/api/v1/backup';
+import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
+import type { StoredBackup } from './backups.ts';
+import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
+
+export type ConditionDraft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
+
+/** Keeps the transition time of `before` while the status stays the same. */
+export function stamped(
+  draft: ConditionDraft,
+  before: readonly Condition[] | undefined,
+  generation: number | undefined,
+  nowMs: number,
+): Condition {
+  const known = before?.find(({ type, status }) => type === draft.type && status === draft.status);
+  return {
+    ...draft,
+    lastTransitionTime: known?.lastTransitionTime ?? new Date(nowMs).toISOString(),
+    ...(generation !== undefined && { observedGeneration: generation }),
+  };
+}
+
+/** @param waiting what keeps the next Job from starting */
+export function withConditions(
+  backup: StoredBackup,
+  status: BackupStatus,
+  waiting: Verdict<string> | null,
+  nowMs: number,
+): BackupStatus {
+  const { generation = 1 } = backup.metadata;
+  const before = status.conditions ?? [];
+  const now = new Date(nowMs).toISOString();
+  const conditions = [
+    ...conditionsOf(waiting ?? verdictOf(backup, status), { before, generation, now }),
+    stamped(verifiedOf(status), before, generation, nowMs),
+  ];
+  return { ...status, observedGeneration: generation, conditions };
+}
+
+const RUNNING = {
+  backup: [R.backingUp, 'is taking the backup'],
+  verify: [R.verifying, 'is verifying the backup'],
+  delete: [R.deleting, 'is deleting the backup from the store'],
+} as const;
+
+function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verdict<string> {
+  const { job, retry, failure, verification, id, consistentAt } = status;
+  const waiting = (reason: string, message: string) => ({
+    state: 'waiting' as const,
+    reason,
+    message,
+  });
+  if (job !== undefined) {
+    const [reason, doing] = RUNNING[job.task];
+    return waiting(reason, `The Job ${job.name} ${doing}.`);
+  }
+  if (retry?.task === 'delete') {
+    const message = `${sentence(retry.message)} The deletion is retried at ${retry.at}. To delete only this object, set spec.reclaimPolicy to Retain.`;
+    return { state: 'stalled', reason: R.deleteFailed, message };
+  }
+  if (metadata.deletionTimestamp !== undefined) return waiting(R.deleting, 'Deleting the backup.');
+  if (retry !== undefined)
+    return waiting(R.retrying, `${sentence(retry.message)} Retrying at ${retry.at}.`);
+  if (failure !== undefined) return { state: 'stalled', ...failure };
+  if (id === undefined) return waiting(R.queued, 'The backup has not started yet.');
+  if (verification?.outcome === 'Failed')
+    return { state: 'stalled', reason: R.verificationFailed, message: verification.message };
+  if (verification === undefined && spec.verify !== false)
+    return waiting(R.verifying, 'The backup is stored, and its verification starts next.');
+  const message = `The backup ${id} is stored. It has the data as of ${consistentAt}.`;
+  return { state: 'ready', reason: R.completed, message };
+}
+
+function verifiedOf({ verification }: BackupStatus): ConditionDraft {
+  const type = BACKUP_CONDITIONS.verified;
+  const { outcome, message = 'The backup has not been verified.' } = verification ?? {};
+  if (outcome === 'Verified') return { type, status: 'True', reason: R.verified, message };
+  if (outcome === 'Failed') return { type, status: 'False', reason: R.verificationFailed, message };
+  return { type, status: 'Unknown', reason: R.notVerified, message };
+}
+
+export function sentence(text: string): string {
+  return /[.!?]$/.test(text) ? text : `${text}.`;
+}

@@ -1,0 +1,95 @@
+/** What has become of a backup Job. */
+import { get } from 'node:http';
+import type { V1JobStatus, V1PodStatus } from '@kubernetes/client-node';
+import {
+  JOB_PROGRESS_PATH,
+  JOB_PROGRESS_PORT,
+  type JobProgress,
+  type JobResult,
+  parseJobProgress,
+  parseJobResult,
+} from '@radondb/api/backup/job';
+import type { KubeObject } from '../../runtime/kube-object.ts';
+import { BACKUP_REASONS } from './reasons.ts';
+
+/** A Job whose pod cannot start would otherwise block the cluster's later backups for ever. */
+const START_WITHIN_MS = 30 * 60_000;
+const PROGRESS_WITHIN_MS = 1_500;
+const MAX_PROGRESS_BYTES = 16_384;
+const MAX_LOG_CHARACTERS = 600;
+
+export type JobRun =
+  | { readonly state: 'missing' }
+  | { readonly state: 'starting'; readonly why: string }
+  | { readonly state: 'running'; readonly podIp: string; readonly progress?: JobProgress }
+  | { readonly state: 'ended'; readonly result: JobResult };
+
+/** The container decides, not the Job, which an injected sidecar can keep running. Pure. */
+export function jobRunOf(job: KubeObject, pod: KubeObject | undefined, nowMs: number): JobRun {
+  const status = (pod?.['status'] ?? {}) as V1PodStatus;
+  const container = status.containerStatuses?.find(({ name }) => name === JOB_CONTAINER)?.state;
+  if (container?.terminated !== undefined) {
+    const { message = '', reason, exitCode } = container.terminated;
+    try {
+      return { state: 'ended', result: parseJobResult(JSON.parse(message)) };
+    } catch {
+      const how = reason === 'OOMKilled' ? 'ran out of memory' : `exited with code ${exitCode}`;
+      const log = (status.message ?? message).trim().slice(-MAX_LOG_CHARACTERS);
+      return failed('JobFailed', `The Job ${how} without a result${log ? `: ${log}` : '.'}`);
+    }
+  }
+  const { conditions = [] } = (job['status'] ?? {}) as V1JobStatus;
+  const isOver = conditions.some(
+    (it) => it.status === 'True' && /^(Complete|Failed)$/.test(it.type),
+  );
+  if (isOver)
+    return failed('Interrupted', status.message ?? 'The pod of the Job failed or was deleted.');
+  if (container?.running !== undefined && status.podIP !== undefined)
+    return { state: 'running', podIp: status.podIP };
+  const why = pod === undefined ? 'The Job has not created its pod yet.' : whyPending(status);
+  if (nowMs - Date.parse(job.metadata.creationTimestamp ?? '') > START_WITHIN_MS)
+    return failed(BACKUP_REASONS.jobNotStarted, `The pod did not start within 30 minutes. ${why}`);
+  return { state: 'starting', why };
+}
+
+export const JOB_CONTAINER = 'backup';
+
+function failed(reason: string, message: string): JobRun {
+  return { state: 'ended', result: { failure: { reason, message } } };
+}
+
+function whyPending(status: V1PodStatus): string {
+  const containers = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
+  return (
+    status.conditions?.find((it) => it.type === 'PodScheduled' && it.status === 'False')?.message ||
+    containers.map(({ state }) => state?.waiting?.message).find(Boolean) ||
+    'The pod is starting.'
+  );
+}
+
+/** @returns undefined if the Job does not answer, which only hides its progress */
+export async function fetchProgress(
+  podIp: string,
+  signal: AbortSignal,
+): Promise<JobProgress | undefined> {
+  try {
+    const response = await new Promise<AsyncIterable<string>>((resolve, reject) => {
+      const options = {
+        host: podIp,
+        port: JOB_PROGRESS_PORT,
+        path: JOB_PROGRESS_PATH,
+        agent: false,
+        signal: AbortSignal.any([signal, AbortSignal.timeout(PROGRESS_WITHIN_MS)]),
+      };
+      get(options, (answer) => resolve(answer.setEncoding('utf8'))).on('error', reject);
+    });
+    let text = '';
+    for await (const chunk of response) {
+      text += chunk;
+      if (text.length > MAX_PROGRESS_BYTES) return undefined;
+    }
+    return parseJobProgress(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,155 @@
+/** The Job that runs one task of a Backup. Pure. */
+import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
+import { configMapName, statefulSetName, tlsSecretName } from '@radondb/api';
+import { JOB_PROGRESS_PORT, JOB_VARIABLES, type JobRequest } from '@radondb/api/backup/job';
+import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
+import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
+import type { ObjectToWrite } from '../../runtime/kube-object.ts';
+import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
+import type { OperatorSettings } from '../cluster/resources/model-of.ts';
+import {
+  installer,
+  PAYLOAD,
+  POD_SECURITY,
+  RESTRICTED,
+  SECRET_MODE,
+} from '../cluster/resources/pod-template.ts';
+import { mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
+import type { StoredBackup } from './backups.ts';
+import { JOB_CONTAINER } from './job-run.ts';
+import type { SourceCluster } from './source-cluster.ts';
+
+const RESULT_FILE = '/tmp/termination-log';
+/** A failed Job stays this long for its log. A successful one is deleted at once. */
+const KEEP_FAILED_SECONDS = 3_600;
+/** The small CPU request lets the database win when they share a node. */
+const SERVER_RESOURCES = { requests: { cpu: '100m', memory: '512Mi' } };
+const DELETE_RESOURCES = { requests: { cpu: '100m', memory: '128Mi' } };
+
+export interface JobInput {
+  readonly backup: StoredBackup;
+  readonly name: string;
+  readonly request: JobRequest & { readonly store: BackupStoreSpec };
+  /** Null only for a deletion, which must also work after the cluster is gone. */
+  readonly cluster: SourceCluster | null;
+  readonly operator: OperatorSettings;
+}
+
+/** Job names become label values, which have at most 63 characters. */
+export function jobNameOf({ metadata }: StoredBackup, number: number): string {
+  const start = metadata.name.slice(0, 44).replaceAll('.', '-');
+  return `${start}-${metadata.uid.slice(0, 5)}-${number}`;
+}
+
+export function backupJob(input: JobInput): ObjectToWrite {
+  const { backup, name, cluster } = input;
+  const { apiVersion, kind, metadata } = backup;
+  const labels = backupPodLabels(backup.spec.clusterRef.name);
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: {
+      name,
+      namespace: metadata.namespace ?? 'default',
+      labels,
+      ownerReferences: [
+        { apiVersion, kind, name: metadata.name, uid: metadata.uid, controller: true },
+      ],
+    },
+    spec: {
+      // The controller retries, because it knows which failures are permanent.
+      backoffLimit: 0,
+      ttlSecondsAfterFinished: KEEP_FAILED_SECONDS,
+      template: {
+        metadata: {
+          labels: { ...cluster?.spec.backup?.job?.labels, ...labels },
+          annotations: cluster?.spec.pod.annotations ?? {},
+        },
+        spec: podSpec(input),
+      },
+    },
+  };
+}
+
+function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
+  const server = request.task.kind === 'delete' ? null : cluster;
+  const parts = [storeAccess(request.store), ...(server ? [serverVolumes(request, server)] : [])];
+  const container: V1Container = {
+    name: JOB_CONTAINER,
+    image: server
+      ? (server.spec.mysql.image ?? operator.mysqlImages[server.spec.mysql.version])
+      : operator.agentImage,
+    command: [`${PAYLOAD}/node`, `${PAYLOAD}/worker.mjs`, 'backup-job'],
+    env: [
+      { name: JOB_VARIABLES.request, value: JSON.stringify(request) },
+      { name: JOB_VARIABLES.resultFile, value: RESULT_FILE },
+      ...parts.flatMap(({ env }) => env),
+    ],
+    ports: [{ name: 'progress', containerPort: JOB_PROGRESS_PORT }],
+    resources: server
+      ? ((server.spec.backup?.job?.resources as V1Container['resources']) ?? SERVER_RESOURCES)
+      : DELETE_RESOURCES,
+    securityContext: RESTRICTED,
+    terminationMessagePath: RESULT_FILE,
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    volumeMounts: [
+      { name: 'tmp', mountPath: '/tmp' },
+      ...parts.flatMap(({ volumeMounts }) => volumeMounts),
+    ],
+  };
+  return {
+    restartPolicy: 'Never',
+    // The account carries workload identity. The Job never calls the Kubernetes API.
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    securityContext: POD_SECURITY,
+    ...(cluster && placement(cluster)),
+    ...(server && { initContainers: [installer(operator.agentImage)] }),
+    containers: [container],
+    volumes: [{ name: 'tmp', emptyDir: {} }, ...parts.flatMap(({ volumes }) => volumes)],
+  };
+}
+
+/** The nodes that the members may use, without the rules that keep the members apart. */
+function placement({ object, spec: { pod } }: SourceCluster): Partial<V1PodSpec> {
+  const { nodeAffinity } = pod.affinity ?? {};
+  return {
+    serviceAccountName: statefulSetName(object),
+    nodeSelector: pod.nodeSelector,
+    tolerations: [...pod.tolerations],
+    ...(nodeAffinity && { affinity: { nodeAffinity } }),
+  };
+}
+
+/** Only a backup gets the members' certificates, and only a verification gets the private key. */
+function serverVolumes({ task }: JobRequest, { object, spec }: SourceCluster) {
+  const isBackup = task.kind === 'backup';
+  const storageClassName = spec.backup?.job?.storageClassName ?? spec.storage.storageClassName;
+  const claim = {
+    accessModes: ['ReadWriteOnce'],
+    resources: { requests: { storage: spec.storage.size } },
+    ...(storageClassName !== undefined && { storageClassName }),
+  };
+  const { volumes, volumeMounts, env } = mounted({
+    data: { ephemeral: { volumeClaimTemplate: { spec: claim } } },
+    ...(isBackup
+      ? {
+          config: { configMap: { name: configMapName(object), defaultMode: SECRET_MODE } },
+          tls: { secret: { secretName: tlsSecretName(object), defaultMode: SECRET_MODE } },
+        }
+      : { 'store-key': userSecret(spec.backup?.encryption?.identitySecret) }),
+  });
+  const config = {
+    name: JOB_VARIABLES.clusterConfig,
+    value: `/etc/radondb/config/${CLUSTER_CONFIG_FILE}`,
+  };
+  return {
+    volumes: [...volumes, { name: 'payload', emptyDir: {} }],
+    volumeMounts: [...volumeMounts, { name: 'payload', mountPath: PAYLOAD, readOnly: true }],
+    env: [
+      ...env,
+      { name: 'RADONDB_MYSQLD', value: '/usr/sbin/mysqld' },
+      ...(isBackup ? [config] : []),
+    ],
+  };
+}

@@ -1,0 +1,48 @@
+import { keysFrom } from '../../runtime/keys-from.ts';
+import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
+import {
+  BACKUP_SCHEDULES,
+  BACKUPS,
+  CONFIG_MAPS,
+  JOBS,
+  MYSQL_CLUSTERS,
+  STATEFUL_SETS,
+} from '../../runtime/resources.ts';
+import type { Kind } from '../kind.ts';
+import { BY_CLUSTER, changedBeyondProgress } from './backups.ts';
+import { fetchProgress } from './job-run.ts';
+import { BACKUP_EVENT_REASONS } from './reasons.ts';
+import { createBackupReconcile } from './reconcile.ts';
+
+/** A Backup that waits for its cluster or for another Backup looks again every second. */
+export const backupKind: Kind = {
+  resource: BACKUPS,
+  cache: { indexes: BY_CLUSTER },
+  children: [JOBS],
+  eventReasons: Object.values(BACKUP_EVENT_REASONS),
+  triggers: (caches) => [
+    keysFrom({
+      source: caches.of(BACKUPS),
+      keysOf: ({ metadata }) => [keyOf(metadata)],
+      isRelevant: changedBeyondProgress,
+    }),
+    keysFrom({ source: caches.of(JOBS), keysOf: ownerKeys, isDependent: true }),
+    // These trigger nothing, but retention must not be decided before their caches are filled.
+    ...[BACKUP_SCHEDULES, MYSQL_CLUSTERS, CONFIG_MAPS, STATEFUL_SETS].map((resource) =>
+      keysFrom({ source: caches.of(resource), keysOf: () => [], isDependent: true }),
+    ),
+  ],
+  reconciler: (context, caches) =>
+    createBackupReconcile({
+      ...context,
+      backups: caches.of(BACKUPS).store,
+      schedules: caches.of(BACKUP_SCHEDULES).store,
+      jobCount: () => caches.of(JOBS).store.size,
+      progress: fetchProgress,
+    }),
+};
+
+function ownerKeys({ metadata }: KubeObject): readonly string[] {
+  const owners = metadata.ownerReferences?.filter(({ kind }) => kind === BACKUPS.kind) ?? [];
+  return owners.map(({ name }) => keyOf({ ...metadata, name }));
+}

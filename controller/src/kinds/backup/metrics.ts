@@ -1,0 +1,70 @@
+/** Metrics of each cluster that has `spec.backup`, computed from the caches at each scrape. */
+import { Gauge, type Registry } from 'prom-client';
+import { nameOfKey } from '../../runtime/kube-object.ts';
+import { BACKUPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import type { Sources } from '../../sources.ts';
+import { backupsOf, isUsable } from './backups.ts';
+import { currentBackups, maxAgeMs } from './protection.ts';
+import { readSourceCluster } from './source-cluster.ts';
+
+const METRICS = {
+  success: [
+    'radondb_backup_last_success_timestamp_seconds',
+    'Time of the data in the newest usable backup, or 0 if there is none.',
+  ],
+  maxAge: ['radondb_backup_max_age_seconds', 'The value of spec.backup.maxAge.'],
+  size: ['radondb_backup_last_size_bytes', 'Stored size of the newest usable backup.'],
+  duration: ['radondb_backup_last_duration_seconds', 'How long the newest usable backup took.'],
+  failed: ['radondb_backup_failed', '1 if the last finished backup failed.'],
+  unverified: [
+    'radondb_backup_verification_failed',
+    '1 if the newest backup with a verification failed it, or it could not finish.',
+  ],
+} as const;
+
+type Values = Readonly<Record<keyof typeof METRICS, number>>;
+type Caches = Pick<Sources, 'of' | 'read' | 'hasSynced'>;
+
+export function registerBackupMetrics(registry: Registry, caches: Caches): void {
+  let scraped: (readonly [string, Values])[] = [];
+  const names = Object.keys(METRICS) as readonly (keyof Values)[];
+  for (const which of names) {
+    const [name, help] = METRICS[which];
+    new Gauge({
+      name,
+      help,
+      labelNames: ['namespace', 'cluster'],
+      registers: [registry],
+      collect() {
+        // The gauges are collected in order, so the first reads the caches for all of them.
+        if (which === names[0]) scraped = caches.hasSynced ? [...valuesOf(caches)] : [];
+        this.reset();
+        for (const [key, values] of scraped) {
+          const { namespace = '', name: cluster } = nameOfKey(key);
+          this.set({ namespace, cluster }, values[which]);
+        }
+      },
+    });
+  }
+}
+
+function* valuesOf(caches: Caches): Iterable<readonly [string, Values]> {
+  const seconds = (time: string | undefined): number => Date.parse(time ?? '') / 1_000 || 0;
+  for (const key of caches.of(MYSQL_CLUSTERS).store.keys()) {
+    const cluster = readSourceCluster(caches.read, key);
+    if (cluster?.spec.backup === undefined) continue;
+    const current = currentBackups(cluster, backupsOf(caches.of(BACKUPS).store, key));
+    const statuses = current.map(({ status }) => status);
+    const newest = current.findLast(isUsable)?.status;
+    const outcome = statuses.findLast((it) => it?.verification)?.verification?.outcome;
+    const values = {
+      success: seconds(newest?.consistentAt),
+      maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
+      size: newest?.storedBytes ?? 0,
+      duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
+      failed: Number(statuses.findLast((it) => it?.completedAt)?.failure !== undefined),
+      unverified: Number(outcome === 'Failed' || outcome === 'Incomplete'),
+    };
+    yield [key, values];
+  }
+}

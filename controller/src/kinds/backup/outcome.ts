@@ -1,0 +1,95 @@
+/** How the result of a Job changes the status of its Backup. Pure. */
+import { JOB_FAILURE_REASONS, type JobResult } from '@radondb/api/backup/job';
+import type { BackupStatus, BackupTask } from '@radondb/api/v1/backup';
+import { BACKUP_EVENT_REASONS as E } from './reasons.ts';
+
+const ATTEMPTS = 3;
+const FIRST_RETRY_MS = 10_000;
+const LONGEST_RETRY_MS = 600_000;
+
+type Failure = NonNullable<JobResult['failure']>;
+type Verification = NonNullable<BackupStatus['verification']>;
+
+export interface BackupEvent {
+  readonly type: 'Normal' | 'Warning';
+  readonly reason: string;
+  readonly note: string;
+}
+
+export interface Outcome {
+  readonly status: BackupStatus;
+  readonly events: readonly BackupEvent[];
+  /** The backup is no longer in the store. */
+  readonly isDeleted?: true;
+}
+
+export function outcomeOf(
+  before: BackupStatus,
+  job: NonNullable<BackupStatus['job']>,
+  result: JobResult,
+  nowMs: number,
+): Outcome {
+  const { job: _job, progress: _progress, retry, ...status } = before;
+  const { task, request } = job;
+  const now = new Date(nowMs).toISOString();
+  if (task === 'backup' && result.backup !== undefined)
+    return stored({ ...status, ...result.backup, completedAt: now }, result);
+  if (task === 'verify' && result.verification !== undefined)
+    return verified(status, { ...result.verification, request });
+  if (task === 'delete' && (result.failure?.reason ?? 'BackupNotFound') === 'BackupNotFound')
+    return { status, events: [], isDeleted: true };
+
+  const failure = result.failure ?? { reason: 'JobFailed', message: 'The Job reported no result.' };
+  const failures = (retry?.task === task ? retry.failures : 0) + 1;
+  if (isRetried(task, failure, failures)) {
+    const waitMs = Math.min(FIRST_RETRY_MS * 3 ** (failures - 1), LONGEST_RETRY_MS);
+    const at = new Date(nowMs + waitMs).toISOString();
+    return {
+      status: { ...status, retry: { task, failures, at, message: failure.message } },
+      events: [warning(E.retrying, `Attempt ${failures} failed: ${failure.message}`)],
+    };
+  }
+  if (task === 'backup') {
+    const events = [warning(E.backupFailed, failure.message)];
+    return { status: { ...status, failure, completedAt: now }, events };
+  }
+  const isDamaged = failure.reason === 'BackupDamaged' || failure.reason === 'BackupNotFound';
+  const outcome = isDamaged ? 'Failed' : 'Incomplete';
+  return verified(status, { outcome, message: failure.message, at: now, request });
+}
+
+/** A deletion is retried for ever: the user can fix the store or set `reclaimPolicy: Retain`. */
+function isRetried(task: BackupTask, { reason }: Failure, failures: number): boolean {
+  const isPermanent = (JOB_FAILURE_REASONS as Readonly<Record<string, boolean>>)[reason] === true;
+  return task === 'delete' || (!isPermanent && failures < ATTEMPTS);
+}
+
+function stored(status: BackupStatus, { retention, failure }: JobResult): Outcome {
+  const note = `Stored backup ${status.id}, cloned from ${status.donor}`;
+  const completed: BackupEvent = { type: 'Normal', reason: E.completed, note };
+  if (retention === undefined && failure === undefined) return { status, events: [completed] };
+  const { problem: failed = failure, ...done } = retention ?? { deleted: [] };
+  return {
+    status: { ...status, retention: { ...done, ...(failed && { problem: failed.message }) } },
+    events: failed ? [completed, warning(E.retentionFailed, failed.message)] : [completed],
+  };
+}
+
+function verified(status: BackupStatus, result: Verification): Outcome {
+  const { outcome, message, request } = result;
+  const earlier = status.verification;
+  // Only a full verification can clear a backup that was found damaged.
+  const staysFailed = earlier?.outcome === 'Failed' && !['Verified', 'Failed'].includes(outcome);
+  const event: BackupEvent =
+    outcome === 'Verified'
+      ? { type: 'Normal', reason: E.verified, note: message }
+      : warning(outcome === 'Failed' ? E.verificationFailed : E.notVerified, message);
+  return {
+    status: { ...status, verification: staysFailed ? { ...earlier, request } : result },
+    events: [event],
+  };
+}
+
+function warning(reason: string, note: string): BackupEvent {
+  return { type: 'Warning', reason, note };
+}

@@ -1,0 +1,176 @@
+/**
+ * What happens next to a Backup. Pure.
+ *
+ * The status is the record: a Job is named there before it is created, and deleted only after its
+ * result is there. The controller can therefore stop between any two calls.
+ */
+import type { JobTask } from '@radondb/api/backup/job';
+import { readQuantity } from '@radondb/api/quantity';
+import {
+  BACKUP_FINALIZER,
+  type BackupStatus,
+  type BackupTask,
+  VERIFY_ANNOTATION,
+} from '@radondb/api/v1/backup';
+import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { Verdict } from '../accounts/verdict.ts';
+import { isSamePlace, isUnfinished, retentionOf, type StoredBackup } from './backups.ts';
+import { withConditions } from './conditions.ts';
+import { type JobInput, jobNameOf } from './job.ts';
+import type { JobRun } from './job-run.ts';
+import { type BackupEvent, outcomeOf } from './outcome.ts';
+import { currentBackups } from './protection.ts';
+import { BACKUP_REASONS as R } from './reasons.ts';
+import { type SourceCluster, whyNoStore, whyNotAvailable } from './source-cluster.ts';
+
+export interface BackupObservation {
+  readonly nowMs: number;
+  readonly backup: StoredBackup;
+  /** All Backups of the cluster, oldest first. */
+  readonly backups: readonly StoredBackup[];
+  readonly schedules: readonly KubeObject[];
+  readonly cluster: SourceCluster | null;
+  /** Of the Job in `status.job`. */
+  readonly run: JobRun;
+  /** No Job can be created in a namespace that is being deleted. */
+  readonly isNamespaceDeleted: boolean;
+}
+
+export type BackupPlan =
+  | { readonly do: 'nothing' }
+  | { readonly do: 'set-finalizer'; readonly present: boolean }
+  | { readonly do: 'create-job'; readonly job: Pick<JobInput, 'name' | 'request'> }
+  | {
+      readonly do: 'write-status';
+      readonly status: BackupStatus;
+      readonly events: readonly BackupEvent[];
+      /** Nothing is left to do until the object changes. */
+      readonly isSettled: boolean;
+    };
+
+export function planBackup(seen: BackupObservation): BackupPlan {
+  const { backup, run, nowMs } = seen;
+  const { metadata, spec, status = {} } = backup;
+  const hasFinalizer = metadata.finalizers?.includes(BACKUP_FINALIZER) === true;
+  const isDeleted = metadata.deletionTimestamp !== undefined;
+  if (isDeleted && !hasFinalizer) return { do: 'nothing' };
+  // The result of a Job that has just ended may name a stored backup.
+  const mayBeStored = status.id !== undefined || run.state === 'ended';
+  const needsFinalizer =
+    spec.reclaimPolicy === 'Delete' && (!isDeleted || (mayBeStored && !seen.isNamespaceDeleted));
+  if (hasFinalizer !== needsFinalizer) return { do: 'set-finalizer', present: needsFinalizer };
+
+  const write = (next: BackupStatus, waiting: Verdict<string> | null = null) => ({
+    do: 'write-status' as const,
+    status: withConditions(backup, next, waiting, nowMs),
+    events: [],
+    isSettled: taskOf({ ...backup, status: next }) === null && next.job === undefined,
+  });
+  const { job, progress, ...idle } = status;
+  if (job === undefined) return write(...start(seen, idle));
+  if (isDeleted && job.task !== 'delete' && run.state !== 'ended') return write(idle);
+  switch (run.state) {
+    case 'missing': {
+      const request = requestOf(seen, job.task);
+      return request === null ? write(idle) : { do: 'create-job', job: { ...job, request } };
+    }
+    case 'starting':
+      return write({ ...idle, job, progress: { phase: 'Starting', message: run.why } });
+    case 'running':
+      return write({ ...idle, job, progress: run.progress ?? progressWithoutAnswer(progress) });
+    case 'ended': {
+      const { status: next, events, isDeleted: isGone } = outcomeOf(status, job, run.result, nowMs);
+      return isGone ? { do: 'set-finalizer', present: false } : { ...write(next), events };
+    }
+  }
+}
+
+function progressWithoutAnswer(last: BackupStatus['progress']) {
+  return last === undefined || last.phase === 'Starting' ? { phase: 'Running' } : last;
+}
+
+/** The task that is still to be done, whether or not its Job runs. */
+export function taskOf({ metadata, spec, status = {} }: StoredBackup): BackupTask | null {
+  if (metadata.deletionTimestamp !== undefined) return 'delete';
+  if (status.id === undefined) return status.failure === undefined ? 'backup' : null;
+  const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
+  const { verification } = status;
+  if (request !== '' && request !== verification?.request) return 'verify';
+  return spec.verify !== false && verification === undefined ? 'verify' : null;
+}
+
+/** The status with the next Job in it, or the same status and what it is waiting for. */
+function start(
+  seen: BackupObservation,
+  status: BackupStatus,
+): [BackupStatus, Verdict<string> | null] {
+  const { backup, cluster, nowMs } = seen;
+  const task = taskOf(backup);
+  const { retry } = status;
+  if (task === null || (retry?.task === task && Date.parse(retry.at) > nowMs))
+    return [status, null];
+  const waiting = whyWait(seen, task);
+  if (waiting !== null) return [status, waiting];
+  const jobs = (status.jobs ?? 0) + 1;
+  const request = backup.metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
+  const started = { ...status, jobs, job: { name: jobNameOf(backup, jobs), task, request } };
+  const { timeline } = cluster ?? {};
+  const store = cluster?.spec.backup?.store;
+  if (store === undefined || timeline === undefined) return [started, null];
+  if (task === 'backup')
+    return [{ ...started, store, timeline, startedAt: new Date(nowMs).toISOString() }, null];
+  // The cluster may reach the same store with other Secrets by now.
+  return [isSamePlace(status, { ...status, store }) ? { ...started, store } : started, null];
+}
+
+/** One Job runs per cluster, and backups start in the order of their creation. */
+function whyWait(seen: BackupObservation, task: BackupTask): Verdict<string> | null {
+  const { backup, backups, cluster, nowMs } = seen;
+  const { name } = backup.spec.clusterRef;
+  if (task === 'verify' && cluster === null) return whyNoStore(name, cluster);
+  if (task === 'backup') {
+    const why = whyNoStore(name, cluster) ?? (cluster && whyNotAvailable(cluster, nowMs));
+    if (why !== null) return why;
+  }
+  const isOther = ({ metadata }: StoredBackup): boolean => metadata.uid !== backup.metadata.uid;
+  const ahead =
+    backups.filter(isOther).find(({ status }) => status?.job !== undefined) ??
+    (task === 'backup' ? backups.find(isUnfinished) : undefined);
+  if (ahead === undefined || !isOther(ahead)) return null;
+  const message = `Waiting for the Backup ${ahead.metadata.name} of the same cluster.`;
+  return { state: 'waiting', reason: R.queued, message };
+}
+
+/** Null if the cluster that the task needs is gone. */
+function requestOf(seen: BackupObservation, task: BackupTask): JobInput['request'] | null {
+  const { metadata, spec, status: { store, timeline: clusterId } = {} } = seen.backup;
+  const jobTask = jobTaskOf(seen, task);
+  if (store === undefined || clusterId === undefined || jobTask === null) return null;
+  // The namespace is the object's own, whatever its spec and status say.
+  const timeline = { namespace: metadata.namespace ?? '', name: spec.clusterRef.name, clusterId };
+  return { store, timeline, task: jobTask };
+}
+
+function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
+  const { backup, backups, schedules, cluster } = seen;
+  const { metadata, status: { id = '' } = {} } = backup;
+  if (task === 'delete') {
+    const timelineEnded = cluster === null || currentBackups(cluster, [backup]).length === 0;
+    return { kind: task, id, timelineEnded };
+  }
+  if (task === 'verify') return cluster && { kind: task, id };
+  const settings = cluster?.spec.backup;
+  if (settings === undefined) return null;
+  const bandwidth = readQuantity(settings.job?.maxBandwidth ?? '');
+  const here = backups.filter(({ status }) => isSamePlace(status, backup.status));
+  const retention = retentionOf(here, schedules);
+  return {
+    kind: task,
+    owner: { name: metadata.name, uid: metadata.uid },
+    recipients: settings.encryption?.recipients ?? [],
+    // A second Job verifies, so the backup is recorded as soon as it is stored.
+    verify: false,
+    ...(bandwidth !== null && { maxBytesPerSecond: Math.floor(bandwidth) }),
+    ...(retention && { retention }),
+  };
+}

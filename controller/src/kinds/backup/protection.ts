@@ -1,0 +1,103 @@
+/** What the Backups of a cluster mean for the cluster. Pure. */
+import { type MysqlClusterStatus, parseDurationMs } from '@radondb/api';
+import { AUTOMATIC_LABEL, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
+import { type ClusterBackupSpec, DEFAULT_BACKUP_MAX_AGE } from '@radondb/api/v1/cluster-backup';
+import { isSamePlace, isUnfinished, isUsable, type StoredBackup } from './backups.ts';
+import { type ConditionDraft, sentence } from './conditions.ts';
+import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
+import { conditionOf, type SourceCluster, whyNotAvailable } from './source-cluster.ts';
+
+/** How long the first backup waits for all members, and how long after a failure the next one. */
+const PATIENCE_MS = 10 * 60_000;
+const FAILED_BACKUPS_KEPT = 3;
+
+/** The Backups in the cluster's current store and timeline. Earlier ones do not protect it. */
+export function currentBackups(
+  { spec, timeline }: SourceCluster,
+  backups: readonly StoredBackup[],
+): readonly StoredBackup[] {
+  if (spec.backup === undefined || timeline === undefined) return [];
+  const place = { store: spec.backup.store, timeline };
+  return backups.filter(({ status }) => isSamePlace(status, place));
+}
+
+export function maxAgeMs({ maxAge = DEFAULT_BACKUP_MAX_AGE }: ClusterBackupSpec): number {
+  return parseDurationMs(maxAge);
+}
+
+/** @param current see `currentBackups` */
+export function backupRecent(
+  settings: ClusterBackupSpec,
+  current: readonly StoredBackup[],
+  nowMs: number,
+): ConditionDraft {
+  const type = BACKUP_CONDITIONS.backupRecent;
+  const newest = current.findLast(isUsable);
+  const at = newest?.status?.consistentAt ?? '';
+  const about = `The newest backup, ${newest?.metadata.name}, has the data as of ${at}`;
+  if (nowMs - Date.parse(at) <= maxAgeMs(settings))
+    return { type, status: 'True', reason: R.withinMaxAge, message: `${about}.` };
+  const advice = adviceOn(current.at(-1));
+  if (newest === undefined) {
+    const message = `The cluster has no usable backup. ${advice}`;
+    return { type, status: 'False', reason: R.noBackup, message };
+  }
+  const message = `${about}, which is older than spec.backup.maxAge. ${advice}`;
+  return { type, status: 'False', reason: R.backupTooOld, message };
+}
+
+function adviceOn(last: StoredBackup | undefined): string {
+  if (last !== undefined && isUnfinished(last)) return `${last.metadata.name} is in progress.`;
+  const ready = conditionOf(last?.status, 'Stalled');
+  if (ready?.status === 'True') return `${last?.metadata.name} failed: ${sentence(ready.message)}`;
+  return 'Create a Backup or a BackupSchedule.';
+}
+
+/** Why the operator should take a backup now, or null. */
+export function automaticBackupReason(
+  cluster: SourceCluster,
+  backups: readonly StoredBackup[],
+  nowMs: number,
+): string | null {
+  const { spec, object } = cluster;
+  if (spec.backup === undefined || spec.backup.automatic === false || spec.paused) return null;
+  if (backups.some(isUnfinished) || whyNotAvailable(cluster, nowMs) !== null) return null;
+  const current = currentBackups(cluster, backups);
+  const failed = current.slice(current.findLastIndex((it) => it.status?.id !== undefined) + 1);
+  const failedAtMs = Date.parse(failed.at(-1)?.status?.completedAt ?? '');
+  if (nowMs - failedAtMs < PATIENCE_MS * failed.length) return null;
+  const reason = unmetRequest(object.status, current);
+  if (reason !== R.noBackup) return reason;
+  // The first backup would slow down the members that are still starting.
+  const availableMs = Date.parse(conditionOf(object.status, 'Available')?.lastTransitionTime ?? '');
+  const isReady = conditionOf(object.status, 'Ready')?.status === 'True';
+  return isReady || nowMs - availableMs > PATIENCE_MS ? reason : null;
+}
+
+function unmetRequest(
+  status: MysqlClusterStatus | undefined,
+  current: readonly StoredBackup[],
+): string | null {
+  const stored = current.filter((it) => it.status?.id !== undefined);
+  const { backupRequest } = (status ?? {}) as { backupRequest?: { reason: string; since: string } };
+  if (backupRequest === undefined) return stored.length === 0 ? R.noBackup : null;
+  const { reason, since } = backupRequest;
+  // Any backup is a first one, but only one that started after a gap can close it.
+  const time = reason === R.noBackup ? 'completedAt' : 'startedAt';
+  return stored.some((it) => Date.parse(it.status?.[time] ?? '') >= Date.parse(since))
+    ? null
+    : reason;
+}
+
+/** Backups whose data retention has deleted, and the operator's own older failures. */
+export function obsoleteBackups(backups: readonly StoredBackup[]): readonly StoredBackup[] {
+  const present = backups.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  const deleted = new Set(backups.flatMap(({ status }) => status?.retention?.deleted ?? []));
+  const expired = present.filter(({ status }) => deleted.has(status?.id ?? ''));
+  const failed = present.filter(
+    ({ metadata: { labels }, status }) =>
+      status?.failure !== undefined &&
+      (labels?.[AUTOMATIC_LABEL] ?? labels?.[SCHEDULE_LABEL]) !== undefined,
+  );
+  return [...expired, ...failed.slice(0, -FAILED_BACKUPS_KEPT)];
+}

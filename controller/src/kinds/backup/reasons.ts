@@ -1,0 +1,42 @@
+/** Conditions, reasons and events of backups. A failed Backup has one of `JOB_FAILURE_REASONS`. */
+export const BACKUP_CONDITIONS = Object.freeze({
+  /** Of a Backup. */
+  verified: 'Verified',
+  /** Of a MysqlCluster. */
+  backupRecent: 'BackupRecent',
+});
+
+export const BACKUP_REASONS = Object.freeze({
+  clusterNotFound: 'ClusterNotFound',
+  notConfigured: 'BackupNotConfigured',
+  waitingForCluster: 'WaitingForCluster',
+  invalidSpec: 'InvalidSpec',
+  queued: 'Queued',
+  backingUp: 'BackingUp',
+  verifying: 'Verifying',
+  deleting: 'Deleting',
+  retrying: 'Retrying',
+  completed: 'Completed',
+  verified: 'Verified',
+  notVerified: 'NotVerified',
+  verificationFailed: 'VerificationFailed',
+  deleteFailed: 'DeleteFailed',
+  jobNotStarted: 'JobNotStarted',
+  scheduled: 'Scheduled',
+  suspended: 'Suspended',
+  backupFailed: 'BackupFailed',
+  noBackup: 'NoBackup',
+  backupTooOld: 'BackupTooOld',
+  withinMaxAge: 'WithinMaxAge',
+});
+
+export const BACKUP_EVENT_REASONS = Object.freeze({
+  created: 'BackupCreated',
+  completed: BACKUP_REASONS.completed,
+  verified: BACKUP_REASONS.verified,
+  notVerified: BACKUP_REASONS.notVerified,
+  verificationFailed: BACKUP_REASONS.verificationFailed,
+  backupFailed: BACKUP_REASONS.backupFailed,
+  retrying: BACKUP_REASONS.retrying,
+  retentionFailed: 'RetentionFailed',
+});

@@ -1,0 +1,165 @@
+/** One look at one Backup: observe, plan, and make at most one change. */
+import { isDeepStrictEqual } from 'node:util';
+import { statefulSetName } from '@radondb/api';
+import { BACKUP_FINALIZER } from '@radondb/api/v1/backup';
+import { isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
+import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
+import type { KubeWriter, Reconcile, Store } from '../../runtime/ports.ts';
+import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '../../runtime/resources.ts';
+import { agentImageFor } from '../cluster/agent-image.ts';
+import { objectKey } from '../cluster/observation.ts';
+import type { KindContext } from '../kind.ts';
+import { backupsOf, clusterKeyOf, type StoredBackup } from './backups.ts';
+import { backupJob, jobNameOf } from './job.ts';
+import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
+import { type BackupObservation, planBackup } from './plan.ts';
+import { readSourceCluster } from './source-cluster.ts';
+
+export const FIELD_MANAGER = 'radondb-controller';
+const LOOK_EVERY_MS = 1_000;
+/** With many Jobs at once, the controller still looks at about ten of them a second. */
+const MS_PER_JOB = 100;
+
+export interface BackupDeps extends Omit<KindContext, 'members'> {
+  readonly backups: Store<KubeObject>;
+  readonly schedules: Store<KubeObject>;
+  readonly jobCount: () => number;
+  readonly progress: typeof fetchProgress;
+}
+
+export function createBackupReconcile(deps: BackupDeps): Reconcile {
+  return async (key, { signal }) => {
+    const { client } = deps;
+    const backup = deps.read(BACKUPS, nameOfKey(key)) as StoredBackup | undefined;
+    if (backup === undefined) return { outcome: 'gone' };
+    await deleteEndedJobs(deps, backup, signal);
+    const seen = await observe(deps, backup, signal);
+    const plan = planBackup(seen);
+    const write = { signal, fieldManager: FIELD_MANAGER };
+    const again = { requeueAfterMs: Math.max(LOOK_EVERY_MS, deps.jobCount() * MS_PER_JOB) };
+    switch (plan.do) {
+      case 'nothing':
+        return { outcome: 'being deleted' };
+      case 'set-finalizer': {
+        const { uid, resourceVersion, finalizers: all = [] } = backup.metadata;
+        const others = all.filter((name) => name !== BACKUP_FINALIZER);
+        const finalizers = plan.present ? [...others, BACKUP_FINALIZER] : others;
+        const patch = { type: 'merge', value: { metadata: { finalizers } } } as const;
+        const options = { ...write, preconditions: { uid, resourceVersion } };
+        await client.patch(BACKUPS, backup.metadata, patch, options).catch(unless(isNotFound));
+        return { outcome: plan.do };
+      }
+      case 'create-job': {
+        const operator = { ...deps.operator, agentImage: agentImageOf(deps, backup) };
+        const job = backupJob({ ...plan.job, backup, cluster: seen.cluster, operator });
+        await client.create(JOBS, job, write).catch(unless(isAlreadyExists));
+        return { outcome: plan.do, ...again };
+      }
+      case 'write-status':
+        await writeStatus(client, BACKUPS, backup, plan.status, signal);
+        for (const event of plan.events)
+          deps.events.record({ regarding: backup, action: 'Reconcile', ...event });
+        return plan.isSettled ? { outcome: 'up to date' } : { outcome: 'in progress', ...again };
+    }
+  };
+}
+
+async function observe(
+  deps: BackupDeps,
+  backup: StoredBackup,
+  signal: AbortSignal,
+): Promise<BackupObservation> {
+  const clusterKey = clusterKeyOf(backup);
+  const namespace = deps.read(NAMESPACES, { name: backup.metadata.namespace ?? '' });
+  return {
+    run: await observeJob(deps, backup, signal),
+    nowMs: deps.now(),
+    backup,
+    backups: backupsOf(deps.backups, clusterKey),
+    schedules: deps.schedules.byIndex('cluster', clusterKey),
+    cluster: readSourceCluster(deps.read, clusterKey),
+    isNamespaceDeleted: namespace?.metadata.deletionTimestamp !== undefined,
+  };
+}
+
+async function observeJob(
+  deps: BackupDeps,
+  backup: StoredBackup,
+  signal: AbortSignal,
+): Promise<JobRun> {
+  const job = ownJob(deps, backup, backup.status?.job?.name);
+  if (job === undefined) return { state: 'missing' };
+  const { name, namespace = '' } = job.metadata;
+  // Not from the cache, which may be behind the Job and lacks the reasons of a pending pod.
+  const query = { namespace, labelSelector: `batch.kubernetes.io/job-name=${name}` };
+  const { items } = await deps.client.list(PODS, query, { signal });
+  const pod = items.find((it) => isOwnedBy(it, job));
+  const run = jobRunOf(job, pod, deps.now());
+  const progress = run.state === 'running' ? await deps.progress(run.podIp, signal) : undefined;
+  return run.state === 'running' && progress !== undefined ? { ...run, progress } : run;
+}
+
+/** Frees their volumes. The last Job stays for its log if it ended badly. */
+async function deleteEndedJobs(
+  deps: BackupDeps,
+  backup: StoredBackup,
+  signal: AbortSignal,
+): Promise<void> {
+  const { jobs = 0, job, retry, failure, verification } = backup.status ?? {};
+  const problem =
+    retry ?? failure ?? (verification?.outcome === 'Failed' ? verification : undefined);
+  const keepsLast = job !== undefined || problem !== undefined;
+  for (const number of keepsLast ? [jobs - 1] : [jobs - 1, jobs]) {
+    const ended = ownJob(deps, backup, jobNameOf(backup, number));
+    if (ended === undefined || ended.metadata.deletionTimestamp !== undefined) continue;
+    // Without a propagation policy, Kubernetes would leave the pods of a Job behind.
+    const options = { signal, propagation: 'Background' as const };
+    await deps.client.delete(JOBS, ended.metadata, options).catch(unless(isNotFound));
+  }
+}
+
+function ownJob({ read }: BackupDeps, backup: StoredBackup, name = ''): KubeObject | undefined {
+  const job = read(JOBS, { ...backup.metadata, name });
+  return job !== undefined && isOwnedBy(job, backup) ? job : undefined;
+}
+
+function isOwnedBy(object: KubeObject, owner: KubeObject): boolean {
+  return object.metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid) === true;
+}
+
+function agentImageOf({ read, operator }: BackupDeps, { metadata, spec }: StoredBackup): string {
+  const name = statefulSetName(spec.clusterRef.name);
+  const set = read(STATEFUL_SETS, { ...metadata, name });
+  const objects = new Map(set && [[objectKey('StatefulSet', name), set]]);
+  return agentImageFor(spec.clusterRef.name, objects, operator.agentImage);
+}
+
+/** Fails with a conflict if the object has changed, so a stale cache cannot undo a step. */
+export async function writeStatus(
+  client: KubeWriter,
+  resource: Resource,
+  object: KubeObject,
+  status: object,
+  signal: AbortSignal,
+): Promise<void> {
+  if (isDeepStrictEqual(object['status'], status)) return;
+  const { uid, resourceVersion } = object.metadata;
+  await client.patch(
+    resource,
+    object.metadata,
+    { type: 'json', operations: [{ op: 'add', path: '/status', value: status }] },
+    {
+      signal,
+      fieldManager: FIELD_MANAGER,
+      subresource: 'status',
+      preconditions: { uid, resourceVersion },
+    },
+  );
+}
+
+export function unless(isExpected: (error: unknown) => boolean): (error: unknown) => null {
+  return (error) => {
+    if (isExpected(error)) return null;
+    throw error;
+  };
+}

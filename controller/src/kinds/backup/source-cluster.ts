@@ -1,0 +1,93 @@
+/** The cluster that a Backup or a schedule names, as far as backups depend on it. */
+import {
+  applyDefaults,
+  type CompleteMysqlClusterSpec,
+  type Condition,
+  configMapName,
+  type MysqlCluster,
+} from '@radondb/api';
+import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
+import { makeChecker } from '@radondb/api/schema/checker';
+import { clusterBackupSchema } from '@radondb/api/v1/cluster-backup';
+import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
+import { CONFIG_MAPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import type { Verdict } from '../accounts/verdict.ts';
+import { recordOf } from '../cluster/observation.ts';
+import type { ReadObject } from '../cluster/observe.ts';
+import { BACKUP_REASONS as R } from './reasons.ts';
+
+/** A rolling restart that takes longer than this is stuck, and backups matter all the more. */
+const RESTART_PATIENCE_MS = 15 * 60_000;
+
+export interface SourceCluster {
+  readonly object: MysqlCluster;
+  /** `backup` is undefined unless it is valid. */
+  readonly spec: CompleteMysqlClusterSpec;
+  /** Undefined until the cluster's ConfigMap exists. */
+  readonly timeline: string | undefined;
+}
+
+const checkBackupSpec = makeChecker(clusterBackupSchema);
+
+/** @returns null if the cluster does not exist or is being deleted */
+export function readSourceCluster(read: ReadObject, key: string): SourceCluster | null {
+  const name = nameOfKey(key);
+  const stored = read(MYSQL_CLUSTERS, name);
+  if (stored === undefined || stored.metadata.deletionTimestamp !== undefined) return null;
+  const object = stored as unknown as MysqlCluster;
+  const { backup, ...spec } = applyDefaults(object).spec;
+  const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
+  return {
+    object,
+    spec: isValid ? { ...spec, backup } : spec,
+    timeline: timelineOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) })),
+  };
+}
+
+function timelineOf(configMap: KubeObject | undefined): string | undefined {
+  try {
+    const text = String(recordOf(configMap?.['data'])[CLUSTER_CONFIG_FILE]);
+    return parseClusterConfig(JSON.parse(text)).clusterId;
+  } catch {
+    return undefined;
+  }
+}
+
+export function conditionOf(
+  status: { readonly conditions?: readonly Condition[] } | undefined,
+  type: string,
+): Condition | undefined {
+  return status?.conditions?.find((it) => it.type === type);
+}
+
+/** Null if the cluster exists and has a store. */
+export function whyNoStore(name: string, cluster: SourceCluster | null): Verdict<string> | null {
+  if (cluster === null) {
+    const message = `The MysqlCluster ${name} does not exist in this namespace.`;
+    return { state: 'waiting', reason: R.clusterNotFound, message };
+  }
+  if (cluster.spec.backup !== undefined) return null;
+  const message = `The MysqlCluster ${name} has no backup store: set spec.backup.store.`;
+  return { state: 'stalled', reason: R.notConfigured, message };
+}
+
+/** Null if a member can be cloned now. */
+export function whyNotAvailable(
+  { object: { metadata, status }, timeline }: SourceCluster,
+  nowMs: number,
+): Verdict<string> | null {
+  const waiting = (why: string): Verdict<string> => ({
+    state: 'waiting',
+    reason: R.waitingForCluster,
+    message: `Waiting for ${metadata.name}: ${why}`,
+  });
+  if (timeline === undefined || status?.observedGeneration !== metadata.generation)
+    return waiting('the operator has not applied its spec yet.');
+  const available = conditionOf(status, 'Available');
+  if (available?.status !== 'True') return waiting(available?.message ?? 'it is not available.');
+  const restart = conditionOf(status, 'PendingRestart');
+  const isRestarting =
+    restart?.status === 'True' &&
+    nowMs - Date.parse(restart.lastTransitionTime) < RESTART_PATIENCE_MS;
+  return isRestarting ? waiting('a rolling restart is in progress.') : null;
+}

@@ -1,0 +1,35 @@
+import { JOB_PROGRESS_PORT } from '@radondb/api/backup/job';
+import { BACKUP_OF_LABEL } from '@radondb/api/v1/backup';
+import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
+import { objectOf } from './metadata.ts';
+import type { ClusterModel, DesiredObject } from './model.ts';
+
+/** They differ from the members' labels, so no Service or disruption budget selects a Job. */
+export function backupPodLabels(cluster: string): Record<string, string> {
+  return {
+    'app.kubernetes.io/name': 'mysql-backup',
+    'app.kubernetes.io/managed-by': 'radondb-mysql',
+    [BACKUP_OF_LABEL]: cluster,
+  };
+}
+
+/** No cluster name contains a dot, so this cannot be the policy of another cluster. */
+export function backupPolicyName(cluster: string): string {
+  return `${cluster}.backup`;
+}
+
+/** Only the controller may connect to a backup Job, and only to read its progress. */
+export function backupNetworkPolicy(model: ClusterModel, controller: object): DesiredObject {
+  return objectOf({
+    resource: NETWORK_POLICIES,
+    model,
+    name: backupPolicyName(model.name),
+    fields: {
+      spec: {
+        podSelector: { matchLabels: backupPodLabels(model.name) },
+        policyTypes: ['Ingress'],
+        ingress: [{ from: [controller], ports: [{ protocol: 'TCP', port: JOB_PROGRESS_PORT }] }],
+      },
+    },
+  });
+}

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { Registry } from 'prom-client';
+import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
+import { BACKUPS } from '../../src/runtime/resources.ts';
+import { BackupWorld } from './world.ts';
+
+const HOUR = 3_600_000;
+const UP = { Available: 'True', Ready: 'True' };
+
+/** Lets a minute pass. @returns the name of the Backup that the operator created, if any */
+async function automatic(world) {
+  const before = await world.names();
+  world.nowMs += 60_000;
+  await world.maintain();
+  return (await world.names()).find((name) => !before.includes(name));
+}
+
+async function complete(world, name) {
+  await world.finish(name);
+  await world.finish(name);
+}
+
+describe('an automatic backup', () => {
+  it('is taken once the cluster is Ready, and again for a new timeline', async () => {
+    await using world = await BackupWorld.start();
+    await world.setCluster({ ...UP, Ready: 'False' });
+    assert.equal(await automatic(world), undefined);
+    await world.setCluster(UP);
+    const first = await automatic(world);
+    assert.equal(await automatic(world), undefined);
+    await complete(world, first);
+    assert.equal(await automatic(world), undefined);
+    assert.equal((await world.maintain()).status, 'True');
+    await world.setTimeline('first.1');
+    assert.equal(world.job(await automatic(world)).request.timeline.clusterId, 'first.1');
+    assert.equal((await world.maintain()).reason, 'NoBackup');
+  });
+
+  it('answers a request of the archiver once, even if the cluster is not Ready', async () => {
+    await using world = await BackupWorld.start();
+    await complete(world, await automatic(world));
+    world.nowMs += 1_000;
+    const backupRequest = { reason: 'AppliersStopped', since: world.now };
+    await world.setCluster({ ...UP, Ready: 'False' }, { backupRequest });
+    await complete(world, await automatic(world));
+    assert.equal(await automatic(world), undefined);
+  });
+
+  it('is repeated after a pause when it fails, and only three failures are kept', async () => {
+    await using world = await BackupWorld.start();
+    for (let failures = 0; failures < 5; failures += 1) {
+      const failure = { reason: 'StoreFull', message: 'the bucket is full' };
+      await world.finish(await automatic(world), { failure });
+      assert.equal(await automatic(world), undefined);
+      assert.match((await world.maintain()).message, /failed: the bucket is full/);
+      world.nowMs += HOUR;
+    }
+    assert.equal((await world.names()).length, 3);
+  });
+
+  it('is not taken with automatic: false or without a store', async () => {
+    for (const backup of [{ automatic: false }, null]) {
+      await using world = await BackupWorld.start(backup);
+      assert.equal(await automatic(world), undefined);
+    }
+  });
+});
+
+describe('BackupRecent and the metrics', () => {
+  it('follow the newest backup that has not failed its verification', async () => {
+    await using world = await BackupWorld.start({ automatic: false, maxAge: '2h' });
+    await world.addBackup('a');
+    await complete(world, 'a');
+    const takenAt = world.nowMs / 1_000;
+    world.nowMs += 3 * HOUR;
+    await world.addBackup('b');
+    await world.finish('b');
+    await world.finish('b', { verification: { outcome: 'Failed', message: 'bad', at: world.now } });
+    assert.equal((await world.maintain()).reason, 'BackupTooOld');
+
+    const registry = new Registry();
+    const { backups } = await world.deps();
+    const of = (resource) => ({ store: resource === BACKUPS ? backups : new Set(['shop/demo']) });
+    registerBackupMetrics(registry, { of, read: world.read, hasSynced: true });
+    const lines = (await registry.metrics()).split('\n');
+    for (const [name, value] of Object.entries({
+      last_success_timestamp_seconds: takenAt,
+      max_age_seconds: 7_200,
+      failed: 0,
+      verification_failed: 1,
+    }))
+      assert.ok(
+        lines.includes(`radondb_backup_${name}{namespace="shop",cluster="demo"} ${value}`),
+        name,
+      );
+  });
+});

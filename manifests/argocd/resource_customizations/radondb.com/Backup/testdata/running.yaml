@@ -1,0 +1,15 @@
+apiVersion: radondb.com/v1
+kind: Backup
+metadata:
+  name: before-upgrade
+  generation: 1
+spec:
+  clusterRef:
+    name: demo
+status:
+  observedGeneration: 1
+  conditions:
+    - type: Ready
+      status: "False"
+      reason: BackingUp
+      message: The Job is taking the backup.

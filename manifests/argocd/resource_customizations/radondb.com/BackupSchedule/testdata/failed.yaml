@@ -1,0 +1,20 @@
+apiVersion: radondb.com/v1
+kind: BackupSchedule
+metadata:
+  name: nightly
+  generation: 1
+spec:
+  clusterRef:
+    name: demo
+  schedule: "0 2 * * *"
+status:
+  observedGeneration: 1
+  conditions:
+    - type: Ready
+      status: "False"
+      reason: BackupFailed
+      message: The last Backup failed.
+    - type: Stalled
+      status: "True"
+      reason: BackupFailed
+      message: The last Backup failed.

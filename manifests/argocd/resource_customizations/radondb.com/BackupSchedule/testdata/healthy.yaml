@@ -1,0 +1,16 @@
+apiVersion: radondb.com/v1
+kind: BackupSchedule
+metadata:
+  name: nightly
+  generation: 1
+spec:
+  clusterRef:
+    name: demo
+  schedule: "0 2 * * *"
+status:
+  observedGeneration: 1
+  conditions:
+    - type: Ready
+      status: "True"
+      reason: Scheduled
+      message: The next backup is scheduled.

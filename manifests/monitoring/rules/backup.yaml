@@ -1,0 +1,29 @@
+groups:
+  - name: radondb-backup
+    rules:
+      - alert: RadonDBBackupTooOld
+        expr: |
+          time() - max by (namespace, cluster) (radondb_backup_last_success_timestamp_seconds)
+            > max by (namespace, cluster) (radondb_backup_max_age_seconds)
+        for: 1h
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has no recent backup"
+          description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
+      - alert: RadonDBBackupFailed
+        expr: max by (namespace, cluster) (radondb_backup_failed) == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The last backup of {{ $labels.namespace }}/{{ $labels.cluster }} failed"
+          description: The status of the Backup names the cause.
+      - alert: RadonDBBackupVerificationFailed
+        expr: max by (namespace, cluster) (radondb_backup_verification_failed) == 1
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "A backup of {{ $labels.namespace }}/{{ $labels.cluster }} did not pass verification"
+          description: The backup or its archive could not be restored, or a table failed its check.

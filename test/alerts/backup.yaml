@@ -1,0 +1,35 @@
+RadonDBBackupTooOld:
+  - when: the newest backup has been too old for an hour
+    at: 75m
+    series:
+      radondb_backup_last_success_timestamp_seconds{demo}: 60
+      radondb_backup_max_age_seconds{demo}: 600
+    fires: ["{demo}"]
+  - when: backups keep coming
+    at: 75m
+    series:
+      radondb_backup_last_success_timestamp_seconds{demo}: 0+60x80
+      radondb_backup_max_age_seconds{demo}: 600
+    fires: []
+RadonDBBackupFailed:
+  - when: the last backup failed
+    at: 6m
+    series:
+      radondb_backup_failed{demo}: 1
+    fires: ["{demo}"]
+  - when: a later backup succeeded
+    at: 6m
+    series:
+      radondb_backup_failed{demo}: 1 1 1 0 0 0 0
+    fires: []
+RadonDBBackupVerificationFailed:
+  - when: the newest verification failed
+    at: 6m
+    series:
+      radondb_backup_verification_failed{demo}: 1
+    fires: ["{demo}"]
+  - when: it passed
+    at: 6m
+    series:
+      radondb_backup_verification_failed{demo}: 0
+    fires: []
