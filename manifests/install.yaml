@@ -3029,6 +3029,22 @@ spec:
                         - Down
                       type: string
                       description: Whether the other site answers.
+                    peer:
+                      type: object
+                      required:
+                        - role
+                        - term
+                      description: What the other site reports. Omitted while the link is down.
+                      properties:
+                        role:
+                          enum:
+                            - Active
+                            - Standby
+                          type: string
+                          description: Role of the other site.
+                        term:
+                          type: integer
+                          description: Its term.
                     via:
                       enum:
                         - link

@@ -39,6 +39,10 @@ export const CONDITION_REASONS = Object.freeze({
   memberFailed: 'MemberFailed',
   /** Available: the primary is open. */
   primaryOpen: 'PrimaryOpen',
+  /** Available: this site is a standby, which serves reads and refuses writes. */
+  standby: 'Standby',
+  /** Ready, Reconciling: spec.sites names another active site than the members do. */
+  siteSwitchPending: 'SiteSwitchPending',
   /** Available: no member has answered. */
   noMemberAnswers: 'NoMemberAnswers',
   /** Available: the first primary is not chosen yet. */

@@ -13,6 +13,7 @@ import { recentFailovers } from './status/failovers.ts';
 import { conditionsOfFindings } from './status/findings.ts';
 import { estimatedFailover, throttling } from './status/flow-control.ts';
 import { lastFailover } from './status/last-failover.ts';
+import { readyAsSite, siteConditions, sitesStatus, stalledAsSite } from './status/sites.ts';
 import { type ClusterView, type ConditionDraft, viewCluster } from './status/view.ts';
 import type {
   Condition,
@@ -49,13 +50,15 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
   const generation = cluster.metadata.generation;
   const failover = lastFailover(view, previous?.lastFailover);
   const failovers = recentFailovers(view, previous?.failovers);
-  const estimate = estimatedFailover(view, cluster);
+  const sites = sitesStatus(view, cluster, previous?.sites);
+  const isStandby = sites?.role === 'Standby';
+  const estimate = isStandby ? undefined : estimatedFailover(view, cluster);
   const endpoints = input.endpoints ?? endpointsOf(view) ?? previous?.endpoints;
   const secret = input.credentialsSecret ?? previous?.credentialsSecret;
-  const primary = view.open ? view.log?.primary : undefined;
+  const primary = view.open && !isStandby ? view.log?.primary : undefined;
   return {
     ...(generation === undefined ? {} : { observedGeneration: generation }),
-    conditions: conditions(view, input),
+    conditions: conditions(view, input, siteConditions(view, cluster, sites)),
     ...(primary === undefined || primary === null ? {} : { primary }),
     ...epochOf(view, previous),
     replicas: [...reports.keys()].filter((name) => !isReaderName(cluster, name)).length,
@@ -69,6 +72,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
     ...(failover === undefined ? {} : { lastFailover: failover }),
     ...(estimate === undefined ? {} : { estimatedFailover: estimate }),
     ...(failovers === undefined ? {} : { failovers }),
+    ...(sites && { sites }),
     ...(endpoints === undefined ? {} : { endpoints }),
     ...(secret === undefined ? {} : { credentialsSecret: secret }),
   };
@@ -77,9 +81,12 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
 function conditions(
   view: ClusterView,
   { cluster, now, previous, problems }: StatusInput,
+  ofSites: readonly ConditionDraft[],
 ): Condition[] {
-  const isReady = ready(view);
-  const isStalled = stalled(view, problems ?? []);
+  const findings = conditionsOfFindings(view);
+  const others = [...ofSites, ...findings];
+  const isReady = readyAsSite(ready(view), { view, cluster, others });
+  const isStalled = stalledAsSite(stalled(view, problems ?? []), others);
   const drafts: readonly ConditionDraft[] = [
     isReady,
     reconciling(isReady, isStalled),
@@ -88,7 +95,7 @@ function conditions(
     redundant(view),
     replicationHealthy(view),
     ...throttling(view),
-    ...conditionsOfFindings(view),
+    ...others,
   ];
   const generation = cluster.metadata.generation;
   return drafts.map((draft) => {
@@ -109,7 +116,8 @@ function memberStatus(options: {
   isReader: boolean;
 }): MemberStatus {
   const { name, report, view, local, isReader } = options;
-  const role = view.log?.primary === name ? 'primary' : isReader ? 'reader' : 'replica';
+  const isPrimary = view.log?.primary === name && view.site?.role !== 'standby';
+  const role = isPrimary ? 'primary' : isReader ? 'reader' : 'replica';
   if (report === null) {
     return {
       name,

@@ -36,6 +36,7 @@ import { requireKeptPorts } from './ports/cluster-ports.ts';
 import { requireMemberPorts } from './ports/member-ports.ts';
 import { endOrphans } from './processes/orphans.ts';
 import { preparePrograms } from './programs.ts';
+import { pairLocalSites } from './sites/pair-local.ts';
 import { findTools, type ToolProgress, type Tools } from './tools.ts';
 
 const STOP_WITHIN_MS = { replica: 15_000, primary: 20_000 };
@@ -166,6 +167,7 @@ class RunningBox implements Box {
     const { client, close } = clientOf(api);
     this.#closeClient = close;
     this.#page = await serveKeptPage(layout, () => this.views());
+    await pairLocalSites(client, clusters, signal);
     for (const cluster of clusters) {
       const stored = await this.#stored(client, cluster);
       if (stored !== null && !applied.changed.includes(cluster)) continue;

@@ -19,6 +19,7 @@ import { recoverCommand } from './commands/recover.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { scaleCommand } from './commands/scale.ts';
+import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
 import { switchoverCommand } from './commands/switchover.ts';
 import { upCommand } from './commands/up.ts';
@@ -40,6 +41,7 @@ const COMMANDS = [
   recoverCommand,
   forceApplyCommand,
   scaleCommand,
+  siteCommand,
   fenceCommand,
   unfenceCommand,
   pauseCommand,
@@ -70,7 +72,7 @@ export function createProgram(context: Context): Command {
       );
     program.addCommand(command.addHelpText('after', EXIT_CODES_HELP));
   }
-  for (const command of [program, ...program.commands]) {
+  for (const command of [program, ...program.commands.flatMap((it) => [it, ...it.commands])]) {
     command.exitOverride().configureOutput({
       writeOut: (text) => terminal.out(text),
       writeErr: (text) => terminal.err(text),

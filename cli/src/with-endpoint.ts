@@ -44,6 +44,10 @@ async function proxyOf(
   endpoint: Endpoint,
 ): Promise<ForwardTarget> {
   const { status } = await getCluster(access, name);
+  if (endpoint === 'primary' && status?.sites?.role === 'Standby')
+    throw new NotDoneError(
+      `${name} is a read-only standby. Send writes to the active site, ${status.sites.active}`,
+    );
   const able = (status?.members ?? []).filter(
     ({ state }) => state === 'primary' || state === 'following',
   );

@@ -31,8 +31,10 @@ export function routeOf(view: {
   readonly caughtUp: boolean;
   /** How late this agent was lately: what it has not read yet is no silence of the others. */
   readonly lateMs?: number;
+  /** Set on a standby, whose lead serves reads like any replica. */
+  readonly activeSite?: string | undefined;
 }): Route {
-  const { state, peers, health, nowMs, lateMs = 0 } = view;
+  const { state, peers, health, nowMs, lateMs = 0, activeSite } = view;
   const current = currentPrimaryship(state);
   const target = (name: string): RouteTarget | null => {
     const peer = peers.find((p) => p.name === name);
@@ -43,7 +45,7 @@ export function routeOf(view: {
   const serves = isHeard && primary.health.serving === state.epoch;
   const open = view.caughtUp && state.phase === 'open' && serves;
   const replicas = peers
-    .filter((p) => p.name !== current?.primary)
+    .filter((p) => p.name !== current?.primary || activeSite !== undefined)
     .filter((p) => {
       const told = health.of(p.name);
       return (
@@ -54,6 +56,8 @@ export function routeOf(view: {
     })
     .map((p) => target(p.name))
     .filter((t): t is RouteTarget => t !== null);
+  if (activeSite !== undefined)
+    return { epoch: state.epoch, open, activeSite, primary: null, replicas };
   return {
     epoch: state.epoch,
     open,

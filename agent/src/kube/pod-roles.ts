@@ -27,7 +27,7 @@ export type PodRole = 'primary' | 'replica' | 'delayed';
 export function rolesToWrite(
   state: ClusterState,
   member: string,
-  route: Pick<Route, 'open' | 'epoch'>,
+  route: Pick<Route, 'open' | 'epoch' | 'activeSite'>,
 ): ReadonlyMap<string, PodRole> {
   const primary = currentPrimaryship(state)?.primary;
   const serves = route.open && route.epoch === state.epoch;
@@ -36,7 +36,7 @@ export function rolesToWrite(
   // The new primary's label comes first: clients that come through a Service wait for nothing else.
   const ordered = [...names].sort((a, b) => Number(b === member) - Number(a === member));
   const roleOf = (name: string): PodRole => {
-    if (name === primary) return 'primary';
+    if (name === primary && route.activeSite === undefined) return 'primary';
     return delayOf(state, name) > 0 ? 'delayed' : 'replica';
   };
   return new Map(ordered.map((name) => [name, roleOf(name)]));

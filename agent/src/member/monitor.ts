@@ -1,7 +1,9 @@
 /** What the agent reports about itself: the member report, the probes and the metrics. */
 import type { Finding, MemberReport } from '@radondb/api';
+import type { LinkReport } from '@radondb/api/agent-protocol/link';
 import type { Settings } from '../config/settings.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
+import { createSiteMetrics } from '../links/metrics.ts';
 import type { AgentMetrics } from '../metrics/agent-metrics.ts';
 import { monitorEventLoop } from '../metrics/event-loop.ts';
 import { ServerMetrics } from '../metrics/server-metrics.ts';
@@ -24,6 +26,7 @@ export interface MonitorParts {
   findings(): readonly Finding[];
   tasks(): readonly TaskStatus[];
   proxies(): Proxies | null;
+  link?(): LinkReport | undefined;
 }
 
 export class Monitor implements MetricsAppDeps {
@@ -31,6 +34,7 @@ export class Monitor implements MetricsAppDeps {
   readonly #loop = monitorEventLoop();
   readonly #startedAtMs: number;
   readonly #serverMetrics: ServerMetrics;
+  readonly #updateSiteMetrics: (report: MemberReport) => void;
   #leaderChanges = 0;
 
   constructor(parts: MonitorParts) {
@@ -39,6 +43,7 @@ export class Monitor implements MetricsAppDeps {
     const { config, log, server, memory } = parts.context;
     const sql = () => (server.state === 'up' && !memory.hung ? server.sql : null);
     this.#serverMetrics = new ServerMetrics({ config, log, sql });
+    this.#updateSiteMetrics = createSiteMetrics(parts.metrics.registry);
     parts.raft.watch(({ type }) => {
       if (type === 'leadership') this.#leaderChanges += 1;
     });
@@ -51,7 +56,8 @@ export class Monitor implements MetricsAppDeps {
       // Callers compare GTID sets, so read them again. A slow server is reported as last seen.
       memory.observation = await server.sql.observe(500).catch(() => memory.observation);
     }
-    const report = describeMember(context, member, {
+    const link = this.#parts.link?.();
+    const own = describeMember(context, member, {
       raftId: config.raftId,
       raft: raft.status(),
       route: routes.current(),
@@ -59,6 +65,7 @@ export class Monitor implements MetricsAppDeps {
       eventLoopDelayP99Ms: this.#loop.p99Ms(),
       rssBytes: process.memoryUsage.rss(),
     });
+    const report = { ...own, ...(link && { link }) };
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision } = settings;
@@ -83,7 +90,9 @@ export class Monitor implements MetricsAppDeps {
     const { lease, server, memory } = context;
     const proxies = this.#parts.proxies();
     const { p50Ms, p99Ms } = raft.status().fsync;
-    metrics.update(await this.report(), {
+    const report = await this.report();
+    this.#updateSiteMetrics(report);
+    metrics.update(report, {
       leaderChanges: this.#leaderChanges,
       fsyncMs: { p50: p50Ms, p99: p99Ms },
       leaseRemainingMs: lease.valid ? lease.remainingMs : null,

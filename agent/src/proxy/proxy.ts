@@ -17,6 +17,7 @@ import {
 import { DialGate } from './dial-gate.ts';
 import {
   ER_CON_COUNT_ERROR,
+  ER_READ_ONLY,
   ER_SERVER_SHUTDOWN,
   errorAnswer,
   initialErrorPacket,
@@ -189,6 +190,10 @@ class RoutedProxy implements TcpProxy {
 
   /** For a client that no server has greeted. */
   #seek(client: Socket): void {
+    if (this.#isStandbyWrite()) {
+      this.#refuse(client, initialErrorPacket(ER_READ_ONLY, this.#why()), this.#why());
+      return;
+    }
     const seeker = new Seeker({
       client,
       gate: this.#gate,
@@ -327,9 +332,25 @@ class RoutedProxy implements TcpProxy {
       const { epoch, open } = route;
       this.#options.log.info({ kind, epoch, open, connections: cut }, 'proxy cut connections off');
     }
+    if (this.#isStandbyWrite()) this.#refuseWaiting();
     for (const seeker of [...this.#seekers.keys()]) seeker.routeChanged();
     this.#introductions?.forgetOthers(new Set(route.replicas.map(backendKey)));
     this.#introduceSoon();
+  }
+
+  #isStandbyWrite(): boolean {
+    const { kind, routes } = this.#options;
+    return kind === 'primary' && routes.current().activeSite !== undefined;
+  }
+
+  /** This site has become a standby, so no primary will come. */
+  #refuseWaiting(): void {
+    for (const [seeker, client] of [...this.#seekers]) {
+      seeker.dispose();
+      this.#seekers.delete(seeker);
+      if (seeker instanceof Seeker) this.#seek(client);
+      else this.#endAtBorder(client, this.#why());
+    }
   }
 
   #endAtBorder(client: Socket, why: string): void {
@@ -358,7 +379,11 @@ class RoutedProxy implements TcpProxy {
 
   /** Why there was no server, for a person who reads a client's log. */
   #why(): string {
-    const { epoch, open, primary } = this.#options.routes.current();
+    const { epoch, open, primary, activeSite } = this.#options.routes.current();
+    if (this.#isStandbyWrite())
+      return `This cluster is a read-only standby. Send writes to the active site, ${activeSite}`;
+    if (activeSite !== undefined)
+      return `No member of this standby is readable: it is starting, or too far behind ${activeSite}`;
     const what = this.#options.kind === 'primary' ? 'primary' : 'replica or primary';
     if (open) return `no ${what} is reachable (epoch ${epoch})`;
     const who = primary === null ? 'one is being elected' : `${primary.member} is not open yet`;

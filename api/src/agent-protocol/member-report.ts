@@ -2,6 +2,7 @@ import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { type Backlog, backlogSchema } from './backlog.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
+import { type LinkReport, linkReportSchema } from './link.ts';
 import {
   amount,
   amountOrNull,
@@ -187,6 +188,8 @@ export interface MemberReport {
   readonly siteSettings?: SiteSettings | null;
   /** Absent until the cluster log records that this cluster is one of two sites. */
   readonly site?: SiteReport;
+  /** Absent without `spec.sites`. */
+  readonly link?: LinkReport;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   readonly rssBytes: number;
@@ -316,6 +319,7 @@ const memberReportSchema = Type.Object({
   throttleDelayMs: Type.Optional(amount),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
+  link: Type.Optional(linkReportSchema),
   capabilities: Type.Optional(Type.Array(text)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,

@@ -20,6 +20,8 @@ export interface Route {
   readonly open: boolean;
   /** The open primary is about to hand over: whoever begins nothing new there now notices least. Left out: no. */
   readonly handsOver?: boolean;
+  /** Only on a standby, which has no primary: the site that accepts writes. */
+  readonly activeSite?: string;
   readonly primary: RouteTarget | null;
   /** Those that are fit to read from. */
   readonly replicas: readonly RouteTarget[];
@@ -31,6 +33,7 @@ const routeSchema = Type.Object({
   epoch: count,
   open: flag,
   handsOver: Type.Optional(flag),
+  activeSite: Type.Optional(text),
   primary: orNull(targetSchema),
   replicas: Type.Array(targetSchema),
 });

@@ -1,4 +1,4 @@
-import type { Finding } from '../agent-protocol.ts';
+import type { Finding, LogReport } from '../agent-protocol.ts';
 import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { describeRejections } from './rejected-settings.ts';
@@ -24,21 +24,7 @@ export function available(view: ClusterView): ConditionDraft {
       'No member answers. If this persists, check the agents: radondb status, radondb logs.',
     );
   }
-  if (view.open && view.members.get(log.primary ?? '')?.commitsHang === true) {
-    const others = log.voters.filter((name) => name !== log.primary && !view.ready.includes(name));
-    return no(
-      R.commitsHang,
-      `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.`,
-    );
-  }
-  if (view.open) {
-    return {
-      type: T.available,
-      status: 'True',
-      reason: R.primaryOpen,
-      message: `${log.primary} accepts writes (epoch ${log.epoch}).`,
-    };
-  }
+  if (view.open) return whileOpen(view, log);
   const answering = log.voters.filter((name) => (view.members.get(name) ?? null) !== null);
   const quorum = quorumOf(log.voters.length);
   if (log.voters.length > 0 && answering.length < quorum) {
@@ -82,6 +68,21 @@ export function available(view: ClusterView): ConditionDraft {
     R.primaryNotServing,
     `${describeMembers(view, [log.primary ?? 'nobody'])}. A failover follows automatically if spec.ha.failover.enabled is true.`,
   );
+}
+
+function whileOpen(view: ClusterView, log: LogReport): ConditionDraft {
+  const type = T.available;
+  if (view.site?.role === 'standby') {
+    const message = `This site is a standby and serves only reads. Send writes to the site ${view.site.active}.`;
+    return { type, status: 'False', reason: R.standby, message };
+  }
+  if (view.members.get(log.primary ?? '')?.commitsHang === true) {
+    const others = log.voters.filter((name) => name !== log.primary && !view.ready.includes(name));
+    const message = `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.`;
+    return { type, status: 'False', reason: R.commitsHang, message };
+  }
+  const message = `${log.primary} accepts writes (epoch ${log.epoch}).`;
+  return { type, status: 'True', reason: R.primaryOpen, message };
 }
 
 /** These come and go within an election, and need nobody. */
@@ -137,7 +138,8 @@ export function redundant(view: ClusterView): ConditionDraft {
   const spare = whole.length - needed;
   if (view.open && spare >= 1) {
     const losses = spare === 1 ? 'any one more member' : `any ${spare} more members`;
-    return draft('True', R.canLoseOne, `Can lose ${losses} and still accept writes.`);
+    const service = view.site?.role === 'standby' ? 'be promoted' : 'accept writes';
+    return draft('True', R.canLoseOne, `Can lose ${losses} and still ${service}.`);
   }
   const stopped = stoppedAppliers(view, voters);
   if (view.open && stopped.length > 0)
@@ -220,13 +222,15 @@ export function ready(view: ClusterView): ConditionDraft {
     message,
   });
   const writes = available(view);
-  if (writes.status !== 'True') return draft('False', writes.reason, writes.message);
+  const isStandby = writes.reason === R.standby;
+  if (writes.status !== 'True' && !isStandby) return draft('False', writes.reason, writes.message);
+  const serving = isStandby ? 'Reads are served' : 'Writes are accepted';
   const away = view.declared.filter((name) => !view.ready.includes(name));
   if (away.length > 0) {
     return draft(
       'False',
       stoppedAppliers(view, away).length > 0 ? R.applierStopped : R.membersNotReady,
-      `Writes are accepted. ${describeMembers(view, away)}.`,
+      `${serving}. ${describeMembers(view, away)}.`,
     );
   }
   const changing = membershipDifference(view);
@@ -234,13 +238,13 @@ export function ready(view: ClusterView): ConditionDraft {
     return draft(
       'False',
       R.membershipChanging,
-      `Writes are accepted. Membership is changing: ${changing.join(', ')}.`,
+      `${serving}. Membership is changing: ${changing.join(', ')}.`,
     );
   }
   return draft(
     'True',
     R.allMembersReady,
-    `${view.declared.length} of ${view.declared.length} members are up; ${view.log?.primary} is primary.`,
+    `${view.declared.length} of ${view.declared.length} members are up; ${view.log?.primary} is ${isStandby ? 'the lead of this standby' : 'primary'}.`,
   );
 }
 

@@ -6,6 +6,8 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Redundant',
   'ReplicationHealthy',
   'ConfigApplied',
+  'SiteLinked',
+  'StandbyCurrent',
 ]);
 const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
   'Stalled',
@@ -18,7 +20,12 @@ const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
  * Whether a condition of a cluster is worth showing to the user. A type in neither list is a
  * finding of a member, which exists only while something is wrong, whatever its status.
  */
-export function needsAttention({ type, status }: Pick<Condition, 'type' | 'status'>): boolean {
+export function needsAttention(
+  condition: Pick<Condition, 'type' | 'status'> & { readonly reason?: string },
+): boolean {
+  const { type, status, reason } = condition;
+  if (type === 'Available' && reason === 'Standby') return false;
+  if (type === 'StandbyCurrent') return status !== 'True';
   if (status === 'True') return !HEALTHY_WHEN_TRUE.has(type);
   return status === 'False' && !HEALTHY_WHEN_FALSE.has(type);
 }

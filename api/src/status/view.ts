@@ -1,3 +1,4 @@
+import type { SiteReport } from '../agent-protocol/sites.ts';
 import type { LogReport, MemberReport } from '../agent-protocol.ts';
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import { parseDurationMs } from '../duration.ts';
@@ -30,8 +31,11 @@ export interface ClusterView {
   readonly receivingVoters: readonly string[];
   /** Declared members that are further behind than `spec.ha.maxLag`, other than delayed readers. */
   readonly lagging: readonly string[];
-  /** The primary accepts writes. */
+  /** The primary accepts writes; on a standby, the lead is up. */
   readonly open: boolean;
+  /** From the same report as `log`. Null unless this cluster is one of two sites. */
+  readonly site: SiteReport | null;
+  readonly maxLagMs: number;
 }
 
 export function viewCluster(
@@ -49,13 +53,16 @@ export function viewCluster(
   for (const name of [...declared, ...[...reports.keys()].sort()]) {
     members.set(name, reports.get(name) ?? null);
   }
-  const log = latestLog([...members.values()]);
+  const latest = latestReport([...members.values()]);
+  const log = latest?.log ?? null;
+  const primary = members.get(log?.primary ?? '');
+  const maxLagMs = durationOrNever(ha.maxLag);
   const works = (name: string): boolean => isWorking(members.get(name) ?? null, log);
   const receives = (name: string): boolean => isReceiving(members.get(name) ?? null, log);
   const isDelayed = (name: string): boolean =>
     log?.readers?.some((it) => it.name === name && it.delaySeconds > 0) === true;
   const lags = (name: string): boolean =>
-    name !== log?.primary && exceeds(members.get(name)?.mysql?.lagMs ?? 0, ha.maxLag);
+    name !== log?.primary && (members.get(name)?.mysql?.lagMs ?? 0) > maxLagMs;
   return {
     declared,
     declaredVoters,
@@ -66,16 +73,18 @@ export function viewCluster(
     receivingVoters: (log?.voters ?? []).filter((name) => works(name) || receives(name)),
     lagging: declared.filter((name) => lags(name) && !isDelayed(name)),
     open: log?.primary !== null && log?.phase === 'open' && works(log.primary),
+    site: (primary?.log.epoch === log?.epoch ? primary : latest)?.site ?? null,
+    maxLagMs,
   };
 }
 
 /** Whoever has applied the most knows best: an old report must not bring an old primary back. */
-function latestLog(reports: readonly (MemberReport | null)[]): LogReport | null {
+function latestReport(reports: readonly (MemberReport | null)[]): MemberReport | null {
   let best: MemberReport | null = null;
   for (const report of reports) {
     if (report !== null && (best === null || isLater(report, best))) best = report;
   }
-  return best === null ? null : best.log;
+  return best;
 }
 
 function isLater(a: MemberReport, b: MemberReport): boolean {
@@ -86,6 +95,9 @@ function isLater(a: MemberReport, b: MemberReport): boolean {
 function isWorking(report: MemberReport | null, log: LogReport | null): boolean {
   if (report === null || log === null || report.mysql === null || report.fenced) return false;
   if (report.log.epoch !== log.epoch) return false;
+  // A lead does its part for this site even while the link to the other site is down.
+  if (report.member === log.primary && report.site?.role === 'standby')
+    return report.state === 'following';
   return report.member === log.primary
     ? report.state === 'primary' && !report.mysql.offline && !report.mysql.readOnly
     : report.state === 'following' && replicationErrorOf(report) === null;
@@ -97,8 +109,8 @@ function isReceiving(report: MemberReport | null, log: LogReport | null): boolea
 }
 
 /** The stored spec may be invalid; the condition Stalled reports that. */
-function exceeds(lagMs: number, maxLag: string): boolean {
-  return new RegExp(DURATION_PATTERN).test(maxLag) && lagMs > parseDurationMs(maxLag);
+function durationOrNever(text: string): number {
+  return new RegExp(DURATION_PATTERN).test(text) ? parseDurationMs(text) : Number.POSITIVE_INFINITY;
 }
 
 /** The error at which a replica's applier has stopped. Older agents report only `lastError`. */

@@ -2,6 +2,8 @@ import { type Static, Type } from 'typebox';
 
 const text = (description: string) => Type.String({ description });
 const count = (description: string) => Type.Integer({ description });
+const roleSchema = (description: string) =>
+  Type.Enum(['Active', 'Standby'], { type: 'string', description });
 
 const lossSchema = Type.Object(
   {
@@ -29,10 +31,7 @@ const divergedSchema = Type.Object(
 /** `status.sites`. */
 export const sitesStatusSchema = Type.Object(
   {
-    role: Type.Enum(['Active', 'Standby'], {
-      type: 'string',
-      description: 'Role of this site, as agreed by its members.',
-    }),
+    role: roleSchema('Role of this site, as agreed by its members.'),
     active: text('The site that this cluster regards as active.'),
     term: count('The term that this site has reached.'),
     lead: Type.Optional(text('On a standby: the member that replicates from the active site.')),
@@ -40,6 +39,12 @@ export const sitesStatusSchema = Type.Object(
       type: 'string',
       description: 'Whether the other site answers.',
     }),
+    peer: Type.Optional(
+      Type.Object(
+        { role: roleSchema('Role of the other site.'), term: count('Its term.') },
+        { description: 'What the other site reports. Omitted while the link is down.' },
+      ),
+    ),
     via: Type.Optional(
       Type.Enum(['link', 'archive'], {
         type: 'string',

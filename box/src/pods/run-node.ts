@@ -8,6 +8,8 @@ import { Kubelet, type KubeletOptions } from './kubelet.ts';
 export interface NodeOptions extends KubeletOptions {
   readonly client: KubeClient;
   readonly logger: Logger;
+  /** Where the addresses of Services are written for pods. */
+  readonly hostsFile?: string;
 }
 
 export interface RunningNode {
@@ -24,7 +26,7 @@ export function runNode(options: NodeOptions): RunningNode {
   const sets = runStatefulSets({ client, logger, signal: end.signal });
   const kubelet = new Kubelet(options);
   kubelet.start();
-  runServices(client, logger, end.signal);
+  runServices(client, logger, end.signal, options.hostsFile);
   return {
     kubelet,
     stop: async (graceMs) => {

@@ -1,5 +1,7 @@
 import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
+import { isSiteCondition } from '@radondb/api/status/sites';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
+import { siteSummary } from '../sites/status-lines.ts';
 import type { Terminal } from '../terminal.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
 import { renderTable } from './table.ts';
@@ -20,6 +22,7 @@ export function clusterLines(
     summary(view, terminal, isRunning),
     ...renderTable(HEADER, rows),
     ...notes(view, terminal),
+    ...(isRunning ? siteSummary(cluster, terminal) : []),
     ...countdownOf(cluster, terminal),
     ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
     ...lastChangeOf(view.cluster, terminal),
@@ -31,13 +34,22 @@ function summary(view: ClusterView, terminal: Terminal, isRunning: boolean): str
   const words = isRunning ? healthOf(view.cluster, terminal) : terminal.paint('red', 'not running');
   const facts = [
     `${status?.readyMembers ?? '0'} members`,
-    `primary ${status?.primary ?? 'none'}`,
+    primaryOf(view.cluster),
     `epoch ${status?.epoch ?? 0}`,
   ];
   return `${terminal.paint('bold', metadata.name)}  ${words}  ${terminal.paint('dim', facts.join(', '))}`;
 }
 
+export function primaryOf({ status }: MysqlCluster): string {
+  if (status?.sites?.role === 'Standby') return `lead ${status.sites.lead ?? 'none'}`;
+  return `primary ${status?.primary ?? 'none'}`;
+}
+
 export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
+  if (cluster.status?.sites?.role === 'Standby')
+    return isTrue(cluster, 'Ready')
+      ? terminal.paint('green', 'Ready, standby')
+      : terminal.paint('yellow', 'standby, not ready');
   if (!isTrue(cluster, 'Available') && !isTrue(cluster, 'Ready'))
     return terminal.paint('red', 'does not accept writes');
   const has = (reason: string): boolean =>
@@ -85,7 +97,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
   );
   const telling = (view.cluster.status?.conditions ?? []).filter(
     ({ type, status, reason }) =>
-      (type === 'Stalled' && status === 'True') ||
+      (type === 'Stalled' && status === 'True' && !isAboutSites(view.cluster, reason)) ||
       (type === 'DiskSpace' && status === 'False') ||
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
       (type === 'Available' && reason === 'NoCandidate'),
@@ -97,6 +109,13 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
     .map((it) => terminal.paint('red', it.message));
   // What mysqld's log said comes in several lines.
   return [...reasons, ...more].flatMap((it) => it.split('\n')).map((line) => `  ${line}`);
+}
+
+/** `siteSummary` shows those. */
+function isAboutSites({ status }: MysqlCluster, reason: string): boolean {
+  return (
+    status?.conditions?.some((it) => isSiteCondition(it.type) && it.reason === reason) ?? false
+  );
 }
 
 function countdownOf({ status }: MysqlCluster, terminal: Terminal): readonly string[] {

@@ -1,9 +1,10 @@
 /** A MysqlCluster of a Kubernetes cluster as lines of text. */
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue } from '@radondb/box';
+import { siteSummary } from '../sites/status-lines.ts';
 import type { Complaint } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
-import { healthOf, lagText, lastChangeOf, paintState } from './cluster-table.ts';
+import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from './cluster-table.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
 import { renderTable } from './table.ts';
 
@@ -18,7 +19,7 @@ export function kubeClusterLines(
   const facts = [
     `namespace ${metadata.namespace ?? 'default'}`,
     `${status.readyMembers ?? '0'} members`,
-    `primary ${status.primary ?? 'none'}`,
+    primaryOf(cluster),
     `epoch ${status.epoch ?? 0}`,
   ];
   const members = status.members ?? [];
@@ -30,6 +31,7 @@ export function kubeClusterLines(
           HEADER,
           members.map((member) => row(member, terminal)),
         )),
+    ...siteSummary(cluster, terminal).slice(0, 1),
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),

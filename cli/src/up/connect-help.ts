@@ -12,6 +12,14 @@ export function connectHelp(
   const { name } = view.cluster.metadata;
   const { status } = view.cluster;
   const data = dataArgument(context, layout);
+  const format = (lines: readonly (readonly [string, string])[]): readonly string[] =>
+    lines.map(([what, how]) => `  ${context.terminal.paint('dim', what.padEnd(17))} ${how}`);
+  const site = view.cluster.spec.sites?.self;
+  if (status?.sites?.role === 'Standby' && site !== undefined)
+    return format([
+      ['Read', `${commandName()} mysql ${name} --replica${data}`],
+      ['Make it active', `${commandName()} site switch ${name} --to ${site}${data}`],
+    ]);
   const primary = status?.members?.find((it) => it.name === status.primary);
   const mysqld = primary?.local?.mysqldPid;
   const agent = primary?.local?.agentPid;
@@ -28,5 +36,5 @@ export function connectHelp(
   }
   lines.push(['kubectl', `kubectl --kubeconfig ${quote(layout.kubeconfig)} get myc,pods`]);
   lines.push(['Move the primary', `${commandName()} switchover ${name}${data}`]);
-  return lines.map(([what, how]) => `  ${context.terminal.paint('dim', what.padEnd(17))} ${how}`);
+  return format(lines);
 }

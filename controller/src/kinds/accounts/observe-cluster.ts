@@ -1,4 +1,5 @@
 /** The cluster that an object names, as far as it concerns accounts. */
+import type { MysqlCluster } from '@radondb/api';
 import type { AccountNamespaces } from '@radondb/api/v1/accounts';
 import { isNotFound } from '../../runtime/kube/api-error.ts';
 import type { KubeObject, ObjectName } from '../../runtime/kube-object.ts';
@@ -14,6 +15,8 @@ export interface ObservedCluster {
   readonly object: KubeObject | null;
   readonly isBeingDeleted: boolean;
   readonly isPaused: boolean;
+  /** Set while the cluster is a standby: the name of the active site. */
+  readonly activeSite?: string;
   /** Whether it lets the asking namespace name it. */
   readonly allows: boolean;
 }
@@ -43,11 +46,21 @@ export async function observeCluster(
     ...{ name, object },
     isBeingDeleted: object?.metadata.deletionTimestamp !== undefined,
     isPaused: spec['paused'] === true,
+    ...activeSiteOf(object),
     allows: isNamespaceAllowed(allowed, name, {
       namespace: askingNamespace,
       labels: namespace === undefined ? undefined : (namespace.metadata.labels ?? {}),
     }),
   };
+}
+
+/** The members' word counts. Before they have spoken, the spec does. */
+export function activeSiteOf(cluster: KubeObject | null): { readonly activeSite?: string } {
+  const { spec, status } = (cluster ?? {}) as Partial<MysqlCluster>;
+  const sites = status?.sites ?? spec?.sites;
+  if (sites === undefined) return {};
+  const isStandby = 'role' in sites ? sites.role === 'Standby' : sites.active !== sites.self;
+  return isStandby ? { activeSite: sites.active } : {};
 }
 
 async function getCluster(

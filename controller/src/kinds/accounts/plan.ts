@@ -40,7 +40,7 @@ export function planDeletion(
   if (sinceMs > ABANDON_AFTER_MS)
     return {
       do: 'let-go',
-      leaves: `the cluster was unreachable for ${ABANDON_AFTER_MS / 60_000} minutes`,
+      leaves: `the cluster was ${cluster.activeSite === undefined ? 'unreachable' : 'a standby'} for ${ABANDON_AFTER_MS / 60_000} minutes`,
     };
   return { do: 'release', cluster: cluster.object, request: release };
 }
@@ -65,6 +65,11 @@ export function clusterVerdict(cluster: ObservedCluster, namespace: string): Ver
     return waiting(
       R.clusterDeleting,
       `MysqlCluster ${name} is being deleted: delete this object, too.`,
+    );
+  if (cluster.activeSite !== undefined)
+    return waiting(
+      R.clusterIsStandby,
+      `MysqlCluster ${name} is a standby and replicates its accounts and databases from the site ${cluster.activeSite}. This object is applied when this site becomes active.`,
     );
   if (cluster.isPaused)
     return {

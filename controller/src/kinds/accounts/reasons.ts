@@ -14,6 +14,8 @@ export const ACCOUNT_REASONS = Object.freeze({
   clusterDeleting: 'ClusterDeleting',
   /** Reconciling: spec.paused of the cluster is true. */
   clusterPaused: 'ClusterPaused',
+  /** Reconciling: the cluster is a standby, which receives accounts from the active site. */
+  clusterIsStandby: 'ClusterIsStandby',
   /** Stalled: the cluster does not allow this namespace. */
   namespaceNotAllowed: 'NamespaceNotAllowed',
   /** Reconciling: the Secret does not exist yet. */

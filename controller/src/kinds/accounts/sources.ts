@@ -8,6 +8,7 @@ import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
 import type { Source, Store } from '../../runtime/ports.ts';
 import { recordOf } from '../cluster/observation.ts';
 import { schemaKey } from './database/observe.ts';
+import { activeSiteOf } from './observe-cluster.ts';
 import { accountKey, clusterOf, secretKey } from './user/observe.ts';
 
 /** Names of the indices that DECLARED_INDICES makes. */
@@ -99,12 +100,14 @@ function declaredSources(
   ];
 }
 
-function whatMatters({ metadata, spec, status }: KubeObject): unknown {
+function whatMatters(cluster: KubeObject): unknown {
+  const { metadata, spec, status } = cluster;
   const { accounts, paused } = recordOf(spec);
   return {
     deleted: metadata.deletionTimestamp,
     accounts,
     paused,
+    ...activeSiteOf(cluster),
     primary: recordOf(status)['primary'],
   };
 }

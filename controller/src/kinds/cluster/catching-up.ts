@@ -12,6 +12,8 @@ const NEAR_MS = 5_000;
 export function isCatchingUp(view: ClusterView, name: string): boolean {
   if (name === view.log?.primary || !view.readyVoters.includes(name)) return false;
   const report = view.members.get(name) ?? null;
+  // No commit waits for the members of a standby, and its link may be down for a long time.
+  if (view.site?.role === 'standby') return report?.mysql?.ioRunning !== true;
   if (report === null || report.amnesiac || !isConnected(report.mysql)) return true;
   return (report.mysql.lagMs ?? Number.POSITIVE_INFINITY) > NEAR_MS;
 }

@@ -52,6 +52,7 @@ export function keptDecisions(
       bootstrap,
       defaultsVersion: found.defaultsVersion ?? FIRST_DEFAULTS_VERSION,
       version: found.mysql.version,
+      ...(isStandby(observation) && { isStandby: true }),
     };
   }
   const volumes = volumesOf(observation);
@@ -145,6 +146,10 @@ export function readConfig({ cluster, objects }: Observation): ClusterConfig | n
   } catch {
     return null;
   }
+}
+
+function isStandby({ cluster }: Observation): boolean {
+  return (cluster['status'] as MysqlClusterStatus | undefined)?.sites?.role === 'Standby';
 }
 
 /** From the first opened epoch on a member without a raft log joins; it must not begin one. */

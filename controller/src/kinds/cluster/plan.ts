@@ -32,6 +32,8 @@ const SOON_MS = 1_000;
 const AT_ONCE_MS = 20;
 /** How old the members' part of the status may be. Milliseconds. */
 const STEADY_MS = 10_000;
+/** No Kubernetes event announces a change of the link or of the lag. Milliseconds. */
+const SITES_MS = 2_000;
 /** What one look at a cluster at rest may cost a fleet: so many milliseconds for each cluster there is. */
 const LOOK_EVERY_MS = 30;
 
@@ -95,6 +97,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const isReady = status.conditions?.some(
     ({ type, status: is }) => type === 'Ready' && is === 'True',
   );
+  const steadyMs = status.sites === undefined ? STEADY_MS : SITES_MS;
   return {
     actions,
     status,
@@ -107,7 +110,7 @@ export function planMysqlCluster(observation: Observation): Plan {
       },
     }),
     // Who is primary now is to be seen as soon as it is said that a switchover is done.
-    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : STEADY_MS,
+    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : steadyMs,
   };
 }
 

@@ -80,7 +80,13 @@ export function isWorthWriting(
 
 function lasting(status: MysqlClusterStatus | undefined): unknown {
   const members = status?.members?.map(({ gtidExecuted: _gtid, lagMs: _lag, ...rest }) => rest);
-  return { ...status, members, estimatedFailover: undefined };
+  // A change by whole seconds is written at once, and so is a lag that becomes unknown.
+  const sites = status?.sites && {
+    ...status.sites,
+    lagSeconds: Math.floor(status.sites.lagSeconds ?? 0),
+    lagTransactions: status.sites.lagTransactions !== undefined,
+  };
+  return { ...status, members, sites, estimatedFailover: undefined };
 }
 
 async function writeStatus(

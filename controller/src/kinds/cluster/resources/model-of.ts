@@ -29,6 +29,8 @@ export interface KeptDecisions {
   readonly recovery?: ClusterRecovery;
   /** No member may run now. */
   readonly isHalted?: boolean;
+  /** The members report a standby. */
+  readonly isStandby?: boolean;
 }
 
 /** The operator's part of the model. */

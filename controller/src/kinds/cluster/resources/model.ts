@@ -63,6 +63,8 @@ export interface ClusterModel {
     readonly annotations: Readonly<Record<string, string>>;
   };
   readonly sites?: Sites;
+  /** The members report a standby, whatever `sites` asks for. */
+  readonly isStandby?: boolean;
   readonly backup?: ClusterBackupSpec;
   /** Absent: the pods have no sidecar. */
   readonly exporter?: ExporterSpec;

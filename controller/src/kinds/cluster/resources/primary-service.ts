@@ -4,6 +4,12 @@ import { clientService } from './service.ts';
 
 /** Whose endpoint is the primary: straight to its mysqld. */
 export function primaryService(model: ClusterModel): DesiredObject {
+  // A standby has no primary. Its proxies tell clients which site is active, and they lead to the
+  // new primary as soon as this site is promoted.
+  if (model.isStandby === true || model.sites?.active !== model.sites?.self) {
+    const ports = [{ name: 'mysql', port: 3306, target: 'primaryProxy' }] as const;
+    return clientService(model, { name: primaryServiceName(model.name), ports });
+  }
   return clientService(model, {
     name: primaryServiceName(model.name),
     ports: [{ name: 'mysql', port: 3306, target: 'mysql' }],

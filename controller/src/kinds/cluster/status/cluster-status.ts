@@ -15,7 +15,7 @@ import {
 } from '@radondb/api';
 import { describeRejections } from '@radondb/api/status/rejected-settings';
 import type { Kept } from '../kept.ts';
-import { type Observation, objectKey } from '../observation.ts';
+import { type Observation, objectKey, recordOf } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
@@ -76,7 +76,10 @@ function declared(input: ClusterStatusInput): MysqlCluster {
   const { cluster, kept, problems, isPaused, observation } = input;
   const { replicas = 0, readers } = cluster?.spec ?? {};
   const isKept = replicas === 0 || problems.length > 0 || isPaused;
+  const { sites } = recordOf(observation.cluster['spec']);
   const spec = {
+    ...(sites !== undefined && { sites }),
+    ...(cluster && { ha: cluster.spec.ha }),
     replicas: isKept || kept?.bootstrap === true ? (kept?.members.length ?? 0) : replicas,
     readers: { replicas: isKept ? (kept?.readers?.length ?? 0) : (readers?.replicas ?? 0) },
   };

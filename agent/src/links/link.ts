@@ -1,0 +1,277 @@
+/** This member's link to the other site. It carries bytes and messages, and decides nothing. */
+import type { Duplex } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseGtidSet } from '@radondb/api';
+import {
+  LINK_REASONS,
+  type LinkFacts,
+  type LinkReport,
+  parseControlAnswer,
+  type SiteLag,
+} from '@radondb/api/agent-protocol/link';
+import {
+  parseSiteAnswer,
+  parseSiteRequest,
+  type SiteAnswer,
+  type SiteRequest,
+  type SiteToken,
+} from '@radondb/api/agent-protocol/sites';
+import { splitAddress } from '@radondb/api/sites';
+import type { AddressBook } from '../cluster/address-book.ts';
+import { spokenFrom } from '../cluster/local-address.ts';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { currentPrimaryship } from '../core/cluster-log.ts';
+import { Sessions } from '../mysqld/sessions.ts';
+import type { Clock, Logger, ReplicationSource } from '../ports.ts';
+import { linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
+import type { MemberView } from '../tasks/task.ts';
+import { LinkClient } from './client.ts';
+import { runGate } from './gate.ts';
+import { KeyRing } from './key-ring.ts';
+import type { LinkKeys } from './keys.ts';
+import { LagMeter } from './lag.ts';
+import { LinkError, messageOf } from './protocol.ts';
+import { Resolver } from './resolver.ts';
+import { type LinkServer, listenForPeer } from './server.ts';
+import { splice } from './splice.ts';
+import { Tunnel } from './tunnel.ts';
+
+const TICK_MS = 500;
+/** Without an answer for this long, the link is down and the lag is unknown. */
+const DOWN_AFTER_MS = 3_000;
+
+export interface LinkParts {
+  readonly config: AgentConfig;
+  readonly credentials: AgentCredentials;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly host: SiteHost;
+  readonly view: Pick<MemberView, 'cluster' | 'health'>;
+  readonly book?: AddressBook;
+}
+
+export class Link implements SiteLink {
+  readonly #parts: LinkParts;
+  readonly #ring: KeyRing;
+  readonly #resolver: Resolver;
+  readonly #tunnel: Tunnel;
+  readonly #sessions: Sessions;
+  readonly #meter = new LagMeter();
+  #client: { readonly for: string; readonly client: LinkClient } | null = null;
+  #server: { readonly for: string; readonly server: LinkServer } | null = null;
+  #heard: { readonly facts: LinkFacts; readonly atMs: number } | null = null;
+  #failure: LinkError | null = null;
+  #wasUp = false;
+
+  constructor(parts: LinkParts) {
+    const { config, credentials } = parts;
+    this.#parts = parts;
+    this.#ring = new KeyRing(config);
+    this.#resolver = new Resolver(config.link?.hostsFile);
+    this.#sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+    this.#tunnel = new Tunnel(config.listen.admin.host, async (writer, signal) => {
+      return await (await this.#peer()).tunnel(writer, signal);
+    });
+  }
+
+  /** Serves the link port, and follows changes of the link Secret and of `spec.sites`. */
+  async run(signal: AbortSignal): Promise<void> {
+    try {
+      while (!signal.aborted) {
+        await this.#ring.refresh();
+        await this.#listen();
+        this.#logChange(this.report());
+        // A pod without the Secret's volume never gets one.
+        const pauseMs = this.#parts.config.link === undefined ? 60_000 : TICK_MS;
+        await sleep(pauseMs, undefined, { signal }).catch(() => {});
+      }
+    } finally {
+      await this.#server?.server.close();
+      this.#server = null;
+      if (signal.aborted) {
+        this.#client?.client.close();
+        this.#sessions.close();
+        await this.#tunnel.stop();
+      }
+    }
+  }
+
+  async ask(request: SiteRequest, options: Parameters<SiteLink['ask']>[1]): Promise<SiteAnswer> {
+    const { timeoutMs, signal } = options;
+    try {
+      const body = await (await this.#peer()).control(request, timeoutMs, signal);
+      const { answer, facts } = parseControlAnswer(body);
+      const parsed = parseSiteAnswer(answer);
+      this.#heard = { facts, atMs: this.#parts.clock.monotonicMs() };
+      this.#failure = null;
+      return parsed;
+    } catch (error) {
+      if (!signal.aborted)
+        this.#failure =
+          error instanceof LinkError
+            ? error
+            : new LinkError(LINK_REASONS.unreachable, messageOf(error));
+      throw error;
+    }
+  }
+
+  async openTunnel(writer: WriterId): Promise<ReplicationSource> {
+    const { password } = await this.#ring.require();
+    const user = linkUser(this.#parts.credentials.replication);
+    return { ...(await this.#tunnel.open(writer)), user, password, caFile: '' };
+  }
+
+  closeTunnel(): void {
+    this.#tunnel.close();
+  }
+
+  password(): string | null {
+    return this.#ring.keys?.password ?? null;
+  }
+
+  sealToken(token: SiteToken): string | null {
+    return this.#ring.keys?.seal(token) ?? null;
+  }
+
+  openToken(text: string): SiteToken | null {
+    return this.#ring.keys?.open(text) ?? null;
+  }
+
+  /** Undefined in a cluster without `spec.sites`. */
+  report(): LinkReport | undefined {
+    const { config, host } = this.#parts;
+    if (config.sites === undefined) return undefined;
+    const { keys } = this.#ring;
+    const facts = this.#freshFacts();
+    const status = host.peer()?.status;
+    if (facts === null || keys === null || status === undefined) {
+      const { reason, message } = this.#ring.problem ??
+        this.#failure ?? {
+          reason: LINK_REASONS.unreachable,
+          message: `Waiting for an answer from ${config.sites.peer.name}.`,
+        };
+      return { problem: { reason, message }, peer: null, lag: null, credentialsDiffer: false };
+    }
+    return {
+      problem: null,
+      peer: { role: status.role, term: status.term },
+      lag: status.role === 'standby' ? facts.lag : this.#lag(),
+      credentialsDiffer: facts.credentials !== this.#credentialsDigest(keys),
+    };
+  }
+
+  #freshFacts(): LinkFacts | null {
+    const heard = this.#heard;
+    const isFresh = heard !== null && this.#parts.clock.monotonicMs() - heard.atMs < DOWN_AFTER_MS;
+    return isFresh ? heard.facts : null;
+  }
+
+  /** The lag of this site's lead. Null unless the other site is active and both sets are recent. */
+  #lag(): SiteLag | null {
+    const { host, view, clock } = this.#parts;
+    const peer = host.peer();
+    const lead = view.health(currentPrimaryship(view.cluster())?.primary ?? '');
+    if (peer?.status.role !== 'active' || peer.status.executed === null) return null;
+    if (lead?.health.mysqld !== 'up' || Math.max(peer.ageMs, lead.ageMs) >= DOWN_AFTER_MS)
+      return null;
+    const nowMs = clock.monotonicMs();
+    const latest = { executed: parseGtidSet(peer.status.executed), atMs: nowMs - peer.ageMs };
+    return this.#meter.measure(latest, parseGtidSet(lead.health.executed), nowMs);
+  }
+
+  #credentialsDigest(keys: LinkKeys): string {
+    const { user, password, database } = this.#parts.credentials.application;
+    return keys.digest('application account', JSON.stringify([user, password, database]));
+  }
+
+  #logChange(report: LinkReport | undefined): void {
+    const isUp = report?.problem === null;
+    if (isUp === this.#wasUp) return;
+    this.#wasUp = isUp;
+    if (isUp) this.#parts.log.info({}, 'the link to the other site is up');
+    else this.#parts.log.warn({ ...report?.problem }, 'the link to the other site is down');
+  }
+
+  /** @throws LinkError while the Secret or the address is missing */
+  async #peer(): Promise<LinkClient> {
+    const { config } = this.#parts;
+    const keys = await this.#ring.require();
+    const { name: site = '', address } = config.sites?.peer ?? {};
+    if (address === undefined)
+      throw new LinkError(
+        LINK_REASONS.addressMissing,
+        `Set spec.sites.peer.address to the address of the link Service at ${site}.`,
+      );
+    const purpose = `${this.#ring.version} ${site} ${address}`;
+    if (this.#client?.for !== purpose) {
+      this.#client?.client.close();
+      const client = new LinkClient(keys, {
+        ...splitAddress(address),
+        ...spokenFrom(config.listen.api),
+        site,
+        addressOf: (name) => this.#resolver.addressOf(name),
+      });
+      this.#client = { for: purpose, client };
+    }
+    return this.#client.client;
+  }
+
+  /** New keys or another peer end all connections that the old ones admitted. */
+  async #listen(): Promise<void> {
+    const { config, host, log } = this.#parts;
+    const { sites, link } = config;
+    const { keys, version } = this.#ring;
+    const purpose = `${version} ${sites?.peer.name}`;
+    if (this.#server?.for === purpose) return;
+    await this.#server?.server.close();
+    this.#server = null;
+    if (sites === undefined || link === undefined || keys === null) return;
+    const server = await listenForPeer({
+      listen: link.listen,
+      keys,
+      self: sites.self,
+      peer: sites.peer.name,
+      log,
+      control: async (body, signal) => ({
+        answer: await host.answer(parseSiteRequest(body), signal),
+        facts: this.#facts(keys),
+      }),
+      tunnel: (writer, isForwarded) => this.#tunnelEnd(writer, isForwarded),
+    });
+    this.#server = { for: purpose, server };
+  }
+
+  #facts(keys: LinkKeys): LinkFacts {
+    const { backup, clusterName: name } = this.#parts.config;
+    return {
+      credentials: this.#credentialsDigest(keys),
+      lag: this.#lag(),
+      archive: backup?.archive.enabled === true ? { namespace: backup.namespace, name } : null,
+    };
+  }
+
+  async #tunnelEnd(
+    writer: WriterId,
+    isForwarded: boolean,
+  ): Promise<(socket: Duplex) => Promise<void> | void> {
+    const { config, host, book } = this.#parts;
+    const end = await host.tunnelEnd(writer);
+    if (end.kind === 'refuse') throw new Error(end.why);
+    if (end.kind === 'gate') {
+      const { mysql, admin } = config.listen;
+      const mysqld = { host: spokenFrom(mysql).localAddress ?? admin.host, port: mysql.port };
+      return (socket) => runGate(socket, { sessions: this.#sessions, mysqld, end });
+    }
+    const primary = config.peers.find(({ name }) => name === end.member);
+    if (isForwarded || primary === undefined) throw new Error('the primary is changing');
+    const client = new LinkClient(await this.#ring.require(), {
+      ...spokenFrom(config.listen.api),
+      site: config.sites?.self ?? '',
+      host: book?.of(primary.host) ?? primary.host,
+      port: config.link?.listen.port ?? 0,
+      addressOf: async (name) => (await book?.ask(name)) ?? name,
+    });
+    const onward = await client.tunnel(writer, new AbortController().signal);
+    return (socket) => splice(socket, onward);
+  }
+}

@@ -1,0 +1,38 @@
+/** The two requests of the link port: a control request in JSON, and an upgrade to a tunnel. */
+import type { IncomingMessage } from 'node:http';
+
+export const CONTROL_PATH = '/v1/control';
+export const TUNNEL_PATH = '/v1/tunnel';
+export const TUNNEL_PROTOCOL = 'radondb-tunnel';
+/** Identifies the shared key, so that a mismatch is reported as such and not as a wrong password. */
+export const KEY_HEADER = 'radondb-key';
+export const WRITER_HEADER = 'radondb-writer';
+export const KEEP_ALIVE_MS = 15_000;
+const MAX_BODY_BYTES = 1024 * 1024;
+
+/** The link does not work. `reason` is one of LINK_REASONS, and the message says what to do. */
+export class LinkError extends Error {
+  override readonly name = 'LinkError';
+  readonly code = 'LINK';
+  readonly reason: string;
+
+  constructor(reason: string, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.reason = reason;
+  }
+}
+
+export async function readJsonBody(message: IncomingMessage): Promise<unknown> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of message as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > MAX_BODY_BYTES) throw new RangeError('the message is larger than 1 MiB');
+    chunks.push(chunk);
+  }
+  return JSON.parse(Buffer.concat(chunks).toString());
+}
+
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

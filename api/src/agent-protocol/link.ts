@@ -1,0 +1,88 @@
+/** The messages of the link between two sites, and what a member reports about that link. */
+import { Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { amountOrNull, count, flag, orNull, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+import { type SiteRole, type SiteToken, siteTokenSchema } from './sites.ts';
+
+/** Reasons of the condition SiteLinked. */
+export const LINK_REASONS = Object.freeze({
+  up: 'LinkUp',
+  /** The pod has not been restarted since spec.sites was added. */
+  notMounted: 'LinkNotMounted',
+  secretMissing: 'LinkSecretMissing',
+  secretInvalid: 'LinkSecretInvalid',
+  addressMissing: 'PeerAddressMissing',
+  unreachable: 'PeerUnreachable',
+  /** The two link Secrets were not issued together. */
+  keysDiffer: 'LinkKeysDiffer',
+  wrongPeer: 'WrongPeer',
+});
+
+/** How far the standby's lead is behind the active site. */
+export interface SiteLag {
+  readonly seconds: number | null;
+  readonly transactions: number;
+}
+
+/** `MemberReport.link`. */
+export interface LinkReport {
+  /** Why the other site does not answer; null while the link is up. */
+  readonly problem: { readonly reason: string; readonly message: string } | null;
+  /** What the other site last said about itself. */
+  readonly peer: { readonly role: SiteRole | null; readonly term: number } | null;
+  /** Null whenever it is unknown, and always while the link is down. */
+  readonly lag: SiteLag | null;
+  /** The two sites have different credentials for the application account. */
+  readonly credentialsDiffer: boolean;
+  /** Only on a lead that has recently turned to the binlog archive. */
+  readonly archive?: { readonly applied: boolean; readonly error?: string };
+}
+
+export const siteLagSchema = Type.Object({ seconds: amountOrNull, transactions: count });
+
+const roleSchema = Type.Union([Type.Literal('active'), Type.Literal('standby'), Type.Null()]);
+
+export const linkReportSchema = Type.Object({
+  problem: orNull(Type.Object({ reason: text, message: text })),
+  peer: orNull(Type.Object({ role: roleSchema, term: count })),
+  lag: orNull(siteLagSchema),
+  credentialsDiffer: flag,
+  archive: Type.Optional(Type.Object({ applied: flag, error: Type.Optional(text) })),
+});
+
+/** What the link itself tells the other site with each answer. */
+export interface LinkFacts {
+  /** A keyed digest of the application account. */
+  readonly credentials: string;
+  /** Only a standby measures it. */
+  readonly lag: SiteLag | null;
+  /** The cluster's namespace and name, which locate its archive. Null: it has no archive. */
+  readonly archive: { readonly namespace: string; readonly name: string } | null;
+}
+
+export const parseControlAnswer: (value: unknown) => { answer: unknown; facts: LinkFacts } =
+  makeParser(
+    Type.Object({
+      answer: Type.Unknown(),
+      facts: Type.Object({
+        credentials: text,
+        lag: orNull(siteLagSchema),
+        archive: orNull(Type.Object({ namespace: text, name: text })),
+      }),
+    }),
+    refusing('ControlAnswer'),
+  );
+
+export const parseWriterId: (value: unknown) => { clusterId: string; term: number; epoch: number } =
+  makeParser(Type.Object({ clusterId: text, term: count, epoch: count }), refusing('WriterId'));
+
+export const parseRefusal: (value: unknown) => { reason: string; message: string } = makeParser(
+  Type.Object({ reason: text, message: text }),
+  refusing('LinkRefusal'),
+);
+
+export const parseSiteToken: (value: unknown) => SiteToken = makeParser(
+  siteTokenSchema,
+  refusing('SiteToken'),
+);

@@ -1,0 +1,225 @@
+/** `status.sites` and the conditions of disaster recovery, from the members' reports. */
+import { LINK_REASONS, type LinkReport } from '../agent-protocol/link.ts';
+import type { SiteReport } from '../agent-protocol/sites.ts';
+import type { MemberReport } from '../agent-protocol.ts';
+import { CONDITION_REASONS } from '../conditions.ts';
+import { countGtids, parseGtidSet } from '../gtid.ts';
+import type { MysqlCluster } from '../v1/mysql-cluster.ts';
+import type { SitesStatus } from '../v1/sites-status.ts';
+import { rfc3339 } from './last-failover.ts';
+import type { ClusterView, ConditionDraft } from './view.ts';
+
+export const SITE_CONDITIONS = Object.freeze({
+  /** The other site answers. */
+  linked: 'SiteLinked',
+  /** The standby replicates and is within spec.ha.maxLag. Both sites report it. */
+  standbyCurrent: 'StandbyCurrent',
+  /** Present only while the application's Secrets of the two sites differ. */
+  credentialsMatch: 'SiteCredentialsMatch',
+  /** The members report these two as findings. */
+  switching: 'SiteSwitching',
+  blocked: 'SiteBlocked',
+});
+const T = SITE_CONDITIONS;
+
+export function isSiteCondition(type: string): boolean {
+  return Object.values<string>(T).includes(type);
+}
+
+/** `0.5 s (120 transactions)`, or `unknown`. */
+export function describeLag({ lagSeconds, lagTransactions }: SitesStatus): string {
+  if (lagTransactions === undefined) return 'unknown';
+  const transactions = `${lagTransactions} ${lagTransactions === 1 ? 'transaction' : 'transactions'}`;
+  return lagSeconds === undefined ? transactions : `${lagSeconds} s (${transactions})`;
+}
+
+/** While no member answers, the role stays as it was and everything else is unknown. */
+export function sitesStatus(
+  view: ClusterView,
+  cluster: MysqlCluster,
+  previous: SitesStatus | undefined,
+): SitesStatus | undefined {
+  const { site } = view;
+  if (site === null) {
+    if (previous === undefined || view.log !== null) return undefined;
+    const { role, active, term, loss, diverged } = previous;
+    return {
+      role,
+      active,
+      term,
+      link: 'Down',
+      ...(loss && { loss }),
+      ...(diverged && { diverged }),
+    };
+  }
+  if (site.role === 'active' && cluster.spec.sites === undefined) return undefined;
+  const link = linkOf(view);
+  const { peer = null, lag = null } = link ?? {};
+  const via = site.role === 'standby' ? sourceOf(view, link) : null;
+  // With two active sites or two standbys, nobody follows anybody.
+  const hasLag = lag !== null && peer?.role !== site.role && site.diverged === null;
+  return {
+    role: roleOf(site.role),
+    active: site.active,
+    term: site.term,
+    ...(site.lead !== null && { lead: site.lead }),
+    link: link?.problem === null ? 'Up' : 'Down',
+    ...(peer?.role && { peer: { role: roleOf(peer.role), term: peer.term } }),
+    ...(via !== null && { via }),
+    ...(hasLag && lag.seconds !== null && { lagSeconds: lag.seconds }),
+    ...(hasLag && { lagTransactions: lag.transactions }),
+    ...(site.token !== null && { token: site.token }),
+    ...lossOf(site),
+    ...divergenceOf(view, site),
+  };
+}
+
+export function siteConditions(
+  view: ClusterView,
+  cluster: MysqlCluster,
+  status: SitesStatus | undefined,
+): readonly ConditionDraft[] {
+  const { sites } = cluster.spec;
+  if (sites === undefined) return status?.role === 'Standby' ? [specMissing(status)] : [];
+  const link = linkOf(view);
+  const { problem } = link ?? { problem: notStarted(view) };
+  const linked: ConditionDraft =
+    problem === null
+      ? draft(T.linked, 'True', LINK_REASONS.up, `${sites.peer.name} answers.`)
+      : draft(T.linked, 'False', problem.reason, problem.message);
+  const message = `The Secrets NAME-credentials of the two sites differ. The standby rejects its own Secret's password, and a promotion would change the application's password. Run radondb site pair --secrets-only at the active site.`;
+  const credentials = draft(T.credentialsMatch, 'False', 'CredentialsDiffer', message);
+  return [linked, standbyCurrent(view, status), ...(link?.credentialsDiffer ? [credentials] : [])];
+}
+
+/**
+ * A standby is ready only while it follows. The active site does not depend on its standby, but
+ * neither site is ready in the middle of a switch.
+ * @param others the conditions of this file and the members' findings
+ */
+export function readyAsSite(
+  ready: ConditionDraft,
+  input: { view: ClusterView; cluster: MysqlCluster; others: readonly ConditionDraft[] },
+): ConditionDraft {
+  const { view, cluster, others } = input;
+  const find = (type: string, isTrue: boolean): ConditionDraft | undefined =>
+    others.find((it) => it.type === type && (it.status === 'True') === isTrue);
+  const { sites } = cluster.spec;
+  const isStandby =
+    view.site === null ? sites?.active !== sites?.self : view.site.role === 'standby';
+  const unlinked = isStandby && view.log !== null ? find(T.linked, false) : undefined;
+  const cause = find(T.blocked, true) ?? unlinked ?? find(T.switching, true);
+  if (cause !== undefined) return draft(ready.type, 'False', cause.reason, cause.message);
+  if (ready.status !== 'True' || view.site === null || sites === undefined) return ready;
+  if (sites.active !== view.site.active) {
+    const message = `The active site is still ${view.site.active}; spec.sites asks for ${sites.active}.`;
+    return draft(ready.type, 'False', CONDITION_REASONS.siteSwitchPending, message);
+  }
+  const behind = isStandby ? find(T.standbyCurrent, false) : undefined;
+  return behind === undefined ? ready : draft(ready.type, 'False', behind.reason, behind.message);
+}
+
+export function stalledAsSite(
+  stalled: ConditionDraft,
+  others: readonly ConditionDraft[],
+): ConditionDraft {
+  if (stalled.reason === CONDITION_REASONS.invalidSpec) return stalled;
+  const cause = others.find(
+    ({ type, status, reason }) =>
+      (type === T.blocked && status === 'True') || reason === 'SitesMissing',
+  );
+  return cause === undefined ? stalled : draft(stalled.type, 'True', cause.reason, cause.message);
+}
+
+/** The messages have no figures, so that the status is not rewritten as the lag changes. */
+function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): ConditionDraft {
+  const say = (is: ConditionDraft['status'], reason: string, message: string): ConditionDraft =>
+    draft(T.standbyCurrent, is, reason, message);
+  const lead = status?.role === 'Standby' ? primaryOf(view) : null;
+  if (lead?.mysql?.sqlRunning === false && lead.mysql.lastError !== null)
+    return say('False', 'StandbyStopped', `${lead.member} cannot apply: ${lead.mysql.lastError}`);
+  const archiveError = lead?.link?.archive?.error;
+  const archive =
+    status?.via === 'archive'
+      ? ' The standby is applying the binlog archive.'
+      : archiveError === undefined
+        ? ''
+        : ` The binlog archive cannot be used: ${archiveError}`;
+  if (status?.lagTransactions === undefined) {
+    const why = status?.link === 'Up' ? 'the standby is not replicating' : 'the link is down';
+    return say('Unknown', 'LagUnknown', `The lag is unknown because ${why}.${archive}`);
+  }
+  if (status.role === 'Standby' && status.via === undefined) {
+    const error = lead?.mysql?.lastError ?? lead?.why ?? 'no lead has been elected';
+    const message = `The standby is not replicating from ${status.active}: ${error}.${archive}`;
+    return say('False', 'StandbyStopped', message);
+  }
+  if ((status.lagSeconds ?? 0) * 1_000 > view.maxLagMs) {
+    const message = `The standby is more than spec.ha.maxLag behind. A forced promotion would lose those writes.${archive}`;
+    return say('False', 'StandbyLagging', message);
+  }
+  return say('True', 'StandbyFollowing', `The standby follows ${status.active}.`);
+}
+
+function specMissing({ active, term }: SitesStatus): ConditionDraft {
+  const message = `The data belongs to a standby of ${active}, but spec.sites is missing, so the cluster stays read-only. Restore spec.sites with active: ${active} and term: ${term}.`;
+  return draft(T.linked, 'False', 'SitesMissing', message);
+}
+
+function notStarted({ log }: ClusterView): NonNullable<LinkReport['problem']> {
+  const message =
+    log === null
+      ? 'No member of this site answers.'
+      : 'The link starts when the members have been restarted: see the condition PendingRestart.';
+  return { reason: log === null ? LINK_REASONS.unreachable : LINK_REASONS.notMounted, message };
+}
+
+function primaryOf({ members, log }: ClusterView): MemberReport | null {
+  return members.get(log?.primary ?? '') ?? null;
+}
+
+/** Only the link of the primary or lead carries data. Without one, the best link counts. */
+function linkOf(view: ClusterView): LinkReport | undefined {
+  const links = [...view.members.values()].flatMap((report) => report?.link ?? []);
+  return primaryOf(view)?.link ?? links.find(({ problem }) => problem === null) ?? links[0];
+}
+
+function sourceOf(view: ClusterView, link: LinkReport | undefined): 'link' | 'archive' | null {
+  const mysql = primaryOf(view)?.mysql;
+  if (link?.problem === null && mysql?.ioRunning === true && mysql.sqlRunning) return 'link';
+  return link?.archive?.applied === true ? 'archive' : null;
+}
+
+function lossOf({ loss }: SiteReport): Pick<SitesStatus, 'loss'> {
+  if (loss === null) return {};
+  const { term, gtids, exact, heardAtMs } = loss;
+  const heard = heardAtMs !== null && { heardAt: rfc3339(heardAtMs) };
+  return { loss: { term, gtids, transactions: sizeOf(gtids), exact, ...heard } };
+}
+
+function divergenceOf(view: ClusterView, { diverged }: SiteReport): Pick<SitesStatus, 'diverged'> {
+  if (diverged === null) return {};
+  const saved = [...view.members].flatMap(([member, report]) => {
+    const folder = report?.site?.diverged?.evidence ?? null;
+    return folder === null ? [] : [`${member}:${folder}`];
+  });
+  const evidence = saved.length > 0 && { evidence: saved.join(', ') };
+  return { diverged: { gtids: diverged.gtids, transactions: sizeOf(diverged.gtids), ...evidence } };
+}
+
+function sizeOf(gtids: string): number {
+  return countGtids(parseGtidSet(gtids));
+}
+
+function roleOf(role: SiteReport['role']): SitesStatus['role'] {
+  return role === 'active' ? 'Active' : 'Standby';
+}
+
+function draft(
+  type: string,
+  status: ConditionDraft['status'],
+  reason: string,
+  message: string,
+): ConditionDraft {
+  return { type, status, reason, message };
+}

@@ -1,0 +1,111 @@
+/** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
+import { randomBytes } from 'node:crypto';
+import { credentialsSecretName } from '@radondb/api';
+import { LINK_FILES } from '@radondb/api/sites';
+import { newPassword } from '@radondb/controller/kinds/cluster/generate';
+import { recordOf } from '@radondb/controller/kinds/cluster/observation';
+import { credentialsSecret } from '@radondb/controller/kinds/cluster/resources/secrets';
+import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
+import type { ObjectToWrite } from '@radondb/controller/runtime/kube-object';
+import type { CallOptions, KubeClient } from '@radondb/controller/runtime/ports';
+import { SECRETS } from '@radondb/controller/runtime/resources';
+import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
+
+export interface PairedSite {
+  readonly client: KubeClient;
+  readonly call: CallOptions;
+  readonly namespace: string;
+  readonly cluster: string;
+  readonly site: string;
+  readonly secretName: string;
+}
+
+type Texts = Readonly<Record<string, string>>;
+
+/**
+ * The CA signs two certificates, one for each site, and its key is not kept. Only the peer can
+ * therefore present a certificate that a site accepts.
+ */
+export async function issueLinkKeys(one: string, other: string): Promise<readonly [Texts, Texts]> {
+  const authority = await issueAuthority(`radondb link ${one} ${other}`.slice(0, 64));
+  const sharedKey = randomBytes(32).toString('hex');
+  const keysOf = async (site: string): Promise<Texts> => {
+    const { certificate, key } = await issueLeaf(authority, site, [site]);
+    return {
+      [LINK_FILES.ca]: authority.certificate,
+      [LINK_FILES.certificate]: certificate,
+      [LINK_FILES.key]: key,
+      [LINK_FILES.sharedKey]: sharedKey,
+    };
+  };
+  return [await keysOf(one), await keysOf(other)];
+}
+
+/**
+ * Keeps link Secrets that belong together, unless `renew` is set.
+ * @returns whether new keys were written
+ */
+export async function pairLinkSecrets(
+  one: PairedSite,
+  other: PairedSite,
+  renew = false,
+): Promise<boolean> {
+  const [first, second] = await Promise.all([one, other].map((it) => read(it, it.secretName)));
+  const belongTogether = [LINK_FILES.ca, LINK_FILES.sharedKey].every(
+    (key) => first?.[key] !== undefined && first[key] === second?.[key],
+  );
+  if (belongTogether && !renew) return false;
+  const [ours, theirs] = await issueLinkKeys(one.site, other.site);
+  await write(other, linkSecret(other, theirs));
+  await write(one, linkSecret(one, ours));
+  return true;
+}
+
+/**
+ * The application account replicates, so the standby's Secret must hold the active site's password.
+ * An active cluster that does not exist yet gets its password here.
+ */
+export async function copyCredentials(active: PairedSite, standby: PairedSite): Promise<void> {
+  const known = await read(active, credentialsSecretName(active.cluster));
+  const { username = 'app', password = newPassword(), database = 'app' } = known ?? {};
+  for (const site of known === null ? [active, standby] : [standby]) {
+    const { cluster: name, namespace } = site;
+    // The controller adds the owner reference if the cluster's reclaim policy asks for one.
+    const storage = { size: '', className: null, reclaimPolicy: 'Retain' } as const;
+    const account = { username, password, database, rotation: '' };
+    await write(site, credentialsSecret({ name, namespace, uid: '', storage }, account).object);
+  }
+}
+
+function linkSecret({ namespace, secretName: name }: PairedSite, texts: Texts): ObjectToWrite {
+  const data = Object.fromEntries(
+    Object.entries(texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  return { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, type: 'Opaque', data };
+}
+
+async function read({ client, call, namespace }: PairedSite, name: string): Promise<Texts | null> {
+  try {
+    const secret = await client.get(SECRETS, { namespace, name }, call);
+    return Object.fromEntries(
+      Object.entries(recordOf(secret['data'])).map(([key, value]) => [
+        key,
+        Buffer.from(String(value), 'base64').toString(),
+      ]),
+    );
+  } catch (error) {
+    if (isNotFound(error)) return null;
+    throw error;
+  }
+}
+
+/** Other keys of an existing Secret are kept. */
+async function write({ client, call }: PairedSite, secret: ObjectToWrite): Promise<void> {
+  const patch = { type: 'merge', value: { data: secret['data'] } } as const;
+  try {
+    await client.patch(SECRETS, secret.metadata, patch, call);
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    await client.create(SECRETS, secret, call);
+  }
+}

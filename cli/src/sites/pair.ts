@@ -1,0 +1,156 @@
+/** Gives a cluster a standby. Each step keeps what already exists, so the command can be repeated. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MysqlCluster } from '@radondb/api';
+import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
+import type { Sites } from '@radondb/api/v1/sites';
+import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites/pair-secrets';
+import { recordOf } from '@radondb/controller/kinds/cluster/observation';
+import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
+import type { ObjectToWrite } from '@radondb/controller/runtime/kube-object';
+import { MYSQL_CLUSTERS, SERVICES } from '@radondb/controller/runtime/resources';
+import { NotDoneError, UsageError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
+import { getCluster, listClusters } from '../kube/clusters.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import type { Terminal } from '../terminal.ts';
+import { awaitSite, patchSites } from './change.ts';
+import { findPeer, isElsewhere, type PeerOptions, type Site } from './peer.ts';
+
+export interface PairOptions extends PeerOptions {
+  readonly site?: string;
+  readonly peerSite?: string;
+  readonly address?: string;
+  readonly peerAddress?: string;
+  readonly serviceType?: NonNullable<NonNullable<Sites['service']>['type']>;
+  readonly secretsOnly?: true;
+  readonly renew?: true;
+  readonly timeout: number;
+}
+
+/** @returns what to tell the user */
+export async function pairSites(
+  [here, there]: readonly [KubeAccess, KubeAccess],
+  name: string,
+  options: PairOptions,
+  terminal: Terminal,
+): Promise<string> {
+  const active = activeSite(here, await getCluster(here, name), options);
+  const { self, peer } = active.sites;
+  const existing = await findPeer(there, { name, self, peer: peer.name }, options.peerCluster);
+  const standby = existing ?? (await newStandby(there, active, options));
+  const isNew = active.cluster.spec.sites === undefined;
+  const create = async (dryRun: boolean): Promise<void> => {
+    const write = { ...there.call, fieldManager: FIELD_MANAGER, dryRun };
+    if (existing === null)
+      await there.client.create(MYSQL_CLUSTERS, standby.cluster as ObjectToWrite, write);
+  };
+  // The API server refuses bad names before anything is written.
+  if (options.secretsOnly !== true) await create(true);
+  const hasNewKeys = await pairLinkSecrets(secretsOf(active), secretsOf(standby), options.renew);
+  await copyCredentials(secretsOf(active), secretsOf(standby));
+  const secrets = `${hasNewKeys ? 'wrote' : 'kept'} the link Secret ${active.sites.secretName} at ${self} and ${standby.sites.secretName} at ${peer.name}, and copied the application password`;
+  if (options.secretsOnly === true) return secrets;
+  terminal.err(`${name}: ${secrets}\n`);
+  if (isNew) {
+    await patchSites(active, active.sites);
+    terminal.err(`${name}: members restart one at a time to mount the link Secret\n`);
+  }
+  await create(false);
+  await tellAddress({ of: active, to: standby, given: options.address }, options);
+  await tellAddress({ of: standby, to: active, given: options.peerAddress }, options);
+  await awaitSite(standby, {
+    terminal,
+    waitMs: options.timeout,
+    isDone: (cluster) => conditionOf(cluster, 'StandbyCurrent')?.status === 'True',
+  });
+  return `${peer.name} is the standby of ${self}`;
+}
+
+function activeSite(access: KubeAccess, cluster: MysqlCluster, options: PairOptions): Site {
+  const { name } = cluster.metadata;
+  const { sites } = cluster.spec;
+  if (sites !== undefined) {
+    if (sites.active === sites.self) return { access, cluster, sites };
+    throw new UsageError(`${name} is a standby: run this command at the site ${sites.active}`);
+  }
+  const { site: self = name, peerSite = options.peerCluster } = options;
+  if (peerSite === undefined || peerSite === self)
+    throw new UsageError('Give the two sites different names, as in --site east --peer-site west');
+  const needsBalancer = isElsewhere(options) && !access.isBox;
+  const type = options.serviceType ?? (needsBalancer ? 'LoadBalancer' : 'ClusterIP');
+  const secretName = linkServiceName(name);
+  const first = { active: self, term: 1, service: { type } };
+  return { access, cluster, sites: { self, peer: { name: peerSite }, secretName, ...first } };
+}
+
+/** A copy of the active cluster's spec, without what refers to Secrets and stores of that site. */
+async function newStandby(access: KubeAccess, active: Site, options: PairOptions): Promise<Site> {
+  const { apiVersion, kind, metadata, spec } = active.cluster;
+  const { self, peer, term, service } = active.sites;
+  const isBeside = !isElsewhere(options) && access.namespace === active.access.namespace;
+  const name = options.peerCluster ?? (isBeside ? peer.name : metadata.name);
+  if ((await listClusters(access, access.namespace)).some((it) => it.metadata.name === name))
+    throw new UsageError(
+      `MysqlCluster ${name} exists and is not the standby of ${self}. A standby starts as a new, empty cluster: choose another name with --peer-cluster`,
+    );
+  const sites: Sites = {
+    self: peer.name,
+    peer: { name: self },
+    secretName: linkServiceName(name),
+    active: self,
+    term,
+    ...(service?.type && { service: { type: options.serviceType ?? service.type } }),
+  };
+  const copied = Object.entries(spec).filter(
+    ([field]) => !['backup', 'bootstrap', 'paused'].includes(field),
+  );
+  const cluster = {
+    apiVersion,
+    kind,
+    metadata: { name, namespace: access.namespace },
+    spec: { ...Object.fromEntries(copied), sites },
+  };
+  return { access, cluster, sites };
+}
+
+function secretsOf({ access, cluster, sites }: Site): PairedSite {
+  const { client, call, namespace } = access;
+  const { self: site, secretName } = sites;
+  return { client, call, namespace, cluster: cluster.metadata.name, site, secretName };
+}
+
+async function tellAddress(
+  link: { readonly of: Site; readonly to: Site; readonly given: string | undefined },
+  options: PairOptions,
+): Promise<void> {
+  const { of, to, given } = link;
+  if (given === undefined && to.sites.peer.address !== undefined) return;
+  const address = given ?? `${await hostOf(of, options)}:${LINK_PORT}`;
+  await patchSites(to, { peer: { address } });
+}
+
+/** Where the other site reaches this site's link Service. */
+async function hostOf({ access, cluster, sites }: Site, options: PairOptions): Promise<string> {
+  const { client, call, namespace, isBox } = access;
+  const name = linkServiceName(cluster.metadata.name);
+  if (!isElsewhere(options)) return `${name}.${namespace}.svc`;
+  const canBeFound = isBox || sites.service?.type === 'LoadBalancer';
+  const endMs = performance.now() + Math.min(options.timeout, 300_000);
+  while (canBeFound && performance.now() < endMs) {
+    const service = await client
+      .get(SERVICES, { namespace, name }, call)
+      .catch((error: unknown) => {
+        if (isNotFound(error)) return null;
+        throw error;
+      });
+    const ingress = recordOf(recordOf(service?.['status'])['loadBalancer'])['ingress'];
+    const { hostname, ip } = recordOf(Array.isArray(ingress) ? ingress[0] : undefined);
+    const host = isBox ? recordOf(service?.['spec'])['clusterIP'] : (hostname ?? ip);
+    if (typeof host === 'string') return host.includes(':') ? `[${host}]` : host;
+    await sleep(500);
+  }
+  throw new NotDoneError(
+    `The Service ${name} at ${sites.self} has no external address. Run this command again with --address and --peer-address`,
+  );
+}

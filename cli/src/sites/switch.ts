@@ -1,0 +1,74 @@
+/** A planned switch: the same change of `spec.sites` at both sites. */
+import { NotDoneError, UsageError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
+import { getCluster } from '../kube/clusters.ts';
+import type { Terminal } from '../terminal.ts';
+import {
+  acceptsWrites,
+  awaitSite,
+  highestTerm,
+  NO_REQUESTS,
+  patchSites,
+  requireReconciled,
+} from './change.ts';
+import type { Site } from './peer.ts';
+
+/** The link normally carries the token within milliseconds. */
+const CARRY_TOKEN_AFTER_MS = 5_000;
+
+/** @returns what to tell the user */
+export async function switchSites(
+  both: readonly [Site, Site],
+  request: { readonly to: string; readonly waitMs: number; readonly terminal: Terminal },
+): Promise<string> {
+  const { to, ...wait } = request;
+  const target = both.find(({ sites }) => sites.self === to);
+  const source = both.find(({ sites }) => sites.self !== to);
+  if (target === undefined || source === undefined)
+    throw new UsageError(`--to must be ${both.map(({ sites }) => sites.self).join(' or ')}`);
+  const highest = Math.max(...both.map(highestTerm));
+  // An interrupted command, or a commit that only one site has synced, is completed in its term.
+  const isBegun = both.some(({ sites }) => sites.active === to && sites.term === highest);
+  if (!isBegun) requireLink(target);
+  const term = isBegun ? highest : highest + 1;
+  const behind = [target, source].filter(({ sites }) => sites.active !== to || sites.term < term);
+  if (behind.length === 0 && acceptsWrites(target.cluster, term))
+    return `${to} is already the active site (term ${term})`;
+  for (const site of both) requireReconciled(site);
+  for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term });
+  const carryToken = tokenCarrier(source, target, term);
+  await awaitSite(target, {
+    ...wait,
+    isDone: async (cluster) => acceptsWrites(cluster, term) || (await carryToken()),
+  });
+  await awaitSite(source, {
+    ...wait,
+    isDone: ({ status }) => status?.sites?.role === 'Standby' && status.sites.term >= term,
+  });
+  return `${source.sites.self} → ${to}, term ${term}. ${to} accepts writes, and ${source.sites.self} is its standby`;
+}
+
+function requireLink({ cluster, sites }: Site): void {
+  const { link, diverged } = cluster.status?.sites ?? {};
+  if (diverged !== undefined)
+    throw new NotDoneError(`Cannot switch to ${sites.self}: it has diverged from the active site`);
+  if (link === 'Up') return;
+  const why = conditionOf(cluster, 'SiteLinked')?.message ?? 'It has no status yet.';
+  throw new NotDoneError(
+    `Cannot switch to ${sites.self}: its link is down. ${why} If ${sites.peer.name} is lost, use site promote`,
+  );
+}
+
+/** Copies the token from one API server to the other if the link has not delivered it. */
+function tokenCarrier(source: Site, target: Site, term: number): () => Promise<false> {
+  let dueAtMs = performance.now() + CARRY_TOKEN_AFTER_MS;
+  return async () => {
+    if (performance.now() < dueAtMs) return false;
+    dueAtMs += CARRY_TOKEN_AFTER_MS;
+    const { status } = await getCluster(source.access, source.cluster.metadata.name);
+    if (status?.sites?.token === undefined || status.sites.term !== term) return false;
+    await patchSites(target, { token: status.sites.token });
+    dueAtMs = Number.POSITIVE_INFINITY;
+    return false;
+  };
+}
