@@ -151,6 +151,7 @@ export class Agent {
       settings: parts.settings,
       findings: () => this.#findings(),
       tasks: () => this.#supervisor.statuses(),
+      reported: () => this.#taskHost.reported(),
       proxies: () => this.#proxies,
     });
     this.#loops = this.#safetyLoops();

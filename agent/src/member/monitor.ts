@@ -1,4 +1,5 @@
 /** What the agent reports about itself: the member report, the probes and the metrics. */
+
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol/link';
 import type { Settings } from '../config/settings.ts';
@@ -11,6 +12,7 @@ import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
 import type { TaskStatus } from '../runtime/supervisor.ts';
+import type { TaskReport } from '../tasks/task.ts';
 import type { MemberContext } from './context.ts';
 import { describeMember, isReadable } from './describe.ts';
 import type { Member } from './member.ts';
@@ -25,6 +27,7 @@ export interface MonitorParts {
   /** Findings from outside the member: the coordinator's and the background tasks'. */
   findings(): readonly Finding[];
   tasks(): readonly TaskStatus[];
+  reported(): TaskReport;
   proxies(): Proxies | null;
   link?(): LinkReport | undefined;
 }
@@ -65,7 +68,7 @@ export class Monitor implements MetricsAppDeps {
       eventLoopDelayP99Ms: this.#loop.p99Ms(),
       rssBytes: process.memoryUsage.rss(),
     });
-    const report = { ...own, ...(link && { link }) };
+    const report = { ...own, ...this.#parts.reported(), ...(link && { link }) };
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision } = settings;

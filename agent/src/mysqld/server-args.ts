@@ -17,6 +17,8 @@ const INVARIANT_ARGS = [
   '--relay-log-purge=ON',
   '--replica-preserve-commit-order=ON',
   '--binlog-checksum=CRC32',
+  // The agent purges, because only it knows what members and the archive still need (B5).
+  '--binlog-expire-logs-auto-purge=OFF',
   // Encrypted files cannot be read while mysqld is down.
   '--binlog-encryption=OFF',
   // The application's account is everything but an administrator: CREATE on *.*, revoked for the system schemas.

@@ -28,7 +28,5 @@ export async function primaryArchive(
   if (primary === undefined) return null;
   if (primary === config.member) return reported().archive ?? null;
   const report = await peers.status(primary, { timeoutMs: STATUS_MS, signal }).catch(() => null);
-  return report?.clusterId === config.clusterId
-    ? ((report as { archive?: ArchiveReport }).archive ?? null)
-    : null;
+  return report?.clusterId === config.clusterId ? (report.archive ?? null) : null;
 }

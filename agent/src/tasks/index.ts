@@ -1,3 +1,6 @@
+import { archive } from './archive.ts';
+import { archiveFill } from './archive-fill.ts';
+import { binlogRetention } from './binlog-retention.ts';
 import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
 import { primaryKeys } from './primary-keys.ts';
@@ -8,4 +11,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   eventStatus,
   primaryKeys,
   emptiedTables,
+  archive,
+  archiveFill,
+  binlogRetention,
 ];

@@ -2,5 +2,6 @@ import type { WorkerMain } from './worker-side.ts';
 
 /** Each module exports `main`. Only the one that runs is loaded. */
 export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
+  ['archiver', () => import('../archiver/worker.ts')],
   ['backup-job', () => import('../backup/job/main.ts')],
 ]);

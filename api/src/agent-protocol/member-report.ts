@@ -1,5 +1,6 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
+import { type ArchiveReport, archiveReportSchema } from './archive.ts';
 import { type Backlog, backlogSchema } from './backlog.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
 import { type LinkReport, linkReportSchema } from './link.ts';
@@ -190,6 +191,8 @@ export interface MemberReport {
   readonly site?: SiteReport;
   /** Absent without `spec.sites`. */
   readonly link?: LinkReport;
+  /** Only from an open primary that archives its binlog. */
+  readonly archive?: ArchiveReport;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   readonly rssBytes: number;
@@ -320,6 +323,7 @@ const memberReportSchema = Type.Object({
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
   link: Type.Optional(linkReportSchema),
+  archive: Type.Optional(archiveReportSchema),
   capabilities: Type.Optional(Type.Array(text)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,

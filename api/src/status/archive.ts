@@ -13,7 +13,7 @@ export interface ArchiveStatusInput {
   readonly isEnabled: boolean;
   /** The member that accepts writes. */
   readonly primary: string | undefined;
-  readonly reports: ReadonlyMap<string, (MemberReport & { archive?: ArchiveReport }) | null>;
+  readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly previous: MysqlClusterStatus | undefined;
   /** RFC 3339. */
   readonly now: string;

@@ -1,4 +1,5 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
+import { describeRecoverable } from '@radondb/api/status/archive';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
@@ -26,11 +27,13 @@ function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Htm
   const { cluster } = view;
   const status = cluster.status ?? {};
   const members = status.members ?? [];
+  const recoverable = describeRecoverable(status);
   const names = members.map(({ name }) => name);
   return html`<section>
     <header><h2>${cluster.metadata.name}</h2>${badges(view)}
       <dl class="facts">${fact('epoch', status.epoch ?? '–')}${fact('members', status.readyMembers ?? '–')}
-      ${fact('primary', status.primary ?? 'none')}</dl></header>
+      ${fact('primary', status.primary ?? 'none')}
+      ${recoverable === null ? html`` : fact('recoverable', recoverable)}</dl></header>
     ${problems(view)}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
     ${renderCharts(names, loads)}

@@ -4,6 +4,7 @@ import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import { siteSummary } from '../sites/status-lines.ts';
 import type { Terminal } from '../terminal.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
+import { recoverableOf } from './recoverable.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
@@ -25,6 +26,7 @@ export function clusterLines(
     ...(isRunning ? siteSummary(cluster, terminal) : []),
     ...countdownOf(cluster, terminal),
     ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
+    ...recoverableOf(cluster, terminal),
     ...lastChangeOf(view.cluster, terminal),
   ];
 }
@@ -98,7 +100,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
   const telling = (view.cluster.status?.conditions ?? []).filter(
     ({ type, status, reason }) =>
       (type === 'Stalled' && status === 'True' && !isAboutSites(view.cluster, reason)) ||
-      (type === 'DiskSpace' && status === 'False') ||
+      (['DiskSpace', 'Archiving', 'BinlogRetention'].includes(type) && status === 'False') ||
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
       (type === 'Available' && reason === 'NoCandidate'),
   );

@@ -1,4 +1,5 @@
 /** A MysqlCluster of a Kubernetes cluster as lines of text. */
+
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue } from '@radondb/box';
 import { siteSummary } from '../sites/status-lines.ts';
@@ -6,6 +7,7 @@ import type { Complaint } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from './cluster-table.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
+import { recoverableOf } from './recoverable.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'FENCED', 'VERSION'];
@@ -35,6 +37,7 @@ export function kubeClusterLines(
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),
+    ...recoverableOf(cluster, terminal),
     ...lastChangeOf(cluster, terminal),
     ...endpointLines(cluster, terminal),
   ];

@@ -86,7 +86,8 @@ function lasting(status: MysqlClusterStatus | undefined): unknown {
     lagSeconds: Math.floor(status.sites.lagSeconds ?? 0),
     lagTransactions: status.sites.lagTransactions !== undefined,
   };
-  return { ...status, members, sites, estimatedFailover: undefined };
+  const recoverable = status?.recoverable?.map(({ from }) => from);
+  return { ...status, members, sites, recoverable, estimatedFailover: undefined };
 }
 
 async function writeStatus(

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: cff37eb7d87211e1
+    radondb.com/applied: 7a79978b2d75fefa
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -58,8 +58,11 @@ data:
         "delayMs": 0
       },
       "maxLagMs": 30000,
+      "binlogRetention": {
+        "maxAgeMs": 2592000000
+      },
       "durability": "standard",
-      "dynamicRevision": "3c1edfc404a610d6",
+      "dynamicRevision": "6d4b7141337d9861",
       "mysql": {
         "version": "9.7",
         "config": {},

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 6975a19e962d2318
+    radondb.com/applied: d416ff656cfa9a23
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -75,8 +75,11 @@ data:
         "delayMs": 30000
       },
       "maxLagMs": 5000,
+      "binlogRetention": {
+        "maxAgeMs": 2592000000
+      },
       "durability": "strict",
-      "dynamicRevision": "1ff770a8cb7b747b",
+      "dynamicRevision": "edad3c723c2a1199",
       "mysql": {
         "version": "8.4",
         "config": {

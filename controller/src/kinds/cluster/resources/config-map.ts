@@ -62,8 +62,14 @@ function memoryOf({ limits: { memory } }: ContainerResources): number | null {
 }
 
 /** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
-export function haSettings({ failover, maxLagMs, flowControl }: ClusterModel): HaSettings {
-  return { failover, maxLagMs, ...(flowControl && { flowControl }) };
+export function haSettings(model: ClusterModel): HaSettings {
+  const { failover, maxLagMs, flowControl, binlogRetention } = model;
+  return {
+    failover,
+    maxLagMs,
+    ...(flowControl && { flowControl }),
+    ...(binlogRetention && { binlogRetention }),
+  };
 }
 
 /** The settings that a running mysqld takes without a restart. */
@@ -83,6 +89,7 @@ export function restartConfig(model: ClusterModel): unknown {
     failover: _f,
     maxLagMs: _l,
     flowControl: _w,
+    binlogRetention: _p,
     sites: _s,
     mysql,
     ...rest

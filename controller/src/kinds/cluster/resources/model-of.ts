@@ -6,6 +6,7 @@ import {
   parseDurationMs,
   readerNames,
 } from '@radondb/api';
+import { binlogRetentionOf } from '@radondb/api/binlog-retention';
 import {
   type ClusterConfigMember,
   type ClusterRecovery,
@@ -83,6 +84,7 @@ export function modelOf(options: {
     durability: spec.ha.durability,
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
+    binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),
     service: spec.routing.service,
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites }),

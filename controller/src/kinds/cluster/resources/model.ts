@@ -1,5 +1,7 @@
 /** Everything that the objects of a cluster are made from: the complete spec, what was decided once and is kept, and the operator's own settings. */
+
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
+import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
 import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
 import type { ExporterSpec } from '@radondb/api/v1/monitoring';
@@ -58,6 +60,8 @@ export interface ClusterModel {
   readonly maxLagMs: number;
   /** Null: writes are never throttled. */
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
+  /** Null: binlogs are never purged. */
+  readonly binlogRetention: BinlogRetention | null;
   readonly service: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly annotations: Readonly<Record<string, string>>;

@@ -1,4 +1,5 @@
 /** `MysqlCluster.status`: what the members say, put together by the API package, and what only the controller knows. Pure. */
+
 import {
   CONDITION_REASONS,
   type CompleteMysqlCluster,
@@ -13,6 +14,7 @@ import {
   ROLE_LABEL,
   replicasServiceName,
 } from '@radondb/api';
+import { archiveStatus } from '@radondb/api/status/archive';
 import { describeRejections } from '@radondb/api/status/rejected-settings';
 import type { Kept } from '../kept.ts';
 import { type Observation, objectKey, recordOf } from '../observation.ts';
@@ -60,14 +62,25 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
     },
     credentialsSecret: credentialsSecretName(metadata.name),
   });
+  const backup = input.cluster?.spec.backup;
+  const isStandby = status.sites?.role === 'Standby';
+  const archive = archiveStatus({
+    isEnabled: backup !== undefined && backup.archive?.enabled !== false && !isStandby,
+    primary: status.primary,
+    reports: observation.reports,
+    previous,
+    now: observation.now,
+    timeOf: (unixMs) => new Date(unixMs).toISOString(),
+  });
   return {
     ...status,
+    ...archive.fields,
     ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
     selector: [
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
       `!${READER_LABEL}`,
     ].join(','),
-    conditions: conditions(input, status),
+    conditions: conditions(input, status, archive.conditions),
   };
 }
 
@@ -87,7 +100,11 @@ function declared(input: ClusterStatusInput): MysqlCluster {
   return { apiVersion, kind, metadata, spec } as MysqlCluster;
 }
 
-function conditions(input: ClusterStatusInput, computed: MysqlClusterStatus): Condition[] {
+function conditions(
+  input: ClusterStatusInput,
+  computed: MysqlClusterStatus,
+  more: readonly Draft[],
+): Condition[] {
   const { observation } = input;
   const { generation } = observation.cluster.metadata;
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
@@ -98,6 +115,7 @@ function conditions(input: ClusterStatusInput, computed: MysqlClusterStatus): Co
     ...changedOf(input, drafts),
     ...ownOf(input),
     ...notApplied(input),
+    ...more,
   ];
   for (const draft of changed) drafts.set(draft.type, draft);
   return [...drafts.values()].map(({ type, status, reason, message }) => {
