@@ -4,6 +4,7 @@ import manifest from '../package.json' with { type: 'json' };
 import { completionCommand } from './commands/completion.ts';
 import { convertCommand } from './commands/convert.ts';
 import { credentialsCommand } from './commands/credentials.ts';
+import { dashboardCommand } from './commands/dashboard.ts';
 import { doctorCommand } from './commands/doctor.ts';
 import { downCommand } from './commands/down.ts';
 import { dumpCommand } from './commands/dump.ts';
@@ -47,6 +48,7 @@ const COMMANDS = [
   pauseCommand,
   resumeCommand,
   explainCommand,
+  dashboardCommand,
   doctorCommand,
   reportCommand,
   convertCommand,

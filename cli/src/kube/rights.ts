@@ -36,6 +36,7 @@ const CONNECT: readonly Right[] = [
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
   status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
   explain: [read(['get'])],
+  dashboard: [read(['get', 'list']), optional(core('pods', ['get', 'create'], 'portforward'))],
   // Each operation has a command of its name; `restart` also restarts a single member.
   ...Object.fromEntries(
     OPERATIONS.filter((it) => it !== 'restart-member').map((it) => [it, [read(['get', 'patch'])]]),
