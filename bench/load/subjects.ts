@@ -159,7 +159,7 @@ export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void
 }
 
 /** User and system time from /proc, which counts in hundredths of a second. */
-function cpuMsOf(pids: readonly number[]): number {
+export function cpuMsOf(pids: readonly number[]): number {
   const times = pids.map((pid) => {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
