@@ -171,6 +171,6 @@ export type BackupStatus = Static<typeof statusSchema>;
 export type BackupTask = Static<typeof taskSchema>;
 
 /** The end of a generated Backup name: `2026-03-14T02:00:00.000Z` gives `20260314-020000`. */
-export function timeInName(time: Date): string {
+export function timeInName(time: { toISOString(): string }): string {
   return time.toISOString().slice(0, 19).replaceAll(/[-:]/g, '').replace('T', '-');
 }

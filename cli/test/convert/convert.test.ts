@@ -35,16 +35,16 @@ describe('convert of RadonDB manifests', () => {
     assert.deepEqual(
       objects.map(({ kind, metadata }) => `${kind} ${metadata.namespace ?? '-'}/${metadata.name}`),
       [
-        ...['MysqlCluster shop/sample', 'MysqlDatabase shop/sample-shop'],
-        ...[
-          'MysqlUser shop/sample-shop-app',
-          'BackupSchedule shop/sample-backup',
-          'MysqlCluster -/beta',
-          'MysqlUser -/sample-user',
-        ],
+        'MysqlCluster shop/sample',
+        'MysqlDatabase shop/sample-shop',
+        'MysqlUser shop/sample-shop-app',
+        'BackupSchedule shop/sample-backup',
+        'MysqlCluster -/beta',
+        'MysqlUser -/sample-user',
+        'BackupSchedule -/b',
       ],
     );
-    const [sample, database, app, beta, user] = objects;
+    const [sample, database, app, , beta, user] = objects;
     assert.deepEqual(sample.spec, {
       replicas: 3,
       mysql: {

@@ -79,7 +79,7 @@ function unmetRequest(
   current: readonly StoredBackup[],
 ): string | null {
   const stored = current.filter((it) => it.status?.id !== undefined);
-  const { backupRequest } = (status ?? {}) as { backupRequest?: { reason: string; since: string } };
+  const { backupRequest } = status ?? {};
   if (backupRequest === undefined) return stored.length === 0 ? R.noBackup : null;
   const { reason, since } = backupRequest;
   // Any backup is a first one, but only one that started after a gap can close it.
