@@ -1,6 +1,7 @@
-/** What a node and the controllers of the control plane do for pods: StatefulSets, a kubelet, the addresses of Services. */
+/** What a node and the controllers of the control plane do for pods: StatefulSets, Jobs, a kubelet, the addresses of Services. */
 import type { KubeClient } from '@radondb/controller/runtime/index';
 import type { Logger } from 'pino';
+import { runJobs } from '../job/controller.ts';
 import { runServices } from '../services/run-services.ts';
 import { runStatefulSets } from '../stateful-set/controller.ts';
 import { Kubelet, type KubeletOptions } from './kubelet.ts';
@@ -24,6 +25,7 @@ export function runNode(options: NodeOptions): RunningNode {
   const { client, logger } = options;
   const end = new AbortController();
   const sets = runStatefulSets({ client, logger, signal: end.signal });
+  const jobs = runJobs({ client, logger, signal: end.signal });
   const kubelet = new Kubelet(options);
   kubelet.start();
   runServices(client, logger, end.signal, options.hostsFile);
@@ -32,7 +34,7 @@ export function runNode(options: NodeOptions): RunningNode {
     stop: async (graceMs) => {
       // First, or it would make anew what is stopped.
       end.abort();
-      await sets.done;
+      await Promise.all([sets.done, jobs.done]);
       await kubelet.stop(graceMs);
     },
     kill: () => {

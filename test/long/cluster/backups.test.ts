@@ -46,7 +46,7 @@ describe('backups of a local cluster', { skip }, () => {
     await demo.ok('up', '--detach', '--timeout', '220s');
     await demo.sql('CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1), (2)');
   });
-  after(() => demo.remove());
+  after(() => demo.close());
 
   it('takes and verifies the first backup by itself, although its Job is killed', async () => {
     await demo.eventually('a Job runs', async () => {

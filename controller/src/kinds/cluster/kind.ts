@@ -2,6 +2,8 @@ import { CLUSTER_LABEL } from '@radondb/api';
 import { changedBeyondStatus, keysFrom } from '../../runtime/keys-from.ts';
 import { type KubeObject, keyOf, type Resource } from '../../runtime/kube-object.ts';
 import * as resources from '../../runtime/resources.ts';
+import { changedBeyondProgress, clusterKeyOf } from '../backup/backups.ts';
+import { ClusterBackups } from '../backup/cluster-backups.ts';
 import type { Kind } from '../kind.ts';
 import { EVENT_REASONS } from './actions.ts';
 import { createMysqlClusterReconcile } from './reconcile.ts';
@@ -34,10 +36,20 @@ export const mysqlClusterKind: Kind = {
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
+    keysFrom({
+      source: caches.of(resources.BACKUPS),
+      keysOf: (object) => [clusterKeyOf(object)],
+      isRelevant: changedBeyondProgress,
+      isDependent: true,
+    }),
   ],
   reconciler: (context, caches) =>
     createMysqlClusterReconcile({
       ...context,
+      backups: new ClusterBackups({
+        ...context,
+        backups: caches.of(resources.BACKUPS).store,
+      }),
       clusters: () => caches.of(resources.MYSQL_CLUSTERS).store.size,
     }),
 };

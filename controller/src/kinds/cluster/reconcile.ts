@@ -6,6 +6,7 @@ import type { MemberClient } from '../../agent-client/member-client.ts';
 import { type KubeObject, nameOfKey, type ObjectToWrite } from '../../runtime/kube-object.ts';
 import type { EventRecorder, KubeWriter, Reconcile } from '../../runtime/ports.ts';
 import { MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import type { ClusterBackups } from '../backup/cluster-backups.ts';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
 import { HandOverPauses } from './hand-over-pauses.ts';
@@ -21,6 +22,7 @@ export interface MysqlClusterDeps extends ObserveDeps {
   readonly client: ApplyDeps['client'];
   readonly members: MemberClient;
   readonly events: EventRecorder<EventReason>;
+  readonly backups?: ClusterBackups;
   /** How many there are; default 1. */
   readonly clusters?: () => number;
   /** In [0, 1). */
@@ -41,6 +43,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
     const observation = await observe(deps, cluster, signal);
     const plan = planMysqlCluster(observation);
+    const status = deps.backups?.withCondition(key, plan.status) ?? plan.status;
     const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
       if (event.reason === EVENT_REASONS.switchoverFailed) handOvers.failed(key, deps.now());
       if (event.reason === EVENT_REASONS.switchover) handOvers.forget(key);
@@ -56,11 +59,12 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
     } finally {
       const at = writtenAt.get(key) ?? 0;
       const isDue = observation.nowMs - at >= VOLATILE_EVERY_MS;
-      if (!signal.aborted && isWorthWriting(cluster, plan.status, isDue)) {
-        await writeStatus(deps.client, cluster, plan.status, signal);
+      if (!signal.aborted && isWorthWriting(cluster, status, isDue)) {
+        await writeStatus(deps.client, cluster, status, signal);
         writtenAt.set(key, observation.nowMs);
       }
     }
+    await deps.backups?.maintain(cluster, status, signal);
     const random = (deps.random ?? Math.random)();
     const requeueAfterMs = pauseAmong(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);
     return { outcome: plan.outcome, requeueAfterMs };
