@@ -7,6 +7,7 @@ import { Type } from 'typebox';
 import { type BinlogRetention, binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
+import { type LogSettings, logSettingsSchema } from './logs/settings.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
@@ -98,6 +99,8 @@ export interface ClusterConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: the default log settings. */
+  readonly logs?: LogSettings;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
   /** Absent: the cluster has no `spec.sites`. */
@@ -185,6 +188,7 @@ const clusterConfigSchema = Type.Object({
   }),
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
+  logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),

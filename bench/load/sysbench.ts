@@ -20,6 +20,8 @@ export interface Load {
   readonly workload: string;
   readonly seconds: number;
   readonly tableSize: number;
+  /** Default: from `THREADS`. */
+  readonly threads?: number;
   /** Transactions per second; 0 for as many as possible. */
   readonly rate: number;
 }
@@ -33,7 +35,7 @@ export async function run(login: Login, load: Load, signal?: AbortSignal): Promi
   const args = [
     load.workload,
     `--table-size=${load.tableSize}`,
-    `--threads=${THREADS[load.workload]}`,
+    `--threads=${load.threads ?? THREADS[load.workload]}`,
     `--time=${load.seconds}`,
     `--rate=${load.rate}`,
     '--rand-type=uniform',

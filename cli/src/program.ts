@@ -23,6 +23,7 @@ import { scaleCommand } from './commands/scale.ts';
 import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
 import { switchoverCommand } from './commands/switchover.ts';
+import { topCommand } from './commands/top.ts';
 import { upCommand } from './commands/up.ts';
 import { complete } from './completion/complete.ts';
 import type { Context } from './context.ts';
@@ -36,6 +37,7 @@ const COMMANDS = [
   importCommand,
   dumpCommand,
   logsCommand,
+  topCommand,
   switchoverCommand,
   restartCommand,
   rebuildCommand,

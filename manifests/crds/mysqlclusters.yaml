@@ -1142,6 +1142,44 @@ spec:
                                   anyOf:
                                     - type: integer
                                     - type: string
+                logs:
+                  type: object
+                  description: The logs of mysqld that each member writes to standard output as JSON lines. Changes need no restart.
+                  properties:
+                    error:
+                      type: object
+                      description: The error log of mysqld.
+                      properties:
+                        level:
+                          enum:
+                            - "off"
+                            - error
+                            - warning
+                            - note
+                          type: string
+                          description: "Lowest severity that is written to standard output. Start and shutdown messages are included at every level except off. Default: warning."
+                    slow:
+                      type: object
+                      description: The slow query log.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: "Whether slow queries are logged. Takes precedence over slow_query_log in spec.mysql.config. Default: false."
+                        threshold:
+                          type: string
+                          maxLength: 32
+                          description: "A query is slow if it takes longer than this. Applies to new connections, and takes precedence over long_query_time in spec.mysql.config. Default: 10s."
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 1s, 500ms or 0s
+                              reason: FieldValueInvalid
+                    audit:
+                      type: object
+                      description: The audit log.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: "Whether logins, failed logins, DDL and account changes are logged. This uses the general query log, which slows down every statement. Default: false."
                 pod:
                   type: object
                   description: Settings for the member pods.

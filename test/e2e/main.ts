@@ -17,6 +17,7 @@ import { type Outcome, runScenario } from './run-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { LOG_SCENARIOS } from './scenarios/logs.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenarios/operator.ts';
@@ -24,6 +25,7 @@ import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
 
 const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--seed N] [--list] [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
+  ...LOG_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,

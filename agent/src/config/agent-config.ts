@@ -2,6 +2,7 @@
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 import type { BackupConfig } from '@radondb/api/backup-config';
+import type { LogSettings } from '@radondb/api/logs/settings';
 
 /** A program and the arguments that always come first (a private root needs its own loader, see scripts). */
 export interface CommandSpec {
@@ -105,6 +106,8 @@ export interface AgentConfig {
   readonly link?: LinkConfig;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention | undefined;
+  /** It changes while the agent runs. Absent: the default log settings. */
+  readonly logs?: LogSettings | undefined;
   readonly times: HaTimes;
 }
 

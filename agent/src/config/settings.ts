@@ -78,7 +78,7 @@ export class Settings {
 
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
-    const { binlogRetention } = deps.cluster;
+    const { binlogRetention, logs } = deps.cluster;
     this.#deps = deps;
     this.sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
@@ -88,6 +88,7 @@ export class Settings {
       ...(maxLagMs === undefined ? {} : { maxLagMs }),
       ...(flowControl && { flowControl }),
       ...(binlogRetention && { binlogRetention }),
+      ...(logs && { logs }),
     };
   }
 
@@ -194,6 +195,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
+    logs: { enumerable: true, get: () => settings.ha.logs },
     sites: { enumerable: true, get: () => settings.sites },
   });
 }

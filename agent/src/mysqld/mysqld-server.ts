@@ -1,16 +1,10 @@
 import { constants, copyFile, mkdir, rm, rmdir, truncate } from 'node:fs/promises';
 import path from 'node:path';
-import {
-  formatGtidSet,
-  type GtidSet,
-  isEmptyGtids,
-  parseGtidSet,
-  subtractGtids,
-  unionGtids,
-} from '@radondb/api/gtid';
+import type { GtidSet } from '@radondb/api/gtid';
 import { readLogIndex } from '../binlog/index.ts';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { logArgs, repairLogTables } from '../logs/before-start.ts';
 import { withExporterAccount } from '../metrics/exporter-account.ts';
 import type {
   DiskContent,
@@ -23,7 +17,7 @@ import type {
 } from '../ports.ts';
 import { fetchClone, removeUnfinished } from './clone.ts';
 import { finishSwap, previousFolders, setAside, swapIn } from './data-swap.ts';
-import { readDiskContent, readNewestRelayed, recordBase } from './disk-content.ts';
+import { readDiskContent } from './disk-content.ts';
 import { exists, removeDurably, renameDurably, syncTree } from './durable-files.ts';
 import { MysqldStateError, RewindFailedError } from './errors.ts';
 import { saveEvidence } from './evidence.ts';
@@ -35,7 +29,6 @@ import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
 import type { MysqldProcess } from './mysqld-process.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { isEndingProcess, isStoppedProcess } from './process-state.ts';
-import { whyUnsound } from './recovery-check.ts';
 import { RelayWriteback } from './relay-writeback.ts';
 import {
   failRewind,
@@ -48,8 +41,9 @@ import {
 import { checkRewound } from './rewind-check.ts';
 import { runServer } from './run-server.ts';
 import { startArgs } from './server-args.ts';
+import { newestRelayed, reportRecovery } from './start-checks.ts';
 import { type StartGuard, UNGUARDED } from './start-guard.ts';
-import { type RecoveryBegin, StartMarker } from './start-marker.ts';
+import { StartMarker } from './start-marker.ts';
 import { prepareTimeZones } from './time-zones.ts';
 
 /** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
@@ -190,6 +184,7 @@ class MysqldServerAdapter implements MysqldServer {
         throw new MysqldStateError('there is no data to start');
       const beganMs = performance.now();
       await this.#emptyTemporary();
+      await repairLogTables(this.#layout.data);
       const rewound = await recordOfCut(this.#layout);
       if (rewound?.state === 'failed')
         throw new RewindFailedError(rewound.why ?? 'an earlier rewind failed');
@@ -197,11 +192,11 @@ class MysqldServerAdapter implements MysqldServer {
       const timeZones = await prepareTimeZones(this.#layout, configFile, this.#log);
       const closed = startArgs(this.#config, this.#layout.data, 'closed', timeZones.args);
       const args = await withExporterAccount(
-        closed,
+        [...closed, ...logArgs(this.#config.logs)],
         this.#credentials.exporter,
         this.#layout.temporary,
       );
-      const relayed = await this.#newestRelayed();
+      const relayed = await newestRelayed(this.#layout, this.#log);
       const logFrom = await logSize(this.#layout.log);
       const binlog = (await readLogIndex(this.#layout.data, BINLOG_INDEX)).at(-1) ?? null;
       // An earlier start may have cut them already, and died before anybody was told.
@@ -221,7 +216,14 @@ class MysqldServerAdapter implements MysqldServer {
           connect: async (deadlineMs) => await this.#sql.connect(deadlineMs),
         });
         if (rewound !== null) await this.#verify(rewound, child);
-        await this.#tell(found, began, rewound?.voidXids.length ?? 0);
+        await reportRecovery({
+          sql: this.#sql,
+          layout: this.#layout,
+          log: this.#log,
+          found,
+          began,
+          cut: rewound?.voidXids.length ?? 0,
+        });
         await this.#marker.afterStart();
         await timeZones.finish(this.#sql);
         if (child.ended) throw new MysqldStateError('mysqld ended right after its start');
@@ -238,22 +240,6 @@ class MysqldServerAdapter implements MysqldServer {
         if (this.#state === 'starting') this.#state = 'down';
       }
     });
-  }
-
-  /** What this start has cost the data, before anybody hears that it is up. */
-  async #tell(found: RecoveryFindings, began: RecoveryBegin, cut: number): Promise<void> {
-    const { executed, retrieved } = await this.#sql.content();
-    await recordBase(this.#layout.data, executed);
-    const held = unionGtids(executed, retrieved);
-    const gone = subtractGtids(parseGtidSet(began.relayed ?? ''), held);
-    if (!isEmptyGtids(gone) || began.relayed === null) {
-      this.#log.error({ gone: formatGtidSet(gone) }, 'mysqld dropped what its files held');
-      await found.onLoss(gone);
-    }
-    const unsound = await whyUnsound(this.#sql, { ...began, logFile: this.#layout.log, cut });
-    if (unsound === null) return;
-    this.#log.error({ why: unsound, ...began }, 'recovery may have undone what was committed');
-    await found.onUnsound(unsound);
   }
 
   async kill(): Promise<void> {
@@ -409,20 +395,6 @@ class MysqldServerAdapter implements MysqldServer {
       'rewind',
       async () => await rewindBinlog(this.#layout, this.#marker, request),
     );
-  }
-
-  /**
-   * mysqld reads its relay logs at a start, from the last one back to one with a whole transaction, and cuts off what it takes for unfinished. An older one took a
-   * transaction of another engine than InnoDB for that, with all that came after it: what was acknowledged must not be gone in silence.
-   */
-  async #newestRelayed(): Promise<string | null> {
-    try {
-      return formatGtidSet(await readNewestRelayed(this.#layout.data));
-    } catch (error) {
-      // mysqld starts with such files, and drops what it cannot read: nobody can say what that was.
-      this.#log.warn({ error: String(error) }, 'the relay logs cannot be read before the start');
-      return null;
-    }
   }
 
   /** Nothing is let out of a server whose rewind is not exactly right: it ends before anybody hears that it is up. */

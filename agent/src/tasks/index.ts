@@ -1,3 +1,5 @@
+import { capQueryLogs, rotateQueryLogs } from '../logs/rotate.ts';
+import { shipErrorLog, shipQueryLogs } from '../logs/ship.ts';
 import { archive } from './archive.ts';
 import { archiveFill } from './archive-fill.ts';
 import { binlogRetention } from './binlog-retention.ts';
@@ -11,6 +13,10 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   eventStatus,
   primaryKeys,
   emptiedTables,
+  shipErrorLog,
+  shipQueryLogs,
+  rotateQueryLogs(),
+  capQueryLogs(),
   archive,
   archiveFill,
   binlogRetention,

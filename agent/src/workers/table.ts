@@ -4,4 +4,5 @@ import type { WorkerMain } from './worker-side.ts';
 export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
   ['archiver', () => import('../archiver/worker.ts')],
   ['backup-job', () => import('../backup/job/main.ts')],
+  ['query-logs', () => import('../logs/query-logs-worker.ts')],
 ]);

@@ -1,4 +1,5 @@
 import { Type } from 'typebox';
+import { type LogSettings, logSettingsSchema } from '../logs/settings.ts';
 import { makeParser } from '../schema/checker.ts';
 import { type ConfigValue, configSchema } from '../v1/values.ts';
 import { type BinlogRetention, binlogRetentionSchema } from './binlog-retention.ts';
@@ -12,6 +13,8 @@ export interface HaSettings {
   readonly maxLagMs: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: the default log settings. */
+  readonly logs?: LogSettings;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
 }
@@ -35,6 +38,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
       Type.Object({
         failover: Type.Object({ enabled: flag, delayMs: count }),
         maxLagMs: count,
+        logs: Type.Optional(logSettingsSchema),
         binlogRetention: Type.Optional(binlogRetentionSchema),
         flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
       }),

@@ -2,6 +2,7 @@ import type { Affinity } from '../v1/affinity.ts';
 import type { BinlogSpec } from '../v1/binlog.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
+import type { LogsSpec } from '../v1/logs.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
@@ -75,6 +76,7 @@ export interface CompleteMysqlClusterSpec {
   readonly backup?: ClusterBackupSpec;
   readonly sites?: Sites;
   readonly monitoring?: MonitoringSpec;
+  readonly logs?: LogsSpec;
   readonly paused: boolean;
   readonly deletionProtection: boolean;
 }
@@ -162,6 +164,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     pod: { ...pod, ...spec.pod },
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.sites && { sites: spec.sites }),
+    ...(spec.logs && { logs: spec.logs }),
     ...(spec.monitoring && { monitoring: spec.monitoring }),
     paused: spec.paused ?? top.paused,
     deletionProtection: spec.deletionProtection ?? top.deletionProtection,

@@ -3,6 +3,7 @@ import { accountsSchema } from './accounts.ts';
 import { binlogSchema } from './binlog.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
+import { logsSchema } from './logs.ts';
 import { monitoringSchema } from './monitoring.ts';
 import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
@@ -155,6 +156,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     backup: Type.Optional(clusterBackupSchema),
     sites: Type.Optional(sitesSchema),
     monitoring: Type.Optional(monitoringSchema),
+    logs: Type.Optional(logsSchema),
     pod: Type.Optional(podSchema),
     paused: Type.Optional(
       Type.Boolean({

@@ -50,6 +50,7 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   mysql: CONNECT,
   import: CONNECT,
   dump: CONNECT,
+  top: CONNECT,
   logs: [read(['get']), core('pods', ['get'], 'log')],
   doctor: [
     read(['list', 'create']),

@@ -63,11 +63,12 @@ function memoryOf({ limits: { memory } }: ContainerResources): number | null {
 
 /** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
 export function haSettings(model: ClusterModel): HaSettings {
-  const { failover, maxLagMs, flowControl, binlogRetention } = model;
+  const { failover, maxLagMs, flowControl, binlogRetention, logs } = model;
   return {
     failover,
     maxLagMs,
     ...(flowControl && { flowControl }),
+    ...(logs && { logs }),
     ...(binlogRetention && { binlogRetention }),
   };
 }
@@ -89,6 +90,7 @@ export function restartConfig(model: ClusterModel): unknown {
     failover: _f,
     maxLagMs: _l,
     flowControl: _w,
+    logs: _g,
     binlogRetention: _p,
     sites: _s,
     mysql,

@@ -13,6 +13,7 @@ import {
   FIRST_READER_ID,
 } from '@radondb/api/cluster-config';
 import { versionedDefaults, withDefaultConfig } from '@radondb/api/defaults/versions';
+import { logSettingsOf, withSlowLog } from '@radondb/api/logs/settings';
 import { withoutOperatorValues } from '@radondb/api/my-cnf/operator-values';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
@@ -61,7 +62,10 @@ export function modelOf(options: {
     mysql: {
       version,
       image: image ?? operator.mysqlImages[version],
-      config: withDefaultConfig(withoutOperatorValues(config), kept.defaultsVersion),
+      config: withDefaultConfig(
+        withSlowLog(withoutOperatorValues(config), spec.logs),
+        kept.defaultsVersion,
+      ),
     },
     resources: resourcesOf(resources),
     readers:
@@ -82,6 +86,7 @@ export function modelOf(options: {
       delayMs: parseDurationMs(spec.ha.failover.delay),
     },
     durability: spec.ha.durability,
+    logs: logSettingsOf(config, spec.logs),
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
     binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),

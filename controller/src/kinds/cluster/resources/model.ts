@@ -3,6 +3,7 @@
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
+import type { LogSettings } from '@radondb/api/logs/settings';
 import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
 import type { ExporterSpec } from '@radondb/api/v1/monitoring';
 import type { Sites } from '@radondb/api/v1/sites';
@@ -58,6 +59,8 @@ export interface ClusterModel {
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   readonly durability: 'standard' | 'strict';
   readonly maxLagMs: number;
+  /** Absent: the default log settings. */
+  readonly logs?: LogSettings | undefined;
   /** Null: writes are never throttled. */
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
   /** Null: binlogs are never purged. */
