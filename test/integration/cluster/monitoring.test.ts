@@ -6,7 +6,11 @@ import type { Page } from 'playwright-core';
 import { FEATURES } from '../../support/monitoring/alert-cases.ts';
 import { openBrowser, screenshot } from '../../support/monitoring/browser.ts';
 import { startDashboard } from '../../support/monitoring/dashboard-command.ts';
-import { panelQueries, queriesWithoutData } from '../../support/monitoring/dashboards.ts';
+import {
+  assertPanelsHaveData,
+  isOptional,
+  panelQueries,
+} from '../../support/monitoring/dashboards.ts';
 import { skipWithout } from '../../support/monitoring/programs.ts';
 import {
   type MonitoringStack,
@@ -23,9 +27,6 @@ const skip =
     ? found.reason
     : await skipWithout('prometheus', 'prometheus-alertmanager', 'chromium');
 
-/** long/cluster/dashboards.test.ts has a backup and a second site for these rows. */
-const OTHER_ROWS = /backup|site/i;
-
 describe('a monitored cluster', { skip }, () => {
   let demo: DemoCluster;
   let stack: MonitoringStack;
@@ -40,7 +41,7 @@ describe('a monitored cluster', { skip }, () => {
     stack.received.find((it) => it.labels.alertname === 'RadonDBNoPrimary' && it.status === status);
 
   before(async () => {
-    demo = new DemoCluster();
+    demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
     await demo.ok('up', '--detach', '--timeout', '220s');
     const { members } = await demo.status();
     stack = await startMonitoring(
@@ -60,15 +61,10 @@ describe('a monitored cluster', { skip }, () => {
   });
 
   it('has data for the query of every panel', async () => {
-    const queries = panelQueries('demo').filter(({ row }) => !OTHER_ROWS.test(row));
+    // long/cluster/dashboards.test.ts has a backup and a second site for the other panels.
+    const queries = panelQueries('demo').filter((it) => !isOptional(it));
     assert.ok(queries.length > 40);
-    let empty = [];
-    await demo
-      .eventually('data for every panel', async () => {
-        empty = await queriesWithoutData(stack, queries);
-        return empty.length === 0;
-      })
-      .catch((error) => assert.deepEqual(empty, [], error.message));
+    await assertPanelsHaveData(stack, queries);
     assert.deepEqual(await stack.values('sum(mysql_up)'), [3]);
   });
 

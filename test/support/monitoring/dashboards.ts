@@ -1,5 +1,7 @@
 /** The queries of the generated Grafana dashboards. */
+import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT, readIfPresent } from './alert-cases.ts';
 
 export const DASHBOARDS = globSync('manifests/monitoring/dashboards/*.json', { cwd: ROOT }).map(
@@ -24,10 +26,17 @@ export function panelQueries(cluster) {
   });
 }
 
-/** The names of the queries for which Prometheus has no finite value now. */
-export async function queriesWithoutData(stack, queries) {
-  const empty = [];
-  for (const { name, query } of queries)
-    if (!(await stack.values(query)).some(Number.isFinite)) empty.push(name);
-  return empty;
+/** These panels have data only with `spec.backup` or `spec.sites`. */
+export const isOptional = ({ row }) => /backup|site/i.test(row);
+
+/** Waits until Prometheus has a finite value for every query. */
+export async function assertPanelsHaveData(stack, queries) {
+  const deadline = performance.now() + 60_000;
+  for (;;) {
+    const empty = [];
+    for (const { name, query } of queries)
+      if (!(await stack.values(query)).some(Number.isFinite)) empty.push(name);
+    if (empty.length === 0 || performance.now() > deadline) return assert.deepEqual(empty, []);
+    await sleep(500);
+  }
 }

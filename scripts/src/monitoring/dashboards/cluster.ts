@@ -14,6 +14,10 @@ const perPod = (expr: string) => ({ '{{pod}}': byPod(expr) });
 
 const STATEMENTS = 'command=~"select|insert|update|delete|replace|commit|rollback"';
 const VOLUME_USED = `1 - ${of('radondb_volume_available_bytes')} / radondb_volume_capacity_bytes`;
+const RECOVERABLE = `${of('radondb_recoverable_to_timestamp_seconds')} - (radondb_recoverable_from_timestamp_seconds > 0)`;
+const FLAG = { redFrom: 1 };
+/** The value is 0 until there is a backup. */
+const latest = (name: string): string => `max(${of(`radondb_backup_last_${name}`)} > 0)`;
 
 const ROWS: Rows = {
   Overview: [
@@ -87,6 +91,35 @@ const ROWS: Rows = {
     chart('Clients that the proxies turned away', 'ops', {
       refused: `sum(${rate('radondb_proxy_refused_total')})`,
       disconnected: `sum(${rate('radondb_proxy_cut_off_total')})`,
+    }),
+  ],
+  Backups: [
+    stat('Age of the last backup', 's', `time() - ${latest('success_timestamp_seconds')}`),
+    stat('Size of the last backup', 'bytes', latest('size_bytes')),
+    stat('Duration of the last backup', 's', `max(${of('radondb_backup_last_duration_seconds')})`),
+    stat('Last backup failed', 'bool_yes_no', `max(${of('radondb_backup_failed')})`, FLAG),
+    stat(
+      'Verification failed',
+      'bool_yes_no',
+      `max(${of('radondb_backup_verification_failed')})`,
+      FLAG,
+    ),
+    stat('Recoverable period', 's', `max(${RECOVERABLE})`),
+    chart('Archive lag', 's', { lag: `max(${of('radondb_archive_lag_seconds')})` }).span(12),
+    chart('Archive uploads', 'Bps', { stored: `sum(${rate('radondb_archive_bytes_total')})` }).span(
+      12,
+    ),
+  ],
+  Sites: [
+    chart('Active site and link', 'none', {
+      '{{site}} is active': `max by (site) (${of('radondb_site_active')})`,
+      'link is up': `max(${of('radondb_site_link_up')})`,
+    })
+      .max(1)
+      .decimals(0),
+    chart('Lag of the standby', 's', { lag: `max(${of('radondb_site_lag_seconds')})` }),
+    chart('Transactions that the standby lacks', 'short', {
+      transactions: `max(${of('radondb_site_lag_transactions')})`,
     }),
   ],
 };

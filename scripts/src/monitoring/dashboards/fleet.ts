@@ -33,6 +33,8 @@ const FAILOVERS = max(`round(increase(radondb_failovers_total{${MEMBERS}, kind="
 const WRITABLE = max(
   `${of('radondb_primary')} * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up`,
 );
+/** The controller serves this metric. */
+const BACKUP_AGE = `time() - ${max(`radondb_backup_last_success_timestamp_seconds{${NAMESPACES}} > 0`)}`;
 
 const COLUMNS: readonly (readonly [title: string, unit: string, expr: string])[] = [
   ['Accepts writes', 'bool_yes_no', WRITABLE],
@@ -85,6 +87,11 @@ const ROWS: Rows = {
     chart('Replication lag', 's', highest(LAG)).span(12),
     chart('Connections used', 'percentunit', highest(CONNECTIONS)).span(12),
     chart('Volume used', 'percentunit', highest(VOLUME)).span(12),
+  ],
+  'Backups and sites': [
+    chart('Age of the last backup', 's', highest(BACKUP_AGE)),
+    chart('Archive lag', 's', highest(max(of('radondb_archive_lag_seconds')))),
+    chart('Lag of the standby', 's', highest(max(of('radondb_site_lag_seconds')))),
   ],
 };
 
