@@ -64,7 +64,7 @@ test('B8: retention deletes only covered segments, and reports a store that refu
   const job = await aJob(t);
   const member = aMember(t);
   member.commit(1, 2).rotate().commit(3, 4).rotate().commit(5, 6);
-  await member.archive(job.store, gtids('1-6'));
+  await member.archive(job.store, '1-6');
   await storeBackup(t, job, aManifest(1, 2));
   await storeBackup(t, job, aManifest(3, 1));
   const rules = { last: 1, forMs: 0 };

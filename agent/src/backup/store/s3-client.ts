@@ -1,6 +1,7 @@
 /** Configures the AWS SDK from the settings and the mounted Secrets. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { Agent } from 'node:https';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { S3Client } from '@aws-sdk/client-s3';
@@ -48,7 +49,8 @@ export async function createS3Client(
     requestHandler: {
       connectionTimeout: Math.min(CONNECT_MS, idleTimeoutMs),
       socketTimeout: idleTimeoutMs,
-      httpsAgent: { keepAlive: true, ...ca },
+      // Given only options, the SDK sends large bodies through an agent that lacks the authority.
+      httpsAgent: new Agent({ keepAlive: true, ...ca }),
     },
   });
 }
