@@ -57,8 +57,8 @@ export async function verifyBackup(
     signal.throwIfAborted();
     if (codeOf(error) === 'KeyInvalid') return verdict('Failed', messageOf(error));
     if (!VERDICTS.includes(codeOf(error))) throw error;
-    // B8: retention must not rely on this backup any longer.
-    await store.delete(key, { signal }).catch(() => {});
+    // B8: retention must not rely on a damaged backup. A server may also fail for lack of memory.
+    if (codeOf(error) === 'BackupDamaged') await store.delete(key, { signal }).catch(() => {});
     return verdict('Failed', messageOf(error));
   }
 }
