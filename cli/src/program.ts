@@ -1,6 +1,7 @@
 import { messageOf } from '@radondb/box';
 import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
+import { backupCommand } from './commands/backup.ts';
 import { completionCommand } from './commands/completion.ts';
 import { convertCommand } from './commands/convert.ts';
 import { credentialsCommand } from './commands/credentials.ts';
@@ -36,6 +37,7 @@ const COMMANDS = [
   mysqlCommand,
   importCommand,
   dumpCommand,
+  backupCommand,
   logsCommand,
   topCommand,
   switchoverCommand,

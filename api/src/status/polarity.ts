@@ -7,6 +7,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'ReplicationHealthy',
   'ConfigApplied',
   'Archiving',
+  'BackupRecent',
   'SiteLinked',
   'StandbyCurrent',
 ]);

@@ -50,6 +50,10 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   mysql: CONNECT,
   import: CONNECT,
   dump: CONNECT,
+  backup: [
+    read(['get']),
+    { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list', 'create', 'patch', 'delete'] },
+  ],
   top: CONNECT,
   logs: [read(['get']), core('pods', ['get'], 'log')],
   doctor: [

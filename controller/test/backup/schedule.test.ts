@@ -48,6 +48,15 @@ describe('a BackupSchedule', () => {
     assert.deepEqual(await world.names(), [first, 'nightly-20260103-0200']);
   });
 
+  it('creates no Backup on a standby site, which has no BackupRecent either', async () => {
+    await using world = await BackupWorld.start();
+    const conditions = [{ type: 'Available', status: 'False', reason: 'Standby' }];
+    await world.setCluster({}, { conditions });
+    await world.addSchedule('nightly', NIGHTLY);
+    assert.equal(await world.maintain(), undefined);
+    assert.deepEqual(await at(world, '2026-01-01T02:00:00Z'), []);
+  });
+
   it('is stalled when its last Backup failed', async () => {
     await using world = await BackupWorld.start();
     await world.addSchedule('nightly', NIGHTLY);

@@ -15,7 +15,7 @@ const OURS = '/apis/radondb.com/v1/namespaces/default';
 const JOB_PODS = '/api/v1/namespaces/default/pods?labelSelector=radondb.com/backup-of';
 
 describe('backups of a local cluster', { skip }, () => {
-  let demo;
+  let demo: DemoCluster;
 
   async function api(method, path, body?) {
     const { clusters, users } = parse(await readFile(join(demo.data, 'kubeconfig'), 'utf8'));
@@ -31,12 +31,12 @@ describe('backups of a local cluster', { skip }, () => {
 
   /** The first Backup with that label, once it is complete. */
   async function completed(label) {
-    let result;
+    const first = async () => (await backups()).find(({ metadata }) => metadata.labels?.[label]);
     await demo.eventually(`a Backup with ${label} has finished`, async () => {
-      result = (await backups()).find(({ metadata }) => metadata.labels?.[label]);
-      const conditions = result?.status?.conditions ?? [];
+      const conditions = (await first())?.status?.conditions ?? [];
       return conditions.some((it) => /Ready|Stalled/.test(it.type) && it.status === 'True');
-    });
+    }, 180_000);
+    const result = await first();
     assert.equal(result.status.conditions[0].reason, 'Completed', JSON.stringify(result.status));
     return result;
   }

@@ -8,7 +8,7 @@ import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import type { StoredBackup } from '../backup/backups.ts';
 import { taskOf } from '../backup/plan.ts';
 import { BACKUP_REASONS as R } from '../backup/reasons.ts';
-import { conditionOf, type SourceCluster, whyNoStore } from '../backup/source-cluster.ts';
+import { conditionOf, isStandby, type SourceCluster, whyNoStore } from '../backup/source-cluster.ts';
 
 export interface ScheduleObservation {
   readonly nowMs: number;
@@ -41,6 +41,10 @@ export function planSchedule(seen: ScheduleObservation): SchedulePlan {
   const { spec } = schedule;
   if (spec.suspend === true) {
     const message = 'spec.suspend is true: no backups are started.';
+    return { status: statusOf({ state: 'ready', reason: R.suspended, message }) };
+  }
+  if (isStandby(cluster?.object.status)) {
+    const message = 'The cluster is a standby: only the active site takes backups.';
     return { status: statusOf({ state: 'ready', reason: R.suspended, message }) };
   }
   const noStore = whyNoStore(spec.clusterRef.name, cluster);

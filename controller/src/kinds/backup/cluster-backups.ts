@@ -14,7 +14,7 @@ import {
 } from './protection.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { type BackupDeps, FIELD_MANAGER, unless } from './reconcile.ts';
-import { readSourceCluster } from './source-cluster.ts';
+import { isStandby, readSourceCluster } from './source-cluster.ts';
 
 /** A reconcile that repeats with a stale cache chooses the same name. */
 const NAME_CHANGES_EVERY_MS = 10_000;
@@ -32,7 +32,7 @@ export class ClusterBackups {
   withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus {
     const { read, backups, now } = this.#deps;
     const cluster = readSourceCluster(read, key);
-    if (cluster?.spec.backup === undefined) return status;
+    if (cluster?.spec.backup === undefined || isStandby(status)) return status;
     const { metadata, status: before } = cluster.object;
     const current = currentBackups(cluster, backupsOf(backups, key));
     const draft = backupRecent(cluster.spec.backup, current, now());

@@ -5,7 +5,7 @@ import { BACKUPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
 import type { Sources } from '../../sources.ts';
 import { backupsOf, isUsable } from './backups.ts';
 import { currentBackups, maxAgeMs } from './protection.ts';
-import { readSourceCluster } from './source-cluster.ts';
+import { isStandby, readSourceCluster } from './source-cluster.ts';
 
 const METRICS = {
   success: [
@@ -52,7 +52,7 @@ function* valuesOf(caches: Caches): Iterable<readonly [string, Values]> {
   const seconds = (time: string | undefined): number => Date.parse(time ?? '') / 1_000 || 0;
   for (const key of caches.of(MYSQL_CLUSTERS).store.keys()) {
     const cluster = readSourceCluster(caches.read, key);
-    if (cluster?.spec.backup === undefined) continue;
+    if (cluster?.spec.backup === undefined || isStandby(cluster.object.status)) continue;
     const current = currentBackups(cluster, backupsOf(caches.of(BACKUPS).store, key));
     const statuses = current.map(({ status }) => status);
     const newest = current.findLast(isUsable)?.status;

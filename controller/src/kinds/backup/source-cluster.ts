@@ -1,6 +1,7 @@
 /** The cluster that a Backup or a schedule names, as far as backups depend on it. */
 import {
   applyDefaults,
+  CONDITION_REASONS,
   type CompleteMysqlClusterSpec,
   type Condition,
   configMapName,
@@ -58,6 +59,11 @@ export function conditionOf(
   type: string,
 ): Condition | undefined {
   return status?.conditions?.find((it) => it.type === type);
+}
+
+/** Only the active site takes backups. */
+export function isStandby(status: MysqlCluster['status']): boolean {
+  return conditionOf(status, 'Available')?.reason === CONDITION_REASONS.standby;
 }
 
 /** Null if the cluster exists and has a store. */
