@@ -24,6 +24,7 @@ const PLUGINS = '--plugin-load=semisync_source.so;semisync_replica.so;mysql_clon
 const SCRATCH_ARGS = ['--innodb-flush-method=nosync', '--innodb-doublewrite=OFF'];
 const ER_CLONE_DONOR = 3862;
 const DONOR_BUSY = /\b3634\b/;
+const INTERRUPTED = /could not find existing clone/;
 /** A donor keeps the state of a killed recipient for five minutes. */
 const BUSY_PATIENCE_MS = 6 * 60_000;
 const DONOR_SILENCE_MS = 30_000;
@@ -56,7 +57,10 @@ export async function cloneDonor(job: Job, order: CloneOrder): Promise<Record<st
   } catch (cause) {
     job.signal.throwIfAborted();
     if (cause instanceof BackupError) throw cause;
-    const problem = `Cannot clone ${donor.member}: ${messageOf(cause)}`;
+    const hint = INTERRUPTED.test(messageOf(cause))
+      ? 'it was restarted or changed its role during the clone. '
+      : '';
+    const problem = `Cannot clone ${donor.member}: ${hint}${messageOf(cause)}`;
     throw new CloneError(problem, { cause }).hasNoRoom
       ? new BackupError('VolumeTooSmall', `The volume of the Job is too small. ${problem}`)
       : new BackupError('CloneFailed', problem, { cause });
