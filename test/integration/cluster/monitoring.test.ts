@@ -41,7 +41,7 @@ describe('a monitored cluster', { skip }, () => {
     stack.received.find((it) => it.labels.alertname === 'RadonDBNoPrimary' && it.status === status);
 
   before(async () => {
-    demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
+    demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '220s');
     const { members } = await demo.status();
     stack = await startMonitoring(
