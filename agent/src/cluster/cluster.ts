@@ -140,7 +140,8 @@ export class Cluster {
   ): Promise<EntryResult> {
     if (this.#raft === null) throw new Error('the raft node is not open yet');
     const capability = ENTRY_CAPABILITIES[entry.kind];
-    const lacking = this.lacking(capability);
+    // A log with a site has both formats already, and a promotion must not wait for a lost member.
+    const lacking = this.#state.site === undefined ? this.lacking(capability) : [];
     if (lacking.length > 0) throw new CapabilityMissingError(capability, lacking);
     const { result } = await this.#raft.propose(encodeEntry(entry), options);
     return result as EntryResult;
@@ -198,9 +199,11 @@ export class Cluster {
 function describe(entry: ClusterEntry): object {
   switch (entry.kind) {
     case 'found':
-      return { voters: entry.voters };
+      return { voters: entry.voters, site: entry.site };
+    case 'site':
+      return { site: entry.site };
     case 'revoke':
-      return { epoch: entry.epoch, cause: entry.cause };
+      return { epoch: entry.epoch, cause: entry.cause, site: entry.site };
     case 'elect':
       return { epoch: entry.epoch, primary: entry.primary, base: entry.base };
     case 'open':

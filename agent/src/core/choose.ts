@@ -13,9 +13,12 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
+import { chooseLead } from './choose-lead.ts';
 import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './cluster-log.ts';
 import { skippedIn } from './content.ts';
+import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
+import type { SiteState } from './site.ts';
 import { slownessAmong, timeToOpenMs } from './time-to-open.ts';
 
 export type { Promised };
@@ -56,8 +59,11 @@ function historiesOf(
   state: ClusterState,
   promises: readonly Promised[],
 ): readonly (Primaryship | null)[] {
-  const opened = lastOpened(state);
-  const elected = state.lineage.filter((p) => p.epoch > (opened?.epoch ?? 0));
+  const last = lastOpened(state);
+  // A site that is being promoted continues the history that it has followed.
+  const writer = state.site?.writer;
+  const opened = last && writer ? { ...last, writer } : last;
+  const elected = state.lineage.filter((p) => p.epoch > (opened?.epoch ?? 0) && !p.writer);
   const held = elected.filter((p) =>
     promises.some((answer) => holdsSomethingOf(p, answer.content)),
   );
@@ -70,9 +76,7 @@ function holdsSomethingOf(p: Primaryship, content: GtidSet): boolean {
 
 /** What of `content` never happened, given the primaryship whose history counts (docs/design/failover.md, "void"). */
 export function voidContent(content: GtidSet, history: Primaryship | null): GtidSet {
-  if (history === null) return content;
-  const valid = unionGtids(parseGtidSet(history.base), gtidsOfUuid(content, history.uuid));
-  return subtractGtids(content, valid);
+  return history === null ? content : outsideOf(history.writer ?? history, content);
 }
 
 /**
@@ -85,6 +89,10 @@ export function choosePrimary(
   promises: readonly Promised[],
   preferences: ChoosePreferences = NO_PREFERENCES,
 ): Choice {
+  const { site } = state;
+  // A site that was fenced elects once more as an active one, to find its final history.
+  if (site?.role === 'standby' && (site.writer !== null || lastOpened(state) === null))
+    return chooseOnStandby({ state, site }, promises, preferences);
   const choice = chooseAmong(state, promises, preferences);
   if (choice.kind !== 'elect') return choice;
   const down = promises.find((p) => p.member === choice.member);
@@ -105,6 +113,25 @@ export function choosePrimary(
   return last && last.priority >= 0 && !isTried && !isSlower ? live : choice;
 }
 
+function chooseOnStandby(
+  { state, site }: { readonly state: ClusterState; readonly site: SiteState },
+  promises: readonly Promised[],
+  preferences: ChoosePreferences,
+): Choice {
+  const voters = promises.filter((p) => state.config.voters.includes(p.member));
+  const quorum = quorumOf(state.config.voters.length);
+  if (voters.length < quorum) return noFenceQuorum(state, voters, quorum);
+  const able = voters.filter((p) => p.candidate && (preferences.only ?? p.member) === p.member);
+  const ordered = order(able, voters, { state, preferences });
+  const lead = chooseLead(site, ordered, (member) => electedInVain(state, member));
+  if (lead === null) {
+    const message = `no available member has this site's data, and site ${site.peer} cannot provide them`;
+    return { kind: 'wait', reason: 'NoCandidate', message };
+  }
+  const { member, uuid } = lead.promised;
+  return { kind: 'elect', member, uuid, base: lead.base, void_: new Map() };
+}
+
 function chooseAmong(
   state: ClusterState,
   promises: readonly Promised[],
@@ -113,11 +140,15 @@ function chooseAmong(
   const voters = promises.filter((p) => state.config.voters.includes(p.member));
   const quorum = quorumOf(state.config.voters.length);
   if (voters.length < quorum) return noFenceQuorum(state, voters, quorum);
-  if (!hasDataQuorum(state, voters, quorum)) return noDataQuorum(state, voters, quorum);
+  // Nobody has acknowledged anything since the site was last active: the floor is the quorum (D4).
+  const floor = state.site?.writer ? parseGtidSet(state.site.floor) : null;
+  if (floor === null && !hasDataQuorum(state, voters, quorum))
+    return noDataQuorum(state, voters, quorum);
 
-  const judged = historiesOf(state, voters).map((history) => judgeBy(history, voters));
+  const judged = historiesOf(state, voters).map((history) => judgeBy(history, voters, floor));
   const [first] = judged;
   const found = judged.find(({ complete }) => complete.length > 0);
+  if (found === undefined && floor !== null) return noFloor(state, voters);
   if (found === undefined) return incomparable(state, voters, first?.void_ ?? new Map());
   const { void_, complete } = found;
   // Without a server_uuid nobody could tell later what its epoch wrote (a data folder that was never started).
@@ -140,12 +171,19 @@ function chooseAmong(
 function judgeBy(
   history: Primaryship | null,
   voters: readonly Promised[],
+  floor: GtidSet | null,
 ): {
   readonly void_: ReadonlyMap<string, GtidSet>;
   readonly complete: readonly Promised[];
 } {
   const void_ = new Map(voters.map((p) => [p.member, voidContent(p.content, history)]));
   const clean = (p: Promised): boolean => isEmptyGtids(void_.get(p.member) ?? EMPTY_GTIDS);
+  if (floor !== null) {
+    // Beyond the floor no client has had an answer from this site, so a gap is only reported.
+    const usable = voters.filter((p) => clean(p) && !isEmptyGtids(p.content));
+    const all = unionGtids(floor, ...usable.map((p) => p.content));
+    return { void_, complete: usable.filter((p) => containsGtids(p.content, all)) };
+  }
   const valid = voters.map((p) => subtractGtids(p.content, void_.get(p.member) ?? EMPTY_GTIDS));
   // Somebody may have had an answer for what a voter was never sent: it has acknowledged something later.
   const skipped = history === null ? [] : valid.map((content) => skippedIn(content, history));
@@ -227,6 +265,14 @@ function noDataQuorum(state: ClusterState, voters: readonly Promised[], quorum: 
     kind: 'wait',
     reason: 'NoDataQuorum',
     message: `after a power loss only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the last open epoch (${disks}) has them all, unless it was cloned: start it.`,
+  };
+}
+
+function noFloor(state: ClusterState, voters: readonly Promised[]): Choice {
+  return {
+    kind: 'wait',
+    reason: 'NoDataQuorum',
+    message: `no available member has all the data that this site needs to become active; missing: ${missingOf(state, voters) || 'none'}. Start the missing members.`,
   };
 }
 

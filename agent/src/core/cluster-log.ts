@@ -3,6 +3,18 @@
  * the same entries in the same order and checks each in the same way; a refused entry changes nothing (X11).
  */
 import type { FailoverRecord } from '@radondb/api';
+import type { History } from './history.ts';
+import {
+  afterElect,
+  afterOpen,
+  changeSite,
+  foundSite,
+  noteSite,
+  type SiteChange,
+  type SiteIdentity,
+  type SiteNote,
+  type SiteState,
+} from './site.ts';
 
 /** Epoch `epoch` begins: nobody acknowledges for an earlier one once a quorum has promised. */
 export interface RevokeEntry {
@@ -16,6 +28,8 @@ export interface RevokeEntry {
   readonly atMs: number;
   /** What a hand-over did before it. Absent: unplanned, or of an agent that did not tell. */
   readonly steps?: OpenEntry['steps'];
+  /** The site has another role or writer in this epoch. */
+  readonly site?: SiteChange;
 }
 
 /** The chosen primary of a revoked epoch; the first one wins. `base` is its whole content as a GTID set. */
@@ -54,6 +68,12 @@ export interface FoundEntry {
   readonly voters: readonly string[];
   /** It was recovered from the disk of its only voter, and is without a primary. Absent: it has no data yet. */
   readonly recovered?: RecoveredHistory & { readonly atMs: number };
+  readonly site?: SiteIdentity;
+}
+
+export interface SiteEntry {
+  readonly kind: 'site';
+  readonly site: SiteNote;
 }
 
 /** A voter set and the W that goes with it (I2, I12). Only while open, in the epoch that it was proposed for. */
@@ -98,7 +118,8 @@ export type ClusterEntry =
   | ElectEntry
   | OpenEntry
   | MembersEntry
-  | SettingsEntry;
+  | SettingsEntry
+  | SiteEntry;
 
 /** One primaryship that was elected; `barrier` once it opened. */
 export interface Primaryship {
@@ -107,6 +128,8 @@ export interface Primaryship {
   readonly uuid: string;
   readonly base: string;
   readonly barrier: string | null;
+  /** Of a standby's lead, which writes nothing: the history that it passes on (D3). */
+  readonly writer?: History;
 }
 
 export type Phase = 'none' | 'revoked' | 'elected' | 'open';
@@ -133,9 +156,12 @@ export interface ClusterState {
   readonly lineage: readonly Primaryship[];
   /** The newest last; at most FAILOVERS_KEPT. */
   readonly failovers: readonly FailoverRecord[];
+  /** Absent: the cluster is not one of two sites. */
+  readonly site?: SiteState;
 }
 
 export const FAILOVERS_KEPT = 50;
+const NO_SITE = 'the cluster is not one of two sites';
 
 export const EMPTY_CLUSTER: ClusterState = Object.freeze({
   clusterId: null,
@@ -206,6 +232,8 @@ export function applyEntry(state: ClusterState, entry: ClusterEntry): ApplyResul
       return members(state, entry);
     case 'settings':
       return settings(state, entry);
+    case 'site':
+      return note(state, entry);
     default:
       return assertNever(entry);
   }
@@ -216,7 +244,8 @@ function found(state: ClusterState, entry: FoundEntry): ApplyResult {
     return refused(state, `cluster ${state.clusterId} is founded already`);
   if (entry.voters.length === 0) return refused(state, 'a cluster needs at least one voter');
   const config = { version: 1, voters: entry.voters, w: acknowledgementsFor(entry.voters.length) };
-  const founded = { ...state, clusterId: entry.clusterId, config };
+  const site = entry.site && { site: foundSite(entry.site) };
+  const founded = { ...state, clusterId: entry.clusterId, config, ...site };
   if (entry.recovered === undefined) return { applied: true, state: founded };
   const { epoch, uuid, base, atMs } = entry.recovered;
   const [primary = ''] = entry.voters;
@@ -238,6 +267,10 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
     return refused(state, `revoke ${entry.epoch} does not follow epoch ${state.epoch}`);
   }
   const from = lastOpened(state)?.primary ?? null;
+  const { epoch, atMs } = entry;
+  const at = { clusterId: state.clusterId, epoch, atMs, hasOpened: from !== null };
+  const site = entry.site && (state.site ? changeSite(state.site, entry.site, at) : NO_SITE);
+  if (typeof site === 'string') return refused(state, site);
   const record: FailoverRecord = {
     epoch: entry.epoch,
     kind: entry.planned !== null ? 'switchover' : from === null ? 'bootstrap' : 'failover',
@@ -253,7 +286,7 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
   const failovers = [...state.failovers, record].slice(-FAILOVERS_KEPT);
   return {
     applied: true,
-    state: { ...state, epoch: entry.epoch, phase: 'revoked', revoke: entry, failovers },
+    state: { ...state, epoch, phase: 'revoked', revoke: entry, failovers, ...(site && { site }) },
   };
 }
 
@@ -265,12 +298,14 @@ function elect(state: ClusterState, entry: ElectEntry): ApplyResult {
   if (!state.config.voters.includes(entry.primary))
     return refused(state, `${entry.primary} is no voter`);
   const { primary, uuid, base, epoch } = entry;
+  const site = state.site && afterElect(state.site, base);
   return {
     applied: true,
     state: {
       ...state,
       phase: 'elected',
-      lineage: [...state.lineage, { epoch, primary, uuid, base, barrier: null }],
+      lineage: [...state.lineage, { epoch, primary, uuid, base, barrier: null, ...ledBy(site) }],
+      ...(site && { site }),
       failovers: amendLast(state.failovers, { to: primary, electedAtMs: entry.atMs }),
     },
   };
@@ -284,15 +319,29 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
     return refused(state, `epoch ${entry.epoch} is ${state.phase}, not elected`);
   }
   const steps = [...(state.failovers.at(-1)?.steps ?? []), ...entry.steps];
+  const at = { clusterId: state.clusterId ?? '', epoch: state.epoch };
+  const site = state.site && afterOpen(state.site, current.base, at);
   return {
     applied: true,
     state: {
       ...state,
       phase: 'open',
-      lineage: [{ ...current, barrier: entry.barrier }],
+      lineage: [{ ...current, barrier: entry.barrier, ...ledBy(site) }],
+      ...(site && { site }),
       failovers: amendLast(state.failovers, { openedAtMs: entry.atMs, steps }),
     },
   };
+}
+
+function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {
+  return site?.role === 'standby' && site.writer !== null ? { writer: site.writer } : {};
+}
+
+function note(state: ClusterState, entry: SiteEntry): ApplyResult {
+  if (state.clusterId === null) return refused(state, 'the cluster is not founded yet');
+  const site = noteSite(state.site, entry.site);
+  if (typeof site === 'string') return refused(state, site);
+  return { applied: true, state: { ...state, site } };
 }
 
 function members(state: ClusterState, entry: MembersEntry): ApplyResult {

@@ -10,6 +10,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import type { Primaryship } from './cluster-log.ts';
+import { type History, outsideOf } from './history.ts';
 
 export interface Held {
   /** Executed, or in the binlog: cannot be undone without a clone. */
@@ -28,8 +29,7 @@ export type FollowPlan =
 
 /** What of `content` the history of `primaryship` does not have. */
 export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
-  const valid = unionGtids(parseGtidSet(primaryship.base), gtidsOfUuid(content, primaryship.uuid));
-  return subtractGtids(content, valid);
+  return outsideOf(primaryship.writer ?? primaryship, content);
 }
 
 /**
@@ -37,11 +37,12 @@ export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
  * end of an XA transaction (docs/design/mysql-facts.md). It was acknowledged all the same, by the place of a later write.
  */
 export function skippedIn(content: GtidSet, primaryship: Primaryship): GtidSet {
-  const base = parseGtidSet(primaryship.base);
-  const written = subtractGtids(gtidsOfUuid(content, primaryship.uuid), base);
+  const history: History = primaryship.writer ?? primaryship;
+  const base = parseGtidSet(history.base);
+  const written = subtractGtids(gtidsOfUuid(content, history.uuid), base);
   if (isEmptyGtids(written)) return written;
   // What the primary began with comes before what it wrote.
-  return unionGtids(gapsOfUuid(content, primaryship.uuid, base), subtractGtids(base, content));
+  return unionGtids(gapsOfUuid(content, history.uuid, base), subtractGtids(base, content));
 }
 
 export function planFollow(held: Held, primaryship: Primaryship): FollowPlan {

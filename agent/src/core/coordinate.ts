@@ -12,6 +12,7 @@ import {
   quorumOf,
 } from './cluster-log.ts';
 import { patienceWith } from './lateness.ts';
+import { isStandby } from './site.ts';
 import { SIGNIFICANT_MS, soonerThan, timeToOpenMs, withCatchUp } from './time-to-open.ts';
 
 /** What the leader knows about one member now; ages in milliseconds. */
@@ -117,6 +118,10 @@ export function coordinate(
 }
 
 function firstEpoch(view: LeaderView, times: CoordinationTimes): LeaderDecision {
+  if (isStandby(view.state)) {
+    const message = `waiting for the primary of site ${view.state.site?.peer}, to copy its data`;
+    return { do: 'wait', reason: 'WaitingForActiveSite', message };
+  }
   const { voters } = view.state.config;
   const ready = voters.filter((v) => view.members.get(v)?.health?.mysqld === 'up');
   const enough =
@@ -333,6 +338,8 @@ function mysqldTrouble(
 ): Trouble | null {
   const health = sight?.health ?? null;
   if (health === null || sight === undefined) return null;
+  // Any other lead would have to clone the active site as well.
+  if (health.clones === true && isStandby(view.state)) return null;
   const dead = health.mysqld !== 'up' && health.mysqld !== 'starting';
   const agoMs = Math.min(sight.notServingMs, view.phaseForMs);
   // Before what it serves: a mysqld that hangs still has its clients (docs/design/failover.md, "Notice", d).

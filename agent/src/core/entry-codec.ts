@@ -3,6 +3,8 @@ import type { Capability } from '@radondb/api/agent-protocol/capabilities';
 import type { ClusterEntry, ClusterState } from './cluster-log.ts';
 
 const VERSION = 1;
+/** Whatever has a `site`. An older agent would ignore that field and open a standby for writes. */
+const SITES_VERSION = 2;
 
 /** What a member needs to read each kind of entry. A new kind needs a new capability. */
 export const ENTRY_CAPABILITIES: Readonly<Record<ClusterEntry['kind'], Capability>> = {
@@ -12,6 +14,7 @@ export const ENTRY_CAPABILITIES: Readonly<Record<ClusterEntry['kind'], Capabilit
   open: 'cluster-log-v1',
   members: 'cluster-log-v1',
   settings: 'cluster-log-v1',
+  site: 'cluster-log-v2',
 };
 
 /** The log holds something that this agent cannot read; it must not go on (an entry skipped is a decision missed). */
@@ -21,7 +24,8 @@ export class ClusterLogFormatError extends Error {
 }
 
 export function encodeEntry(entry: ClusterEntry): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify({ v: VERSION, entry }));
+  const v = 'site' in entry ? SITES_VERSION : VERSION;
+  return new TextEncoder().encode(JSON.stringify({ v, entry }));
 }
 
 /** @throws ClusterLogFormatError */
@@ -37,7 +41,8 @@ export function decodeEntry(data: Uint8Array): ClusterEntry {
 }
 
 export function encodeState(state: ClusterState): Uint8Array {
-  return new TextEncoder().encode(JSON.stringify({ v: VERSION, state }));
+  const v = state.site === undefined ? VERSION : SITES_VERSION;
+  return new TextEncoder().encode(JSON.stringify({ v, state }));
 }
 
 /** @throws ClusterLogFormatError */
@@ -62,9 +67,9 @@ function decode(data: Uint8Array): unknown {
     throw new ClusterLogFormatError('entry of the cluster log is not JSON', { cause });
   }
   const version = (value as { v?: unknown } | null)?.v;
-  if (version !== VERSION) {
+  if (version !== VERSION && version !== SITES_VERSION) {
     throw new ClusterLogFormatError(
-      `cluster log has format ${String(version)}; this agent reads ${VERSION}: start the newer version again`,
+      `cluster log has format ${String(version)}; this agent reads ${SITES_VERSION}: start the newer version again`,
     );
   }
   return value;

@@ -9,6 +9,7 @@ import {
   isReader,
   type Primaryship,
 } from './cluster-log.ts';
+import { isStandby, upstreamOf } from './site.ts';
 
 export interface MemberView {
   readonly self: string;
@@ -61,6 +62,7 @@ export type MemberStep =
   | { readonly do: 'start' }
   | { readonly do: 'refuse'; readonly epoch: number; readonly why: string }
   | { readonly do: 'promote'; readonly primaryship: Primaryship }
+  | { readonly do: 'lead'; readonly primaryship: Primaryship }
   | { readonly do: 'propose-open'; readonly epoch: number }
   | { readonly do: 'let-clients-in'; readonly epoch: number }
   | { readonly do: 'follow'; readonly primaryship: Primaryship }
@@ -92,7 +94,8 @@ export function nextMemberStep(view: MemberView): MemberStep {
   if (current === null) return betweenEpochs(view);
   if (view.promise > state.epoch)
     return rest('closed', `promised epoch ${view.promise}; waiting for the log to reach it`);
-  return current.primary === view.self ? asPrimary(view, current) : asReplica(view, current);
+  if (current.primary !== view.self) return asReplica(view, current);
+  return isStandby(state) ? asLead(view, current) : asPrimary(view, current);
 }
 
 function withoutData(view: MemberView): MemberStep {
@@ -105,13 +108,19 @@ function withoutData(view: MemberView): MemberStep {
   if (!view.caughtUp || current === null)
     return rest('down', 'no data; waiting for a primary to clone from');
   if (current.primary === view.self) {
+    if (isStandby(view.state)) return asLead(view, current);
     return view.refused === view.state.epoch
       ? rest('failed', 'elected without data')
       : { do: 'refuse', epoch: view.state.epoch, why: 'its data folder is gone' };
   }
-  if (view.state.phase !== 'open' && view.phaseForMs <= CLONE_BEFORE_OPEN_MS)
+  if (!mayClone(view))
     return rest('down', 'no data; waiting for the primary to become available for a clone');
   return { do: 'reseed', primaryship: current, why: 'no data on this disk' };
+}
+
+/** A lead needs no acknowledgement to open. */
+function mayClone({ state, phaseForMs }: MemberView): boolean {
+  return state.phase === 'open' || (phaseForMs > CLONE_BEFORE_OPEN_MS && !isStandby(state));
 }
 
 function closedUntilCaughtUp(view: MemberView): MemberStep {
@@ -156,6 +165,28 @@ function asPrimary(view: MemberView, current: Primaryship): MemberStep {
   );
 }
 
+/** D1: a lead is a replica of the other site, and is never made writable. */
+function asLead(view: MemberView, current: Primaryship): MemberStep {
+  const { epoch } = current;
+  const { state } = view;
+  if (view.refused === epoch)
+    return rest('failed', `cannot lead in epoch ${epoch}; another election follows`);
+  if (view.inService !== null && view.server !== 'down')
+    return { do: 'kill', why: `was primary of epoch ${view.inService} without a switchover` };
+  const hasUpstream = upstreamOf(state) !== null;
+  const why = view.hasData ? view.reseed : 'no data on this disk';
+  if (why !== null)
+    return hasUpstream ? { do: 'reseed', primaryship: current, why } : { do: 'refuse', epoch, why };
+  if (view.following !== epoch || view.server !== 'up')
+    return { do: 'follow', primaryship: current };
+  if (view.prepared !== epoch) return { do: 'lead', primaryship: current };
+  if (state.phase === 'elected') return { do: 'propose-open', epoch };
+  if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryship: current };
+  if (!view.readable) return { do: 'open-for-reads', primaryship: current };
+  const peer = `site ${state.site?.peer}`;
+  return rest('following', hasUpstream ? `replicating from ${peer}` : `not replicating from ${peer}`);
+}
+
 function asReplica(view: MemberView, current: Primaryship): MemberStep {
   const { epoch } = current;
   if (view.inService !== null && view.server !== 'down') {
@@ -165,8 +196,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     // Now or never: any start would commit what is only prepared. Nothing that base has is touched, so `open` need not be waited for.
     if (view.mayRewind && view.server === 'down')
       return { do: 'rewind', primaryship: current, why: view.reseed };
-    const mayClone = view.state.phase === 'open' || view.phaseForMs > CLONE_BEFORE_OPEN_MS;
-    if (mayClone) return { do: 'reseed', primaryship: current, why: view.reseed };
+    if (mayClone(view)) return { do: 'reseed', primaryship: current, why: view.reseed };
     return rest('closed', `${view.reseed}; will clone when the primary is available`);
   }
   const othersSuffice = view.state.config.voters.length > 2;

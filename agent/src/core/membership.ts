@@ -12,6 +12,7 @@ import {
   readersOf,
   wantedVoters,
 } from './cluster-log.ts';
+import { isStandby } from './site.ts';
 import { planVoterChange, type VoterChange } from './voter-change.ts';
 
 /** What is known of a member now. */
@@ -226,10 +227,12 @@ function change(
   return { do: 'change', change: plan, unreachable };
 }
 
-function acknowledging({ members, self }: MembershipView, of: readonly string[]): number {
+/** On a standby nobody acknowledges, and those count who would after a promotion. */
+function acknowledging({ members, self, state }: MembershipView, of: readonly string[]): number {
   return of.filter((name) => {
     const seen = members.get(name);
-    return name !== self && seen?.answers === true && seen.follows && seen.acknowledges;
+    const follows = name !== self && seen?.answers === true && seen.follows;
+    return follows && (seen.acknowledges || isStandby(state));
   }).length;
 }
 

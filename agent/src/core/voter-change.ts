@@ -6,6 +6,7 @@
  * that is written after that is acknowledged: acknowledgements are positions, so it covers everything before it.
  */
 import { acknowledgementsFor, type ClusterState, quorumOf } from './cluster-log.ts';
+import { isStandby } from './site.ts';
 
 export interface VoterChange {
   /** Version of the `members` entry that it ends with. */
@@ -65,9 +66,11 @@ export interface Silence {
  */
 export function acknowledges(
   member: string,
-  { config, epoch }: Pick<ClusterState, 'config' | 'epoch'>,
+  state: Pick<ClusterState, 'config' | 'epoch' | 'site'>,
   record: { readonly configVersion: number; readonly silence: Silence | null },
 ): boolean {
+  if (isStandby(state)) return false;
+  const { config, epoch } = state;
   const { silence } = record;
   const isSilent = silence !== null && epoch <= silence.epoch && config.version < silence.version;
   return config.voters.includes(member) && config.version >= record.configVersion && !isSilent;

@@ -37,7 +37,7 @@ suite('bytes of the cluster log', () => {
   for (const [what, data] of [
     ['no JSON', bytes('{')],
     ['no UTF-8', new Uint8Array([0xff, 0xfe])],
-    ['a newer format', bytes('{"v":2,"entry":{"kind":"open"}}')],
+    ['a newer format', bytes('{"v":3,"entry":{"kind":"open"}}')],
     ['an unknown kind', bytes('{"v":1,"entry":{"kind":"merge"}}')],
     ['no entry', bytes('{"v":1}')],
     ['a snapshot', encodeState(anOpenCluster())],

@@ -9,6 +9,7 @@ import {
   subtractGtids,
 } from '@radondb/api';
 import { lostIn } from '../../../src/core/content.ts';
+import { isStandby, mayRewind, upstreamOf } from '../../../src/core/site.ts';
 import { checkWhole } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';
@@ -38,7 +39,7 @@ export function follow(world: World, node: Node, job: JobOf<'follow'>): void {
         );
         if (plan.kind === 'reseed') {
           mustReseed(world, node, formatGtidSet(plan.void_));
-          memory.mayRewind = node.record.inService !== null;
+          memory.mayRewind = mayRewind(node.state, node.record.inService);
           return;
         }
         if (!start(world, node)) {
@@ -129,6 +130,11 @@ function point(world: World, node: Node, job: JobOf<'follow'>): void {
   mysql.wait = null;
   const acknowledge = node.mayAcknowledge(world.rules);
   mysql.receiver = { source: job.primaryship.primary, acknowledge, generation: null, cursor: 0 };
+  if (job.primaryship.primary === node.name) {
+    const writer = upstreamOf(node.state);
+    mysql.receiver = writer && { ...mysql.receiver, writer };
+    if (writer !== null && mysql.committed.size === 0) memory.reseed = 'it is empty';
+  }
   mysql.receiverError = false;
   startApplier(world, mysql);
   const configVersion = Math.max(node.record.configVersion, node.state.config.version);
@@ -148,6 +154,10 @@ export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>
   };
   if (lost === null || !mysql.up || world.random.chance(0.02)) {
     node.job = null;
+    return;
+  }
+  if (isStandby(node.state) && job.primaryship.writer !== undefined) {
+    done();
     return;
   }
   // A stopped applier never reaches the base: a marker transaction that is received must do.

@@ -2,6 +2,7 @@
 import { formatGtidSet, unionGtids } from '@radondb/api';
 import type { Promised } from '../../../src/core/choose.ts';
 import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';
+import { isStandby } from '../../../src/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
 import type { Node } from './node.ts';
 import { promise } from './promise.ts';
@@ -66,8 +67,7 @@ function answer(world: World, member: Node): Promised {
     whole: (record.amnesiaSinceEpoch === null || !rules.amnesiacsAreTold) && mysql.hasData,
     lastPrimaryEpoch: emptied ? null : record.lastPrimaryEpoch,
     candidate:
-      mysql.hasData &&
-      memory.reseed === null &&
+      (isStandby(member.state) || (mysql.hasData && memory.reseed === null)) &&
       memory.refused !== member.state.epoch &&
       !(mysql.up && mysql.isStopped),
     live: mysql.up,
@@ -106,15 +106,17 @@ export function chooseAndPropose(world: World, leader: Node): string {
 /** Whether a fair leader would end this epoch: its primary is gone, refuses, or does not serve. */
 export function primaryIsLost(world: World, leader: Node): boolean {
   const { state } = leader;
-  if (state.phase === 'none') return true;
+  if (state.phase === 'none') return !isStandby(state);
   const current = currentPrimaryship(state);
   if (current === null) return false;
   const primary = world.node(current.primary);
   if (!primary.running || !world.linked(leader, primary)) return true;
   if (primary.memory.refused === state.epoch) return true;
   if (state.phase === 'elected') return world.now - leader.phaseSince > 150;
+  const { serving, prepared } = primary.memory;
   return (
-    primary.holdsNow(primary.memory.serving) !== state.epoch &&
+    primary.holdsNow(isStandby(state) ? prepared : serving) !== state.epoch &&
+    primary.job?.kind !== 'reseed' &&
     primary.job?.kind !== 'hand-over' &&
     world.now - leader.phaseSince > 30
   );

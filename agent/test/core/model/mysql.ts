@@ -3,6 +3,7 @@
  * acknowledgements are there, engine commits, a relay log of which the end is not synced, a receiver, an applier.
  */
 import { collectGtids, type GtidSet } from '@radondb/api';
+import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
 
 export interface Tx {
   readonly id: number;
@@ -23,6 +24,8 @@ export interface Receiver {
   generation: number | null;
   /** Position in the source's binlog. */
   cursor: number;
+  /** Of a standby's lead: the primaryship of the other site that its tunnel names. */
+  readonly writer?: SiteWriter;
 }
 
 export class Mysql {

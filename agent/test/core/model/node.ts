@@ -60,6 +60,8 @@ export type Job =
       readonly kind: 'hand-over';
       readonly epoch: number;
       readonly to: string;
+      /** Set when the whole site hands over: this does the moves instead. */
+      readonly proceed?: () => void;
       stage: number;
       readonly since: number;
     };
@@ -79,7 +81,7 @@ export type Trim = Extract<
 >;
 
 export class Memory {
-  prepared: (ForThisStart & { readonly barrier: Tx }) | null = null;
+  prepared: (ForThisStart & { readonly barrier: Tx | null }) | null = null;
   serving: ForThisStart | null = null;
   following: ForThisStart | null = null;
   readable: ForThisStart | null = null;

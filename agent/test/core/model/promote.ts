@@ -1,5 +1,6 @@
 /** The elected prepares its epoch, proposes to open it, and lets clients in when it is open. */
 import { collectGtids, containsGtids, formatGtidSet, parseGtidSet } from '@radondb/api';
+import type { Primaryship } from '../../../src/core/cluster-log.ts';
 import { checkOpened, checkWritable } from './checks.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';
@@ -104,10 +105,19 @@ export function promote(world: World, node: Node, job: JobOf<'promote'>): void {
   }
 }
 
+/** As member/site/lead.ts: a base that becomes the site's final history is executed first. */
+export function lead(node: Node, { epoch, base, writer }: Primaryship): void {
+  const { mysql, memory } = node;
+  if (mysql.frozen) return;
+  if (writer !== undefined || containsGtids(mysql.executed, parseGtidSet(base)))
+    memory.prepared = { epoch, generation: mysql.generation, barrier: null };
+  else if (mysql.unapplied.length === 0) memory.refused = epoch;
+}
+
 export function proposeOpen(world: World, node: Node, epoch: number): void {
   const { prepared } = node.memory;
   if (prepared === null) return;
-  const barrier = formatGtidSet(collectGtids([prepared.barrier]));
+  const barrier = formatGtidSet(collectGtids(prepared.barrier ? [prepared.barrier] : []));
   world.propose(node, { kind: 'open', epoch, barrier, atMs: 0, steps: [] });
 }
 

@@ -12,7 +12,8 @@ export function reseed(world: World, node: Node, job: JobOf<'reseed'>): void {
   if (job.stage === 0) {
     const prepared =
       donor.running && donor.state.epoch === job.epoch && donor.mysql.up && !donor.mysql.readOnly;
-    if (node.state.phase !== 'open' && rules.clonesOnlyFromThePrepared && !(prepared && isThere)) {
+    const mayClone = node.state.phase === 'open' || donor === node || (prepared && isThere);
+    if (rules.clonesOnlyFromThePrepared && !mayClone) {
       node.job = null;
       return;
     }
@@ -51,9 +52,8 @@ export function reseed(world: World, node: Node, job: JobOf<'reseed'>): void {
 function copy(world: World, node: Node, job: JobOf<'reseed'>): void {
   const others = world.nodes.filter((n) => n !== node && n.mysql.up && n.mysql.hasData);
   const lagging = world.rules.clonesFromThePrimary ? undefined : others[0];
-  const donor = lagging ?? world.node(job.primaryship.primary);
-  const isThere = world.carries(donor, node) && world.carries(node, donor);
-  if (!donor.mysql.up || donor.mysql.frozen || !isThere) {
+  const donor = world.donorOf(node, lagging?.name ?? job.primaryship.primary);
+  if (donor === null || !donor.mysql.up || donor.mysql.frozen) {
     if (world.random.chance(0.1)) node.job = null;
     return;
   }

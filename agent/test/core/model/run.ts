@@ -35,7 +35,7 @@ export interface Outcome {
 
 const HABITS = [0.2, 1, 1, 1, 1, 1, 1, 3];
 
-type Event = readonly [weight: number, happen: (world: World) => void];
+export type Event = readonly [weight: number, happen: (world: World) => void];
 
 export function run(options: RunOptions): Outcome {
   const world = new World({
@@ -79,7 +79,7 @@ export function run(options: RunOptions): Outcome {
   };
 }
 
-function pickEvent(events: readonly Event[], at: number): (world: World) => void {
+export function pickEvent(events: readonly Event[], at: number): (world: World) => void {
   let left = at;
   for (const [weight, happen] of events) {
     left -= weight;
@@ -106,7 +106,7 @@ function to(able: Able, then: (world: World, node: Node) => unknown): (world: Wo
   };
 }
 
-function eventsOf({ destroys, changes, stopsAppliers }: RunOptions): readonly Event[] {
+export function eventsOf({ destroys, changes, stopsAppliers }: Omit<RunOptions, 'seed'>): readonly Event[] {
   const events: Event[] = [
     [36, to(runs, acts)],
     [
@@ -281,14 +281,28 @@ function destroysData(world: World, node: Node): void {
 
 /** No more faults and a fair schedule: it must end with an open primary that clients can write to, and everybody whole behind it. */
 function calm(world: World, destroys: boolean): void {
+  endFaults(world);
+  let seen = 'nothing';
+  for (let round = 0; round < (destroys ? 150 : 400); round += 1) {
+    seen = calmRound(world, round) ?? seen;
+    if (isWell(world)) return;
+  }
+  if (destroys && world.destroyed > 0) return;
+  throw new Violation(`no service in peace: ${describe(world)}; the leader: ${seen}`);
+}
+
+export function endFaults(world: World): void {
   world.say(() => 'peace');
   for (const node of world.nodes) {
     node.group = 0;
     thaws(node);
     world.startAgent(node);
   }
-  let seen = 'nothing';
-  for (let round = 0; round < (destroys ? 150 : 400); round += 1) {
+}
+
+/** Everybody gets one turn. Returns the leader's choice, if it made one. */
+export function calmRound(world: World, round: number): string | null {
+  let seen: string | null = null;
     for (const node of world.nodes) {
       world.now += 1;
       while (world.applyNext(node));
@@ -309,13 +323,10 @@ function calm(world: World, destroys: boolean): void {
       } else if (primaryIsLost(world, leader)) proposeRevoke(world, leader, 'lost');
     }
     while (world.proposals.length > 0) world.append(world.proposals.shift() as never);
-    if (isWell(world)) return;
-  }
-  if (destroys && world.destroyed > 0) return;
-  throw new Violation(`no service in peace: ${describe(world)}; the leader: ${seen}`);
+  return seen;
 }
 
-function isWell(world: World): boolean {
+export function isWell(world: World): boolean {
   const { truth } = world;
   const primary = world.nodes.find((n) => n.holdsNow(n.memory.serving) === truth.epoch);
   if (truth.phase !== 'open' || primary === undefined) return false;
@@ -336,7 +347,7 @@ function expectedWait(world: World): number {
   return world.rules.waitFor(world.truth.config.voters.length);
 }
 
-function describe(world: World): string {
+export function describe(world: World): string {
   return world.nodes
     .map((n) => {
       const step = n.job?.kind ?? JSON.stringify(SOUND.nextMemberStep(n.view(world.now, SOUND)));

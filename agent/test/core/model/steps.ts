@@ -6,7 +6,7 @@ import { becomeWhole, follow } from './follow.ts';
 import { fence, kill, start } from './mysqld-control.ts';
 import type { Job, Node } from './node.ts';
 import { promise } from './promise.ts';
-import { letClientsIn, promote, proposeOpen } from './promote.ts';
+import { lead, letClientsIn, promote, proposeOpen } from './promote.ts';
 import { repair } from './repair.ts';
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
@@ -83,6 +83,9 @@ function perform(world: World, node: Node, step: MemberStep): void {
         since: world.now,
       };
       return;
+    case 'lead':
+      lead(node, step.primaryship);
+      return;
     case 'propose-open':
       proposeOpen(world, node, step.epoch);
       return;
@@ -152,7 +155,8 @@ function proceed(world: World, node: Node, job: Job): void {
       reseed(world, node, job);
       return;
     case 'hand-over':
-      handOver(world, node, job);
+      if (job.proceed) job.proceed();
+      else handOver(world, node, job);
       return;
   }
 }

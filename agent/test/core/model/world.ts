@@ -9,6 +9,7 @@ import {
   EMPTY_CLUSTER,
   quorumOf,
 } from '../../../src/core/cluster-log.ts';
+import { isStandby } from '../../../src/core/site.ts';
 import { checkAcknowledged, checkElected, checkName, checkWorld, nameOf } from './checks.ts';
 import type { Tx } from './mysql.ts';
 import { Memory, Node } from './node.ts';
@@ -29,6 +30,8 @@ export interface Shape {
   readonly readers: number;
   readonly rules: Rules;
   readonly traced: boolean;
+  /** Two worlds of one run need different server UUIDs. */
+  readonly firstUuid?: number;
 }
 
 export const LEASE_STEPS = 80;
@@ -64,6 +67,7 @@ export class World {
     this.random = new Random(shape.seed);
     this.rules = shape.rules;
     this.#traced = shape.traced;
+    this.#nextUuid = shape.firstUuid ?? 1;
     const all = 'ABCDEFG'.slice(0, shape.voters + shape.readers).split('');
     this.nodes = all.map((name) => new Node(name, this.newUuid()));
     if (this.rules.saysThatItSyncs)
@@ -91,6 +95,12 @@ export class World {
     const node = this.nodes.find((n) => n.name === name);
     if (node === undefined) throw new RangeError(`no member ${name}`);
     return node;
+  }
+
+  /** The server that this member clones, if it can be reached. */
+  donorOf(node: Node, primary: string): Node | null {
+    const donor = this.node(primary);
+    return this.carries(donor, node) && this.carries(node, donor) ? donor : null;
   }
 
   linked(a: Node, b: Node): boolean {
@@ -144,7 +154,8 @@ export class World {
     if (!result.applied) return;
     this.truth = result.state;
     this.say(() => `log: ${JSON.stringify(entry)}`);
-    if (entry.kind === 'elect') {
+    // A lead need not hold every acknowledged write, unless it fixes its site's final history.
+    if (entry.kind === 'elect' && (!isStandby(this.truth) || !this.truth.site?.writer)) {
       this.elections.push(entry);
       checkElected(this, entry);
     }

@@ -1,0 +1,13 @@
+import { type GtidSet, gtidsOfUuid, parseGtidSet, subtractGtids, unionGtids } from '@radondb/api';
+
+/** A sequence of transactions: the GTID set `base`, and then whatever the server `uuid` wrote. */
+export interface History {
+  readonly uuid: string;
+  readonly base: string;
+}
+
+/** The part of `content` that is not in `history`. */
+export function outsideOf(history: History, content: GtidSet): GtidSet {
+  const valid = unionGtids(parseGtidSet(history.base), gtidsOfUuid(content, history.uuid));
+  return subtractGtids(content, valid);
+}

@@ -1,0 +1,47 @@
+/** What a site tells the other one, from its cluster log. Pure. */
+import { formatGtidSet, parseGtidSet, unionGtids } from '@radondb/api';
+import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
+import type { SiteStatus, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { type ClusterState, currentPrimaryship, lastOpened } from './cluster-log.ts';
+import { upstreamOf } from './site.ts';
+
+type WriterId = Pick<SiteWriter, 'clusterId' | 'term' | 'epoch'>;
+
+/** The open primaryship of an active site. Its base includes the barrier, so it is never empty. */
+export function writerOf(state: ClusterState): SiteWriter | null {
+  const { site, clusterId, phase } = state;
+  const current = currentPrimaryship(state);
+  if (site?.role !== 'active' || phase !== 'open' || current === null || clusterId === null)
+    return null;
+  const { epoch, uuid } = current;
+  const base = unionGtids(parseGtidSet(current.base), parseGtidSet(current.barrier ?? ''));
+  return { clusterId, term: site.term, epoch, uuid, base: formatGtidSet(base) };
+}
+
+export function isSameWriter(a: WriterId | null, b: WriterId | null): boolean {
+  if (a === null || b === null) return false;
+  return a.clusterId === b.clusterId && a.term === b.term && a.epoch === b.epoch;
+}
+
+export function statusOf(
+  state: ClusterState,
+  wanted: SiteSettings,
+  executed: string | null,
+): SiteStatus {
+  const { site, clusterId, phase } = state;
+  const isStandby = site?.role === 'standby';
+  const followed = phase === 'open' ? upstreamOf(state) : null;
+  return {
+    name: site?.self ?? wanted.self,
+    clusterId: clusterId ?? '',
+    role: site?.role ?? (clusterId === null ? null : 'active'),
+    term: site?.term ?? 0,
+    sinceMs: site?.sinceMs ?? 0,
+    writer: isStandby ? followed : writerOf(state),
+    executed,
+    hasData: lastOpened(state) !== null,
+    wanted: { active: wanted.active, term: wanted.term },
+    token: site?.token ?? null,
+    lost: site?.lost ?? null,
+  };
+}

@@ -1,0 +1,157 @@
+/**
+ * What a member does about its site's role, from the cluster log, `spec.sites` and what the other
+ * site has said. Pure; the shell is agent/src/member/site/keeper.ts. Any member may act, because
+ * the log checks each change again.
+ */
+import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
+import type { SiteStatus, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { type ClusterState, lastOpened } from './cluster-log.ts';
+import {
+  isNewerWriter,
+  mayDiscard,
+  type SiteChange,
+  type SiteIdentity,
+  type SiteNote,
+  type SiteState,
+} from './site.ts';
+import { isSameWriter, writerOf } from './site-status.ts';
+
+export interface SiteView {
+  readonly state: ClusterState;
+  readonly wanted: SiteSettings;
+  /** The token in `wanted`, if its signature is right. */
+  readonly token: SiteToken | null;
+  /** The last status of the other site, however old. */
+  readonly peer: SiteStatus | null;
+  /** That status is recent. */
+  readonly isLinkUp: boolean;
+}
+
+export type SiteStep =
+  | { readonly do: 'rest' }
+  | { readonly do: 'note'; readonly note: SiteNote }
+  | { readonly do: 'revoke'; readonly change: SiteChange; readonly cause: string }
+  /** For the open primary. */
+  | { readonly do: 'hand-over'; readonly term: number; readonly to: string }
+  /** For the lead. */
+  | { readonly do: 'force'; readonly term: number };
+
+const REST: SiteStep = { do: 'rest' };
+
+export function nextSiteStep(view: SiteView): SiteStep {
+  const { state, wanted } = view;
+  const { site } = state;
+  if (state.clusterId === null) return REST;
+  const pair = { kind: 'pair', self: wanted.self, peer: wanted.peer.name, term: wanted.term } as const;
+  if (site === undefined) return wanted.active === wanted.self ? { do: 'note', note: pair } : REST;
+  if (site.peer !== wanted.peer.name && wanted.term >= site.term) return { do: 'note', note: pair };
+  const peer = view.peer?.name === site.peer ? view.peer : null;
+  return (site.role === 'active' ? asActive : asStandby)({ ...view, peer }, site);
+}
+
+export function isForced(wanted: SiteSettings): boolean {
+  return wanted.forceTerm === wanted.term;
+}
+
+/** Whether both sites have received the same request. */
+export function agrees(peer: SiteStatus, wanted: SiteSettings): boolean {
+  return peer.wanted?.active === wanted.active && peer.wanted.term === wanted.term;
+}
+
+/** D7. Within one term the site that became active first stays, so exactly one of two gives way. */
+function outranks(peer: SiteStatus, site: SiteState, clusterId: string): boolean {
+  if (peer.role !== 'active') return false;
+  const order = peer.term - site.term || site.sinceMs - peer.sinceMs;
+  return order === 0 ? peer.clusterId < clusterId : order > 0;
+}
+
+function asActive({ state, wanted, peer, isLinkUp }: SiteView, site: SiteState): SiteStep {
+  const { term } = wanted;
+  const isNews = term > site.term;
+  const isAgreed = isLinkUp && peer?.role === 'standby' && agrees(peer, wanted);
+  if (isNews && wanted.active === site.self && (isForced(wanted) || isAgreed))
+    if (peer?.role !== 'active' || peer.term < term)
+      return { do: 'note', note: { kind: 'raise', term } };
+  if (peer !== null && outranks(peer, site, state.clusterId ?? ''))
+    return fence(peer.term, `site ${site.peer} is active in term ${peer.term}`);
+  if (isNews && wanted.active !== site.self) {
+    if (isForced(wanted)) return fence(term, `site ${site.peer} is promoted by force`);
+    if (isAgreed && term > peer.term && isSameWriter(peer.writer, writerOf(state)))
+      return { do: 'hand-over', term, to: peer.clusterId };
+  }
+  const { loss } = site;
+  if (loss?.exact === false && site.writer === null && peer?.lost && peer.lost.term >= loss.term)
+    return { do: 'note', note: { kind: 'loss', loss: peer.lost } };
+  return REST;
+}
+
+function fence(term: number, cause: string): SiteStep {
+  return { do: 'revoke', change: { kind: 'fence', term }, cause };
+}
+
+function asStandby(view: SiteView, site: SiteState): SiteStep {
+  const { wanted, peer } = view;
+  const isFree = (term: number): boolean =>
+    site.isSeeded && term > site.term && (peer?.role !== 'active' || term > peer.term);
+  const token = tokenOf(view, site);
+  if (token !== null && isFree(token.term)) {
+    const cause = `site ${site.peer} has handed over in term ${token.term}`;
+    return { do: 'revoke', change: { kind: 'take-over', token }, cause };
+  }
+  if (wanted.active === site.self && isForced(wanted) && isFree(wanted.term))
+    return { do: 'force', term: wanted.term };
+  if (wanted.discardTerm === wanted.term && mayDiscard(site, wanted.term)) {
+    const cause = 'the diverged transactions are discarded';
+    return { do: 'revoke', change: { kind: 'discard', term: wanted.term }, cause };
+  }
+  const writer = offerOf(view, site);
+  if (writer === null) return REST;
+  const cause = `site ${site.peer} has a new primary (term ${writer.term}, epoch ${writer.epoch})`;
+  return { do: 'revoke', change: { kind: 'follow', writer }, cause };
+}
+
+/**
+ * A token from the link is used even if the spec has moved on to a later term: the other site has
+ * stopped writing, and only this one can give the role back without force.
+ */
+function tokenOf({ state, wanted, token, peer }: SiteView, site: SiteState): SiteToken | null {
+  const isWanted = wanted.active === site.self;
+  if (!isWanted && isForced(wanted)) return null;
+  const fromSpec = isWanted && token?.term === wanted.term ? token : null;
+  return [peer?.token, fromSpec].find((it) => it?.to === state.clusterId) ?? null;
+}
+
+function offerOf({ state, peer, isLinkUp }: SiteView, site: SiteState): SiteWriter | null {
+  if (!isLinkUp || peer?.role !== 'active' || peer.writer === null) return null;
+  const isSettled = site.writer !== null || lastOpened(state) === null;
+  return isSettled && isNewerWriter(peer.writer, site) ? peer.writer : null;
+}
+
+export interface Founding {
+  readonly wanted: SiteSettings | null;
+  readonly peer: SiteStatus | null;
+  /** Null unless the cluster begins anew with the data of one disk; `site` is from that disk. */
+  readonly recovered: { readonly site: SiteIdentity | null } | null;
+  readonly nowMs: number;
+}
+
+/** The role that a cluster is founded in. Null: it is no site. `wait`: the other site must answer. */
+export function foundingSite({
+  wanted,
+  peer,
+  recovered,
+  nowMs,
+}: Founding): SiteIdentity | null | 'wait' {
+  const saved = recovered?.site ?? null;
+  // The disk may have been away while the site handed over, so a later term is not its own.
+  if (saved !== null)
+    return (wanted?.term ?? 0) > saved.term ? { ...saved, role: 'standby' } : saved;
+  if (wanted === null) return null;
+  const names = { self: wanted.self, peer: wanted.peer.name, sinceMs: nowMs };
+  const standby = { ...names, role: 'standby', term: 0, dataTerm: 0 } as const;
+  if (wanted.active !== wanted.self || peer?.role === 'active') return standby;
+  // An empty cluster must neither take writes in place of lost data nor fence a site that has them.
+  if (recovered === null && peer?.hasData === true) return standby;
+  if (peer === null && wanted.term > 1) return 'wait';
+  return { ...names, role: 'active', term: wanted.term, dataTerm: wanted.term };
+}

@@ -1,0 +1,250 @@
+/**
+ * The part of the cluster log that makes a cluster one of two sites (docs/design/sites.md). Pure.
+ * A function that returns a string has refused the change, and the string says why.
+ */
+import {
+  formatGtidSet,
+  type GtidSet,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api';
+import type { SiteLoss, SiteRole, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { outsideOf } from './history.ts';
+
+/** What a cluster is founded with. Each member keeps a copy, so that recovery cannot promote. */
+export interface SiteIdentity {
+  readonly self: string;
+  readonly peer: string;
+  readonly role: SiteRole;
+  /** Active: its own term. Standby: the highest term that it knows to be the other site's. */
+  readonly term: number;
+  /** The term in which its newest data were written. */
+  readonly dataTerm: number;
+  readonly sinceMs: number;
+}
+
+export interface SiteState extends SiteIdentity {
+  /**
+   * The history by which content is judged (D3), from a standby's first lead until the site opens
+   * for writes again. Null: the cluster's own lineage counts.
+   */
+  readonly writer: SiteWriter | null;
+  /** A newer writer that the next election accepts, or finds to lack `diverged` (D6). */
+  readonly offered: SiteWriter | null;
+  readonly diverged: string | null;
+  /** What a primary must hold while `writer` is set (D4). */
+  readonly floor: string;
+  /** A lead has opened with the history of `writer`. */
+  readonly isSeeded: boolean;
+  readonly token: SiteToken | null;
+  /** On the former active site: what the other site's promotion left behind here. */
+  readonly lost: SiteLoss | null;
+  /** On a site that was promoted by force. Until it opens, `gtids` is what it last heard. */
+  readonly loss: (SiteLoss & { readonly exact: boolean; readonly heardAtMs: number | null }) | null;
+  /** The epoch that began with the latest discard; 0 if there was none. */
+  readonly discardedInEpoch: number;
+}
+
+/** Part of a `revoke`: a new role or writer is a new epoch, so that I3 and X13 apply to it. */
+export type SiteChange =
+  | { readonly kind: 'follow'; readonly writer: SiteWriter }
+  | { readonly kind: 'discard'; readonly term: number }
+  | { readonly kind: 'hand-over'; readonly token: SiteToken }
+  | { readonly kind: 'fence'; readonly term: number }
+  | { readonly kind: 'take-over'; readonly token: SiteToken }
+  | {
+      readonly kind: 'force';
+      readonly term: number;
+      readonly heard: { readonly gtids: string; readonly atMs: number } | null;
+    };
+
+/** Changes that need no new epoch. */
+export type SiteNote =
+  /** Makes a running cluster the active site, or renames the other site. */
+  | { readonly kind: 'pair'; readonly self: string; readonly peer: string; readonly term: number }
+  | { readonly kind: 'raise'; readonly term: number }
+  | { readonly kind: 'loss'; readonly loss: SiteLoss };
+
+interface WithSite {
+  readonly site?: SiteState;
+}
+
+export function isStandby({ site }: WithSite): boolean {
+  return site?.role === 'standby';
+}
+
+/** Null: the cluster is not one of two sites. */
+export function activeSiteOf({ site }: WithSite): string | null {
+  if (site === undefined) return null;
+  return site.role === 'active' ? site.self : site.peer;
+}
+
+/** The writer that the lead replicates from; null if there is none that it may follow. */
+export function upstreamOf({ site }: WithSite): SiteWriter | null {
+  if (site?.role !== 'standby' || site.offered !== null) return null;
+  return site.writer === null || isFinal(site.writer) ? null : site.writer;
+}
+
+/** A former primary's tail can be rolled back, but discarded transactions were committed. */
+export function mayRewind({ site }: WithSite, inService: number | null): boolean {
+  return inService !== null && inService >= (site?.discardedInEpoch ?? 0);
+}
+
+/** Whether this is the history with which this site stopped writing. */
+export function isFinal(writer: SiteWriter): boolean {
+  return writer.uuid === '';
+}
+
+/** Epochs of different clusters cannot be compared: a cluster that is created anew counts anew. */
+export function isNewerWriter(next: SiteWriter, site: SiteState): boolean {
+  const last = site.offered ?? site.writer;
+  if (next.term < site.term) return false;
+  if (last === null || last.clusterId !== next.clusterId) return true;
+  return next.term > last.term || (next.term === last.term && next.epoch > last.epoch);
+}
+
+/** What this site is known to have had, with `content`, that `writer` lacks (D6). */
+export function lackedBy(writer: SiteWriter, site: SiteState, content: GtidSet): GtidSet {
+  const known = [site.writer?.base ?? '', site.diverged ?? ''].map(parseGtidSet);
+  return outsideOf(writer, unionGtids(content, ...known));
+}
+
+export function foundSite(identity: SiteIdentity): SiteState {
+  return {
+    ...identity,
+    writer: null,
+    offered: null,
+    diverged: null,
+    floor: '',
+    isSeeded: false,
+    token: null,
+    lost: null,
+    loss: null,
+    discardedInEpoch: 0,
+  };
+}
+
+export function noteSite(site: SiteState | undefined, note: SiteNote): SiteState | string {
+  if (note.kind === 'pair') {
+    const { self, peer, term } = note;
+    if (site !== undefined) return { ...site, peer };
+    // It has been active for longer than any cluster that was founded as a site.
+    return foundSite({ self, peer, role: 'active', term, dataTerm: term, sinceMs: 0 });
+  }
+  if (site?.role !== 'active') return 'this site is not active';
+  if (note.kind === 'loss') {
+    if (site.loss === null || site.writer !== null) return 'no forced promotion is complete';
+    return { ...site, loss: { ...site.loss, gtids: note.loss.gtids, exact: true } };
+  }
+  if (note.term <= site.term) return `term ${note.term} does not follow ${site.term}`;
+  return { ...site, term: note.term, dataTerm: site.writer === null ? note.term : site.dataTerm };
+}
+
+interface Moment {
+  readonly clusterId: string;
+  readonly epoch: number;
+  readonly atMs: number;
+  /** A primary or a lead has opened before. */
+  readonly hasOpened: boolean;
+}
+
+export function changeSite(site: SiteState, change: SiteChange, at: Moment): SiteState | string {
+  const needed = change.kind === 'hand-over' || change.kind === 'fence' ? 'active' : 'standby';
+  if (site.role !== needed) return `cannot ${change.kind}: this site is ${site.role}`;
+  switch (change.kind) {
+    case 'follow':
+      if (site.writer === null && at.hasOpened) return 'its own history is not final yet';
+      if (!isNewerWriter(change.writer, site)) return 'the writer is not newer (D3)';
+      return { ...site, offered: change.writer, term: change.writer.term, token: null };
+    case 'discard':
+      return discard(site, change.term, at);
+    case 'hand-over': {
+      const { token } = change;
+      if (token.term <= site.term) return `term ${token.term} does not follow ${site.term}`;
+      const standby = { ...site, role: 'standby' as const, term: token.term, token, loss: null };
+      return withFinalHistory(standby, token.gtids, at);
+    }
+    case 'fence':
+      if (change.term < site.term) return `term ${change.term} is before ${site.term}`;
+      return { ...site, role: 'standby', term: change.term, loss: null };
+    case 'take-over': {
+      const { term, to, gtids } = change.token;
+      if (to !== at.clusterId) return `the token is for cluster ${to} (D5)`;
+      return activate({ ...site, floor: gtids }, term, at);
+    }
+    case 'force': {
+      const { term, heard } = change;
+      const gtids = heard?.gtids ?? '';
+      const loss = { term, gtids, exact: false, heardAtMs: heard?.atMs ?? null };
+      return activate({ ...site, loss }, term, at);
+    }
+  }
+}
+
+/**
+ * A `discard` that stays in the spec must not also drop the data when the active site is later
+ * created anew in the same term, so it applies only across terms.
+ */
+export function mayDiscard(site: SiteState, term: number | undefined): boolean {
+  return site.diverged !== null && site.offered?.term === term && site.term > site.dataTerm;
+}
+
+function discard(site: SiteState, term: number, { epoch }: Moment): SiteState | string {
+  if (!mayDiscard(site, term)) return `nothing may be discarded in term ${term} (D6)`;
+  return { ...accept(site), floor: '', isSeeded: false, discardedInEpoch: epoch };
+}
+
+function accept(site: SiteState): SiteState {
+  return { ...site, writer: site.offered, offered: null, diverged: null, dataTerm: site.term };
+}
+
+function activate(site: SiteState, term: number, { atMs }: Moment): SiteState | string {
+  if (term <= site.term) return `term ${term} does not follow ${site.term} (D5)`;
+  if (site.writer === null || !site.isSeeded) return 'this site has no copy of the data';
+  return {
+    ...site,
+    role: 'active',
+    term,
+    sinceMs: atMs,
+    offered: null,
+    diverged: null,
+    token: null,
+    lost: null,
+  };
+}
+
+function withFinalHistory(
+  site: SiteState,
+  base: string,
+  { clusterId, epoch }: Pick<Moment, 'clusterId' | 'epoch'>,
+): SiteState {
+  const writer = { clusterId, term: site.dataTerm, epoch, uuid: '', base };
+  return { ...site, writer, floor: base, isSeeded: true };
+}
+
+/** D6: an election shows what a majority holds, so this is where an offered writer is judged. */
+export function afterElect(site: SiteState, base: string): SiteState {
+  if (site.offered === null) return site;
+  const lacked = lackedBy(site.offered, site, parseGtidSet(base));
+  const gtids = formatGtidSet(lacked);
+  const wasActive = site.writer !== null && isFinal(site.writer);
+  const judged = { ...site, lost: wasActive ? { term: site.term, gtids } : site.lost };
+  return isEmptyGtids(lacked) ? accept(judged) : { ...judged, diverged: gtids };
+}
+
+export function afterOpen(
+  site: SiteState,
+  base: string,
+  at: Pick<Moment, 'clusterId' | 'epoch'>,
+): SiteState {
+  if (site.role === 'standby')
+    return site.writer === null ? withFinalHistory(site, base, at) : { ...site, isSeeded: true };
+  if (site.writer === null) return site;
+  const loss = site.loss && {
+    ...site.loss,
+    gtids: formatGtidSet(subtractGtids(parseGtidSet(site.loss.gtids), parseGtidSet(base))),
+  };
+  return { ...site, writer: null, floor: '', dataTerm: site.term, loss };
+}

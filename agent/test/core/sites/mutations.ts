@@ -1,0 +1,110 @@
+/** Each rule of docs/design/sites.md switched off: the model must notice every one. */
+import { choosePrimary } from '../../../src/core/choose.ts';
+import { applyEntry } from '../../../src/core/cluster-log.ts';
+import { nextMemberStep } from '../../../src/core/member-step.ts';
+import { nextSiteStep } from '../../../src/core/site-step.ts';
+import type { SitesOptions } from './run.ts';
+
+export interface SiteMutation {
+  readonly rule: string;
+  readonly what: string;
+  readonly noticed: RegExp;
+  /** The seed that is known to find it, and so is tried first. */
+  readonly pinned: number;
+  readonly world: Omit<SitesOptions, 'seed'>;
+}
+
+export const SITE_MUTATIONS: readonly SiteMutation[] = [
+  {
+    rule: 'D1',
+    what: 'a lead with data is promoted like a primary',
+    noticed: /writes in epoch \d+ of a standby/,
+    pinned: 1,
+    world: {
+      rules: {
+        nextMemberStep: (view) =>
+          nextMemberStep(view.hasData ? { ...view, state: { ...view.state, site: undefined } } : view),
+      },
+    },
+  },
+  {
+    rule: 'D2',
+    what: 'a transaction leaves the site before it is committed',
+    noticed: /diverged by/,
+    pinned: 1,
+    world: { rules: { onlyCommittedLeave: false } },
+  },
+  {
+    rule: 'D3',
+    what: 'a tunnel outlives the epoch that it names',
+    noticed: /a writer that is not in its log/,
+    pinned: 1,
+    world: { rules: { aTunnelEndsWithItsEpoch: false } },
+  },
+  {
+    rule: 'D4',
+    what: 'a promoted site elects without the floor',
+    noticed: /lacks acknowledged/,
+    pinned: 1,
+    world: {
+      forces: true,
+      destroys: true,
+      rules: {
+        choosePrimary: (state, ...rest) =>
+          choosePrimary({ ...state, site: { ...state.site!, floor: '' } }, ...rest),
+      },
+    },
+  },
+  {
+    rule: 'D5',
+    what: 'a hand-over is taken back after it was proposed',
+    noticed: /is void without a discard/,
+    pinned: 1,
+    world: { rules: { aProposedHandOverIsFinal: false } },
+  },
+  {
+    rule: 'D5',
+    what: 'a token of an earlier term is accepted',
+    noticed: /both sites accept writes|lacks acknowledged|diverged by/,
+    pinned: 1,
+    world: {
+      rules: {
+        nextSiteStep: (view) =>
+          nextSiteStep({ ...view, token: view.token && { ...view.token, term: view.wanted.term } }),
+      },
+    },
+  },
+  {
+    rule: 'D6',
+    what: 'a diverged site follows the new writer',
+    noticed: /void without a discard/,
+    pinned: 1,
+    world: {
+      forces: true,
+      rules: {
+        applyEntry: (state, entry) => {
+          const offered = entry.kind === 'elect' && state.site?.offered;
+          if (!offered) return applyEntry(state, entry);
+          const site = { ...state.site!, writer: offered, offered: null };
+          const result = applyEntry({ ...state, site }, entry);
+          return result.applied ? result : { ...result, state };
+        },
+      },
+    },
+  },
+  {
+    rule: 'D7',
+    what: 'a site that hears of a higher term stays active',
+    noticed: /both sites stay active/,
+    pinned: 1,
+    world: {
+      forces: true,
+      rules: {
+        nextSiteStep: (view) => {
+          const step = nextSiteStep(view);
+          return step.do === 'revoke' && step.change.kind === 'fence' ? { do: 'rest' } : step;
+        },
+      },
+    },
+  },
+];
