@@ -36,6 +36,7 @@ import { Membership } from './member/membership.ts';
 import { Monitor } from './member/monitor.ts';
 import { Observer } from './member/observer.ts';
 import { Pulse } from './member/pulse.ts';
+import { SiteKeeper } from './member/site/keeper.ts';
 import { SpaceGuard } from './member/space-guard.ts';
 import { controlFlow } from './member/throttle.ts';
 import { viewOf } from './member/view.ts';
@@ -75,6 +76,7 @@ export class Agent {
   readonly #context: MemberContext;
   readonly #client: PeerClient;
   readonly #member: Member;
+  readonly #site: SiteKeeper;
   readonly #coordinator: Coordinator;
   readonly #health: HealthTable;
   readonly #sender: HealthSender;
@@ -107,6 +109,7 @@ export class Agent {
     cluster.attach(raft, health);
     const member = new Member(context, () => this.#changed());
     this.#member = member;
+    this.#site = new SiteKeeper(context, member);
     this.#peerWatch = new PeerWatch(context);
     let sequence = clock.unixMs();
     this.#sender = new HealthSender({
@@ -123,6 +126,7 @@ export class Agent {
       ...context,
       recovered: parts.recovered ?? null,
       processorMs,
+      site: this.#site,
       promiseHere: (epoch, signal) =>
         member.promise(
           { epoch, clusterId: config.clusterId, leaderTerm: raft.status().term },
@@ -235,6 +239,7 @@ export class Agent {
       coordinator: (signal) => this.#coordinator.run(signal),
       health: (signal) => this.#sender.run(signal),
       membership: (signal) => membership.run(signal),
+      site: (signal) => this.#site.run(signal),
       lease: (signal) => context.lease.keep(raft, isPrimary, signal),
     });
   }

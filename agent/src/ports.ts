@@ -85,7 +85,7 @@ export interface ReplicaAccount {
 export interface ReplicationSource extends MysqlAddress {
   readonly user: string;
   readonly password: string;
-  /** PEM file of the CA that the source's certificate is checked against; null on a network without TLS. */
+  /** PEM file of the CA that the source's certificate is checked against; null on a network without TLS; empty for TLS without that check. */
   readonly caFile: string | null;
 }
 
@@ -149,6 +149,8 @@ export interface MysqldServer {
       readonly signal: AbortSignal;
       /** Awaited when the clone is complete, before the old folder is replaced: what must be durable first (I8). A rejection leaves the old folder. */
       readonly beforeSwap: (unsound: string | null) => Promise<void>;
+      /** The donor is of another cluster, so the clone gets this one's internal passwords. */
+      readonly isForeign?: boolean;
       readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
     },
   ): Promise<string | null>;
@@ -165,6 +167,8 @@ export interface MysqldServer {
   }): Promise<string>;
   /** The same for relay logs alone. The server may be up, with its receiver stopped. */
   saveRelayLog(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
+  /** The same for binlogs alone. The server may be up, if nothing is written to it. */
+  saveBinlogs(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
   /** The next start has a server_uuid that it never had (I11). Only while down. */
   renewServerUuid(): Promise<void>;
   /** Whether a start since the last one that came up has failed or died: it may have died inside recovery, which forbids a rewind (rewind.md, trap 1). */
@@ -277,7 +281,10 @@ export interface MysqldSql {
    * Of the members' replication accounts only these may connect, with these passwords: the others are locked, and their connections and those with an earlier
    * password proven gone. Not in the binlog: it is about this primary's own replicas. Changes only what differs.
    */
-  admitReplicas(accounts: readonly ReplicaAccount[]): Promise<void>;
+  admitReplicas(
+    accounts: readonly ReplicaAccount[],
+    options?: { readonly isReadOnly: boolean },
+  ): Promise<void>;
   /** A small transaction of its own row, so that commits which replicas have received before they acknowledged are acknowledged by position. */
   nudge(epoch: number, deadlineMs: number): Promise<void>;
   /** super_read_only and read_only OFF (offline_mode untouched). */

@@ -14,6 +14,7 @@ import {
   type MemberSight,
 } from '../core/coordinate.ts';
 import { Lateness, ProcessorTime } from '../core/lateness.ts';
+import type { SiteIdentity } from '../core/site.ts';
 import { isDraining } from '../core/time-to-open.ts';
 import type { Clock, Logger, Peers, RaftNode } from '../ports.ts';
 import { aborted } from '../runtime/aborted.ts';
@@ -44,6 +45,11 @@ export interface CoordinatorDeps {
   readonly recovered: RecoveredHistory | null;
   /** Milliseconds that this thread has worked, or waited for a processor, since it began; null or absent: nobody counts. */
   readonly processorMs?: () => number | null;
+  /** What the other site has a say in. */
+  readonly site?: {
+    founding(isRecovered: boolean): SiteIdentity | null | 'wait';
+    mayElect(): boolean;
+  };
   /** This agent's own answer. */
   promiseHere(epoch: number, signal: AbortSignal): Promise<PromiseAnswer>;
 }
@@ -105,7 +111,7 @@ export class Coordinator {
     if (cluster.state.phase === 'revoked') this.#collect(cluster.state.epoch);
     else this.#endCollection();
     if (this.#acting || this.#isBlind()) return;
-    const decision = coordinate(this.#view());
+    const decision = this.#unlessSiteWaits(coordinate(this.#view()));
     if (
       decision.do !== this.#said.do ||
       (decision.do === 'wait' && this.#said.do === 'wait' && decision.reason !== this.#said.reason)
@@ -131,6 +137,17 @@ export class Coordinator {
       .finally(() => {
         this.#acting = false;
       });
+  }
+
+  #unlessSiteWaits(decision: LeaderDecision): LeaderDecision {
+    const { site, recovered } = this.#deps;
+    const waits =
+      (decision.do === 'found' && site?.founding(recovered !== null) === 'wait') ||
+      (decision.do === 'elect' && site?.mayElect() === false);
+    if (!waits) return decision;
+    const message =
+      'asking the other site before this one becomes writable; a new cluster starts without its answer only in term 1';
+    return { do: 'wait', reason: 'WaitingForOtherSite', message };
   }
 
   /** A stalled leader would take its own stall for the silence of the others. What it collects for a choice is not affected. */
@@ -230,13 +247,17 @@ export class Coordinator {
     const { epoch } = cluster.state;
     const atMs = clock.unixMs();
     switch (decision.do) {
-      case 'found':
+      case 'found': {
+        const site = this.#deps.site?.founding(recovered !== null) ?? null;
+        if (site === 'wait') return;
         return await this.#propose({
           kind: 'found',
           clusterId: config.clusterId,
           voters: config.peers.map((p) => p.name),
           ...(recovered === null ? {} : { recovered: { ...recovered, atMs } }),
+          ...(site && { site }),
         });
+      }
       case 'revoke':
         log.warn({ epoch: epoch + 1, cause: decision.cause }, 'leader revokes');
         return await this.#propose({

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isEarlierIncarnation } from '@radondb/api/cluster-config';
+import type { SiteIdentity } from '../core/site.ts';
 import type { Silence } from '../core/voter-change.ts';
 import { newestOf, readBytes, TwoSlotFile } from './two-slot-file.ts';
 
@@ -51,6 +52,8 @@ export interface MemberRecord {
   readonly memberSince?: number;
   /** ID of the latest rebuild that a person asked for and that was done; absent: none. */
   readonly rebuilt?: string;
+  /** The site's role as last seen in the cluster log, so that a recovery cannot promote it. */
+  readonly site?: SiteIdentity;
 }
 
 /** The file is not this member's, or cannot be read. The agent does not start on it. */

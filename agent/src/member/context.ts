@@ -12,6 +12,7 @@ import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-l
 import type { SpaceVerdict } from '../core/disk-space.ts';
 import { type FlowState, NOT_THROTTLING } from '../core/flow-control.ts';
 import type { StoppedApplier } from '../core/repair.ts';
+import { isStandby } from '../core/site.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
 import { CommitDelay } from '../mysqld/commit-delay.ts';
@@ -26,6 +27,7 @@ import type {
   ReplicationSource,
 } from '../ports.ts';
 import { ownAccount, ownSince } from './own-account.ts';
+import { SiteMemory } from './site/memory.ts';
 import { SupersededError } from './superseded-error.ts';
 
 export interface MemberContext {
@@ -148,6 +150,7 @@ export class MemberMemory {
   unsafeCommits = 0;
   /** The epoch whose primary has lost rows as well: then both go on as they are until a person decides. */
   unsoundLikePrimary: number | null = null;
+  readonly site = new SiteMemory();
   readonly findings = new Map<string, Finding>();
 }
 
@@ -162,6 +165,19 @@ export function holdsNow(marked: ForThisStart | null, context: MemberContext): n
   return marked !== null && server.state === 'up' && marked.generation === server.generation
     ? marked.epoch
     : null;
+}
+
+/** Whether the log names this member as the lead of a standby. */
+export function isLead({ cluster, config }: MemberContext): boolean {
+  return isStandby(cluster.state) && currentPrimaryship(cluster.state)?.primary === config.member;
+}
+
+/** Whether it is the lead of an open epoch, and the other members can replicate from it. */
+export function isLeading(context: MemberContext): boolean {
+  const { cluster, memory } = context;
+  const { phase, epoch } = cluster.state;
+  const isPrepared = holdsNow(memory.prepared, context) === epoch;
+  return isLead(context) && phase === 'open' && isPrepared && memory.refused?.epoch !== epoch;
 }
 
 /** Clients of a primary are out only when this has resolved: until then it needs its lease (I7). */
@@ -201,6 +217,7 @@ export function isSentAstray(context: MemberContext): boolean {
   const primary = currentPrimaryship(cluster.state)?.primary;
   const peer = config.peers.find((p) => p.name === primary);
   if (book === undefined || peer === undefined || memory.following === null) return false;
+  if (primary === config.member) return false;
   const [then, now] = [memory.following.host, book.of(peer.host)];
   return isIP(then) !== 0 && isIP(now) !== 0 && then !== now;
 }

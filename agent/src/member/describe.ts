@@ -22,12 +22,13 @@ import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { holdsNow, isLead, isLeading, type MemberContext } from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
 import { forceApplyOf } from './force-apply.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
 import type { Member } from './member.ts';
 import { whyNoCandidate } from './promise.ts';
+import { siteField } from './site/report.ts';
 
 export function describeHealth(
   context: MemberContext,
@@ -37,11 +38,13 @@ export function describeHealth(
   const { config, cluster, memory, file } = context;
   const seen = memory.observation;
   const unable = whyNoCandidate(context);
+  const leads = isLeading(context);
+  const serving = leads ? cluster.state.epoch : holdsNow(memory.serving, context);
   return {
     member: config.member,
     epoch: cluster.state.epoch,
     // Clients that hang are not served: the leader must not read it as well-being.
-    serving: memory.hung || isEnding(context) ? null : holdsNow(memory.serving, context),
+    serving: memory.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
     ...(memory.clones ? { clones: true } : {}),
     ...(isHanging(context) ? { hangs: true } : {}),
@@ -61,7 +64,7 @@ export function describeHealth(
     // Whoever lags on purpose is asked by name only.
     synced:
       isReadable(context) &&
-      (seen?.applierRunning ?? false) &&
+      (leads || (seen?.applierRunning ?? false)) &&
       delayOf(cluster.state, config.member) === 0,
   };
 }
@@ -103,6 +106,7 @@ export function describeMember(
   const current = currentPrimaryship(state);
   const at = (a: { host: string; port: number }): string => `${a.host}:${a.port}`;
   const serving = holdsNow(memory.serving, context);
+  const shouldServe = current?.primary === config.member && !isLead(context);
   return {
     member: config.member,
     clusterId: config.clusterId,
@@ -121,7 +125,7 @@ export function describeMember(
         : member.why,
     amnesiac: file.record.amnesiaSinceEpoch !== null && !isReader(state, config.member),
     disk: { hasData: memory.hasData, lastPrimaryEpoch: file.record.lastPrimaryEpoch },
-    fenced: isFencedByHand(context) || (current?.primary === config.member && serving === null),
+    fenced: isFencedByHand(context) || (shouldServe && serving === null),
     fencedByHand: isFencedByHand(context),
     promise: file.record.promise,
     raft: {
@@ -140,6 +144,7 @@ export function describeMember(
         : mysqlReport(memory.observation, lagOf(context)),
     errant: memory.errant,
     ...applierReport(context),
+    ...siteField(context),
     endpoints: {
       mysql: at(config.listen.mysql),
       primary: at(config.listen.primaryProxy),

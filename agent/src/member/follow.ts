@@ -11,6 +11,7 @@ import {
 } from '@radondb/api';
 import { delayOf, type Primaryship } from '../core/cluster-log.ts';
 import { type FollowPlan, isWholeAgain, lostIn, planFollow } from '../core/content.ts';
+import { isStandby, mayRewind } from '../core/site.ts';
 import type { ReplicationSource } from '../ports.ts';
 import {
   type MemberContext,
@@ -24,6 +25,7 @@ import { ownSince } from './own-account.ts';
 import { whyNotSound } from './rebuild.ts';
 import { mustBePrepared } from './reseed.ts';
 import { isRewindFailed } from './rewind.ts';
+import { upstreamSource } from './site/lead.ts';
 
 const RECEIVER_DEADLINE_MS = 2_500;
 const TRIM_SLICES = 20;
@@ -63,13 +65,20 @@ export async function followPrimary(
   const { state } = context.cluster;
   const { version } = state.config;
   const delaySeconds = delayOf(state, context.config.member);
-  const source = sourceOf(context, primaryship);
+  const source = await upstreamSource(context, primaryship);
+  const isLead = primaryship.primary === context.config.member;
+  // The binlogs of the active site need not reach back to its first transaction.
+  if (isLead && source !== null && isEmptyGtids((await server.sql.content()).executed)) {
+    memory.reseed = 'it has no data yet';
+    return;
+  }
   const memberSince = ownSince(context);
   // To turn away may cost what it has not applied, and before `open` that may be on the elected and on this disk alone.
   const isStuck = async (): Promise<boolean> =>
     (memory.observation ?? (await server.sql.observe(STATUS_MS))).applierError !== null;
   if (state.phase !== 'open' && (await isStuck())) await mustBePrepared(context, primaryship);
-  await point(context, source, {
+  if (source === null) await server.sql.startApplier();
+  else await point(context, source, {
     ...{ acknowledge: acknowledging, delaySeconds, superReadOnly, signal },
     onDrop: async (dropped, when) =>
       await admitAmnesia(context, { dropped, when, primaryship }, signal),
@@ -82,7 +91,7 @@ export async function followPrimary(
     epoch: primaryship.epoch,
     generation: server.generation,
     acknowledging,
-    host: source.host,
+    host: source?.host ?? '',
     memberSince,
     delaySeconds,
   };
@@ -104,7 +113,7 @@ async function comesUp(
     if (plan.kind === 'reseed') {
       mustReseed(context, plan);
       // Only a primary's tail can be rolled back, and only before any start: what a replica has applied is committed.
-      memory.mayRewind = file.record.inService !== null;
+      memory.mayRewind = mayRewind(context.cluster.state, file.record.inService);
       return false;
     }
     await startServer(context, signal);
@@ -290,7 +299,9 @@ export async function becomeWhole(
   const { server, file, log, cluster } = context;
   const lost = file.record.amnesiaSinceEpoch;
   if (lost === null) return true;
-  if (primaryship.epoch > lost) {
+  if (isStandby(cluster.state) && primaryship.writer !== undefined) {
+    // The floor now protects what this disk once acknowledged (D4), and a lead writes no marker.
+  } else if (primaryship.epoch > lost) {
     const base = parseGtidSet(primaryship.base);
     if (await server.sql.waitExecuted(base, { deadlineMs: BASE_SLICE_MS, signal })) {
       const { executed } = await server.sql.content();

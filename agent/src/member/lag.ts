@@ -1,7 +1,7 @@
 /** How old what a replica shows may be. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { holdsNow, type MemberContext, type ToldByPrimary } from './context.ts';
+import { holdsNow, isLead, type MemberContext, type ToldByPrimary } from './context.ts';
 
 /** An applier that stopped for good (an error) serves ever older data; one that is restarted is back long before. */
 const APPLIER_MAY_REST_MS = 10_000;
@@ -20,7 +20,8 @@ export function noteReplicating(context: MemberContext): void {
   const latest = toldNow(context, nowMs);
   const primary = currentPrimaryship(context.cluster.state)?.primary;
   const told = memory.toldByPrimary.filter((mark) => mark.primary === primary);
-  const isPrimary = holdsNow(memory.serving, context) !== null;
+  // The lag of a standby behind the active site is measured by the link.
+  const isPrimary = holdsNow(memory.serving, context) !== null || isLead(context);
   if (isPrimary || (latest === null && told.length === 0 && replicates(context))) {
     memory.toldByPrimary = [];
     memory.upToDateAtMs = nowMs;

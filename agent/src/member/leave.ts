@@ -4,6 +4,7 @@
  */
 import type { MemberReport } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { isStandby } from '../core/site.ts';
 import type { MemberContext } from './context.ts';
 import { mustNotDependOnUs } from './rebuild.ts';
 
@@ -57,7 +58,7 @@ async function whyNeeded(context: MemberContext, signal: AbortSignal): Promise<s
   const { cluster, config, memory } = context;
   // It can acknowledge nothing, and its next start may be what everybody waits for.
   const isOfNoUse = memory.findings.has('MysqldStarts') || memory.hung || memory.clones;
-  if (isOfNoUse || cluster.state.phase === 'none') return null;
+  if (isOfNoUse || cluster.state.phase === 'none' || isStandby(cluster.state)) return null;
   const primary = currentPrimaryship(cluster.state)?.primary;
   if (cluster.state.phase !== 'open' || primary === undefined) return 'no primary is available';
   if (primary === config.member) return STILL_PRIMARY;

@@ -10,22 +10,15 @@ import type {
 import { formatGtidSet } from '@radondb/api';
 import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
 import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
-import { currentPrimaryship, lastOpened } from '../core/cluster-log.ts';
-import { type MemberStep, type MemberView, nextMemberStep } from '../core/member-step.ts';
-import { boundByLog, type MemberRecord, sinceJoined } from '../disk/member-file.ts';
+import { currentPrimaryship } from '../core/cluster-log.ts';
+import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
+import { isStandby } from '../core/site.ts';
 import { Bell, Turn } from '../runtime/turn.ts';
 import { letClientsLeave } from './clients-leave.ts';
-import {
-  followsWrongly,
-  holdsNow,
-  isSentAstray,
-  type MemberContext,
-  report,
-  startServer,
-} from './context.ts';
+import { holdsNow, type MemberContext, report, startServer } from './context.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';
 import { aimAtTarget, becomeWhole, followPrimary, openForReads } from './follow.ts';
-import { ownSince } from './own-account.ts';
+import { judgedByLog, memberView } from './member-view.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { fencePrimary, letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import { askForRebuild } from './rebuild.ts';
@@ -33,7 +26,10 @@ import { afterFailure, type RepeatedFailure, whyFailing } from './repeated-failu
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
 import { fallSilent } from './silence.ts';
+import { prepareLead } from './site/lead.ts';
+import { chooseNextLead, moveLead } from './site/move-lead.ts';
 import type { SpaceGuard } from './space-guard.ts';
+import { type Stopwatch, stopwatch } from './stopwatch.ts';
 import { SupersededError } from './superseded-error.ts';
 import { answerSwitchover, handOver, planSwitchover } from './switchover.ts';
 
@@ -117,20 +113,37 @@ export class Member {
 
   /** @throws SwitchoverRefusedError */
   async switchover(request: SwitchoverRequest, signal: AbortSignal): Promise<SwitchoverAnswer> {
-    const to = await planSwitchover(this.#context, request);
+    const context = this.#context;
+    const moves = isStandby(context.cluster.state);
+    const to = await (moves ? chooseNextLead : planSwitchover)(context, request);
+    const { epoch, took } = moves
+      ? { took: stopwatch(context.clock), epoch: await this.inTurn(() => moveLead(context, to)) }
+      : await this.withoutClients(`switching over to ${to}`, async (took) => ({
+          took,
+          epoch: await handOver(context, to, took),
+        }));
+    await context.cluster.until((s) => s.phase === 'open' && s.epoch >= epoch, signal);
+    return answerSwitchover(context, to, took);
+  }
+
+  /** Lets the clients of this primary leave, and then runs `work` in the member's turn. */
+  async withoutClients<T>(why: string, work: (took: Stopwatch) => Promise<T>): Promise<T> {
     const took = await letClientsLeave(this.#context, this.#onChange);
-    const epoch = await this.#turn
+    return await this.#turn
       .take(async () => {
-        this.#say('fenced', `switching over to ${to}`);
-        return await handOver(this.#context, to, took);
+        this.#say('fenced', why);
+        return await work(took);
       })
       .finally(() => {
         this.#context.memory.handsOver = null;
         this.#onChange();
         this.wake();
       });
-    await this.#context.cluster.until((s) => s.phase === 'open' && s.epoch >= epoch, signal);
-    return answerSwitchover(this.#context, to, took);
+  }
+
+  /** Runs `work` between two steps. A promise waits for it. */
+  async inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return await this.#turn.take(work).finally(() => this.wake());
   }
 
   /** This member's data are replaced by a clone of the primary's. @throws SupersededError */
@@ -238,7 +251,7 @@ export class Member {
         return RETRY_MS.most;
       }
     }
-    const step = keptOut(nextMemberStep(this.#view()), this.#context);
+    const step = keptOut(nextMemberStep(memberView(this.#context)), this.#context);
     if (signal.aborted) return 0;
     if (step.do === 'rest') {
       this.#say(step.state, step.why);
@@ -276,12 +289,13 @@ export class Member {
       this.#say('catching-up', `replicating from ${step.primaryship.primary}, catching up`);
     if (step.do === 'become-whole') return await becomeWhole(context, step.primaryship, signal);
     if (step.do === 'open-for-reads') return await openForReads(context, step.primaryship);
+    if (step.do === 'lead') return await prepareLead(context, step.primaryship, signal);
     await this.#change(step, signal);
     return true;
   }
 
   async #change(
-    step: Exclude<MemberStep, { do: 'rest' | 'become-whole' | 'open-for-reads' }>,
+    step: Exclude<MemberStep, { do: 'rest' | 'become-whole' | 'open-for-reads' | 'lead' }>,
     signal: AbortSignal,
   ): Promise<void> {
     const context = this.#context;
@@ -365,34 +379,6 @@ export class Member {
     if (cluster.state.epoch === 0) this.#why = describe(error);
   }
 
-  #view(): MemberView {
-    const { config, cluster, file, server, memory, lease } = this.#context;
-    const record = file.record;
-    return {
-      self: config.member,
-      state: cluster.state,
-      caughtUp: cluster.caughtUp,
-      promise: record.promise,
-      server: server.state,
-      hasData: memory.hasData,
-      mayInitialise: config.bootstrap && !record.hadData && lastOpened(cluster.state) === null,
-      inService: record.inService,
-      prepared: holdsNow(memory.prepared, this.#context),
-      serving: holdsNow(memory.serving, this.#context),
-      letIn: holdsNow(memory.letIn, this.#context),
-      following: isSentAstray(this.#context) ? null : holdsNow(memory.following, this.#context),
-      followsWrongly: followsWrongly(this.#context),
-      readable: holdsNow(memory.readable, this.#context) === cluster.state.epoch,
-      amnesiaSinceEpoch: record.amnesiaSinceEpoch,
-      refused: memory.refused?.epoch ?? null,
-      leaseValid: lease.valid,
-      reseed: memory.reseed,
-      unsound: memory.unsoundLikePrimary === cluster.state.epoch ? null : (record.unsound ?? null),
-      mayRewind: memory.mayRewind,
-      phaseForMs: cluster.phaseForMs,
-    };
-  }
-
   /** A revoke must not wait for a clone, a drain or a barrier of an epoch that is over. */
   #clusterChanged(): void {
     const { cluster, server, file } = this.#context;
@@ -438,15 +424,6 @@ export class Member {
     this.#context.log.debug({ state, why }, 'member state');
     this.#onChange();
   }
-}
-
-/** What the log says of this disk. */
-function judgedByLog(context: MemberContext): Partial<MemberRecord> {
-  const { cluster, file } = context;
-  if (!cluster.caughtUp) return {};
-  const bound = boundByLog(file.record, lastOpened(cluster.state)?.epoch ?? 0);
-  const record = { ...file.record, ...bound };
-  return { ...bound, ...sinceJoined(record, ownSince(context), cluster.state.epoch) };
 }
 
 async function quietPrimary(context: MemberContext): Promise<boolean> {

@@ -14,10 +14,11 @@ import {
   nextMembershipStep,
   type RaftMember,
 } from '../core/membership.ts';
+import { isStandby } from '../core/site.ts';
 import type { VoterChange } from '../core/voter-change.ts';
 import type { RaftNode } from '../ports.ts';
 import { Bell } from '../runtime/turn.ts';
-import { holdsNow, type MemberContext, peerNamed, report, settle } from './context.ts';
+import { holdsNow, isLeading, type MemberContext, peerNamed, report, settle } from './context.ts';
 import type { Member } from './member.ts';
 import { areReceiving } from './others-first.ts';
 import { admitMembers, replacedMembers } from './replica-account.ts';
@@ -151,6 +152,7 @@ export class Membership {
   #serves(): boolean {
     const { cluster, memory } = this.#context;
     const { state } = cluster;
+    if (isStandby(state)) return isLeading(this.#context);
     return state.phase === 'open' && holdsNow(memory.serving, this.#context) === state.epoch;
   }
 
@@ -240,8 +242,11 @@ export class Membership {
         await this.#member.switchover({ to: step.to, timeoutMs: HAND_OVER_MS }, within);
         return;
       }
-      case 'change':
-        return await this.#change(step.change, step.unreachable, signal);
+      case 'change': {
+        // Nobody acknowledges on a standby, and its next primary must hold the floor (D4).
+        const plain = isStandby(context.cluster.state) && { silence: null, barrier: false };
+        return await this.#change({ ...step.change, ...plain }, step.unreachable, signal);
+      }
       default:
         return assertNever(step);
     }
@@ -299,7 +304,8 @@ export class Membership {
   /** The observer ends a primary that does not wait as `memory.waitsFor` says: it is never the larger of the two. */
   async #waitFor(w: number): Promise<void> {
     const { server, memory, cluster } = this.#context;
-    if (w < memory.waitsFor) memory.waitsFor = w;
+    if (w < memory.waitsFor || isStandby(cluster.state)) memory.waitsFor = w;
+    if (isStandby(cluster.state)) return;
     await server.sql.setWaitCount(w);
     if (memory.waitsFor === 0 && w > 0) {
       // Commits that were under way count as unacknowledged when they end, and they end before this one does: without it a primary was ended for them.

@@ -10,12 +10,14 @@ import {
 } from '@radondb/api';
 import { currentPrimaryship, isReader, type Primaryship } from '../core/cluster-log.ts';
 import { beyond, skippedIn } from '../core/content.ts';
+import { upstreamOf } from '../core/site.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
-import { holdsNow, type MemberContext, report, settle } from './context.ts';
+import { holdsNow, isLead, type MemberContext, report, settle } from './context.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
 import { replaceUnsound } from './rebuild.ts';
+import { isLinkUp } from './site/peer.ts';
 import { ApplierWatch } from './stopped-applier.ts';
 
 const INTERVAL_MS = 500;
@@ -225,6 +227,10 @@ export class Observer {
     const seen = memory.observation;
     const current = currentPrimaryship(cluster.state);
     if (seen === null || current === null) return;
+    if (isLead(this.#context) && upstreamOf(cluster.state) === null) {
+      settle(this.#context, 'ReplicationHealthy');
+      return;
+    }
     this.#receiverOffRounds =
       seen.receiver === 'OFF' || !seen.applierRunning ? this.#receiverOffRounds + 1 : 0;
     if (seen.applierError !== null || seen.receiverError !== null) {
@@ -263,6 +269,7 @@ export class Observer {
       memory.reseed = `the primary has a table that this member may not create (${seen.applierError})`;
     } else if (cannotCatchUp(seen.receiverError)) {
       memory.reseed = `the primary no longer has the binlogs that this member needs (${seen.receiverError})`;
+      memory.site.lacksBinlogs = true;
     }
     memory.following = null;
     this.#onChange();
@@ -281,6 +288,11 @@ export class Observer {
     const lastMs = Math.max(this.#replacedAtMs, memory.clonedAtMs);
     if (!isWanted || clock.monotonicMs() < lastMs + everyMs) return;
     this.#replacedAtMs = clock.monotonicMs();
+    if (isLead(this.#context)) {
+      if (isLinkUp(this.#context)) memory.reseed = unsound;
+      this.#onChange();
+      return;
+    }
     replaceUnsound(this.#context, AbortSignal.timeout(REPLACE_WITHIN_MS))
       .catch((error: unknown) => log.info({ error: String(error) }, 'its data stay, not sound'))
       .finally(() => this.#onChange());
@@ -316,7 +328,9 @@ export class Observer {
     const seen = memory.observation;
     const isOfThisEpoch = holdsNow(memory.following, this.#context) === current.epoch;
     if (seen === null || !isOfThisEpoch || typeof file.record.unsound === 'string') return;
-    const told = this.#context.health?.of(current.primary)?.health.executed ?? '';
+    const told = isLead(this.#context)
+      ? (memory.site.lastExecuted?.gtids ?? '')
+      : (this.#context.health?.of(current.primary)?.health.executed ?? '');
     // A number that was taken and given back is nobody's.
     const skipped = intersectGtids(
       skippedIn(unionGtids(seen.executed, seen.retrieved), current),

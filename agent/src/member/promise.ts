@@ -8,6 +8,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import { lastOpened } from '../core/cluster-log.ts';
+import { isStandby } from '../core/site.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { ownSince } from './own-account.ts';
@@ -32,6 +33,8 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
     handedOver ? { promise: epoch, inService: null } : { promise: epoch },
   );
   durable.catch(() => undefined);
+  // A receiver that waits for a silent site would take seconds to stop (fact 9).
+  memory.site.link?.closeTunnel();
   const early = shutEarly(context);
   if (server.state === 'up' && !(await stopped(context))) {
     log.warn(
@@ -56,6 +59,7 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
   memory.rebuild = null;
   memory.mayRewind = false;
   memory.errant = null;
+  memory.site.lacksBinlogs = false;
   settle(context, 'Available');
   took.done('durable');
   log.info({ epoch, tookMs: took.tookMs }, 'promised');
@@ -77,6 +81,7 @@ async function fence(context: MemberContext): Promise<void> {
  */
 async function shutEarly({ server, config, cluster, log }: MemberContext): Promise<void> {
   if (server.state !== 'up' || cluster.state.revoke?.planned?.to !== config.member) return;
+  if (isStandby(cluster.state)) return;
   await server.sql
     .shut(1_000)
     .catch((error: unknown) => log.debug({ error: String(error) }, 'readers are not out yet'));
@@ -195,8 +200,11 @@ async function readLive(context: MemberContext): Promise<HeldContent> {
 export function whyNoCandidate(context: MemberContext): string | null {
   const { memory, cluster } = context;
   if (isFencedByHand(context)) return FENCED_BY_HAND;
-  if (!memory.hasData) return 'no data on this disk';
-  if (memory.reseed !== null) return memory.reseed;
+  // A lead can clone the active site.
+  if (!isStandby(cluster.state) || !(cluster.state.site?.writer ?? cluster.state.site?.offered)) {
+    if (!memory.hasData) return 'no data on this disk';
+    if (memory.reseed !== null) return memory.reseed;
+  }
   if (memory.startFailure !== null) return memory.startFailure;
   if (memory.refused !== null && memory.refused.epoch === cluster.state.epoch)
     return memory.refused.why;

@@ -10,6 +10,7 @@ import {
 import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type OtherReplica, whyNoSubstitute } from '../core/repair.ts';
+import { isStandby } from '../core/site.ts';
 import type { MemberContext } from './context.ts';
 import { SupersededError } from './superseded-error.ts';
 
@@ -90,7 +91,7 @@ export async function mustNotDependOnUs(
 ): Promise<void> {
   const { member } = config;
   const { voters, w } = cluster.state.config;
-  if (!voters.includes(member)) return;
+  if (!voters.includes(member) || isStandby(cluster.state)) return;
   const others = voters.filter((name) => name !== member && name !== primary);
   if (others.length < w)
     throw new SupersededError(

@@ -2,7 +2,7 @@
  * Which receivers get in at a primary. Each member has an account of its own, so that one that cannot be reached can be locked out (docs/design/failover.md, "Membership"), and another
  * password each time that raft takes it in anew: a pod that was replaced, disk and all, and still runs somewhere, gets in nowhere, even if its agent is frozen (X14).
  */
-import type { MemberContext } from './context.ts';
+import { isLead, type MemberContext } from './context.ts';
 import { replicaAccount } from './own-account.ts';
 
 /** Whoever is not named, or not in raft just now, is locked out. One that nobody told this agent of is gone: a cluster made again, smaller, over the volumes of a larger one. */
@@ -12,11 +12,17 @@ export async function admitMembers(context: MemberContext, names: Iterable<strin
   const admitted = config.peers
     .filter(({ name }) => wanted.has(name))
     .map(({ name, raftId }) => ({ name, raftId, since: cluster.memberSince(raftId) }));
-  await server.sql.admitReplicas(
-    admitted.flatMap(({ raftId, since }) =>
-      since === null ? [] : [replicaAccount(context, raftId, since)],
-    ),
+  const accounts = admitted.flatMap(({ raftId, since }) =>
+    since === null ? [] : [replicaAccount(context, raftId, since)],
   );
+  const isReadOnly = isLead(context);
+  try {
+    await server.sql.admitReplicas(accounts, { isReadOnly });
+  } catch (error) {
+    // super_read_only may have stayed off, and following sets it again.
+    if (isReadOnly) memory.following = null;
+    throw error;
+  }
   memory.admitted = new Map(admitted.map(({ name, since }) => [name, since]));
 }
 

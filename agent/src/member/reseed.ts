@@ -2,30 +2,59 @@
 import { formatGtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
 import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
-import { type MemberContext, report, settle, sourceOf } from './context.ts';
+import { type MemberContext, report, settle } from './context.ts';
 import { answerForNothing, hasNoRoom, makeRoom, thereIsRoom } from './make-room.ts';
+import { applyArchive, upstreamSource } from './site/lead.ts';
+
+interface ReseedReason {
+  readonly primaryship: Primaryship;
+  readonly why: string;
+}
 
 export async function reseed(
   context: MemberContext,
-  reason: { readonly primaryship: Primaryship; readonly why: string },
+  reason: ReseedReason,
+  signal: AbortSignal,
+): Promise<void> {
+  const { memory, config } = context;
+  if (reason.primaryship.primary !== config.member) return await clone(context, reason, signal);
+  const { lacksBinlogs } = memory.site;
+  memory.site.lacksBinlogs = false;
+  if (lacksBinlogs && (await applyArchive(context, signal))) {
+    memory.reseed = null;
+    return;
+  }
+  // Before mysqld ends, or the raft leader would take that for the loss of the lead.
+  memory.clones = true;
+  await clone(context, reason, signal).finally(() => (memory.clones = false));
+}
+
+async function clone(
+  context: MemberContext,
+  reason: ReseedReason,
   signal: AbortSignal,
 ): Promise<void> {
   const { server, file, memory, log, config, cluster } = context;
   const { primaryship, why } = reason;
+  const isForeign = primaryship.primary === config.member;
+  const donor = isForeign ? `site ${cluster.state.site?.peer}` : primaryship.primary;
   if (cluster.state.phase !== 'open') await mustBePrepared(context, primaryship);
   await server.kill();
   memory.readable = null;
   const isSaved = !memory.hasData || (await keepEvidence(context, reason, signal));
-  log.info({ donor: primaryship.primary, why }, 'cloning');
+  log.info({ donor, why }, 'cloning');
   report(context, {
     type: 'Redundant',
     status: 'False',
     reason: 'Cloning',
-    message: `${config.member} is cloning ${primaryship.primary} (${why}); no action is required`,
+    message: `${config.member} is cloning ${donor} (${why}); no action is required`,
   });
+  const source = await upstreamSource(context, primaryship);
+  if (source === null) throw new Error(`this pod has no link to ${donor}`);
   memory.clones = true;
-  const cloning = server.clone(sourceOf(context, primaryship), {
+  const cloning = server.clone(source, {
     signal,
+    ...(isForeign && { isForeign }),
     // From the swap on this disk answers for nothing that it acknowledged (I8). Not earlier: a clone that is interrupted leaves the old
     // disk, which may be the only one that has everything.
     beforeSwap: async (unsound) => {
@@ -66,7 +95,7 @@ export async function reseed(
   memory.triesClone = false;
   settle(context, 'Redundant');
   thereIsRoom(context);
-  log.info({ donor: primaryship.primary }, 'cloned');
+  log.info({ donor }, 'cloned');
 }
 
 /**
@@ -78,6 +107,8 @@ export async function mustBePrepared(
   context: MemberContext,
   primaryship: Primaryship,
 ): Promise<void> {
+  // A lead gets again from the active site whatever it gives up.
+  if (primaryship.primary === context.config.member) return;
   const donor = await context.peers.status(primaryship.primary, { timeoutMs: 1_000 });
   const prepared =
     donor.log.epoch === primaryship.epoch && donor.mysql !== null && !donor.mysql.readOnly;

@@ -149,15 +149,8 @@ export async function handOver(
   if (holdsNow(memory.serving, context) !== epoch)
     throw new SwitchoverRefusedError('this member is no longer the primary');
   const shutAtMs = clock.monotonicMs();
-  memory.serving = null;
   try {
-    await shutOut(context, QUIET_DEADLINE_MS);
-    took.done('shut');
-    // super_read_only waits for the commits that are under way, and so does this: side by side, and both have ended before anything is taken back.
-    await everyOne([
-      quiet(context, epoch, shutAtMs + QUIET_DEADLINE_MS).then(() => took.done('quiet')),
-      readOnly(context).then(() => took.done('readOnly')),
-    ]);
+    await stopWrites(context, took);
     await targetHasAll(context, { to, epoch }, shutAtMs + 2 * QUIET_DEADLINE_MS);
     took.done('targetHasAll');
     context.log.info({ to, epoch, tookMs: took.tookMs }, 'hands over');
@@ -178,6 +171,21 @@ export async function handOver(
     throw error;
   }
   return epoch + 1;
+}
+
+/** Afterwards no client is connected, no commit is in doubt and nobody can write. */
+export async function stopWrites(context: MemberContext, took: Stopwatch): Promise<void> {
+  const { cluster, clock, memory } = context;
+  const { epoch } = cluster.state;
+  const untilMs = clock.monotonicMs() + QUIET_DEADLINE_MS;
+  memory.serving = null;
+  await shutOut(context, QUIET_DEADLINE_MS);
+  took.done('shut');
+  // super_read_only waits for the commits that are under way, and so does this: side by side, and both have ended before anything is taken back.
+  await everyOne([
+    quiet(context, epoch, untilMs).then(() => took.done('quiet')),
+    readOnly(context).then(() => took.done('readOnly')),
+  ]);
 }
 
 /** A promise waits for this member's turn: whatever waits here ends with the epoch. */
@@ -271,7 +279,7 @@ export async function waitUntilApplied(
 }
 
 /** Writable and open again in the same epoch: allowed only while nobody can have promised the next one here. */
-async function revert(context: MemberContext, epoch: number): Promise<void> {
+export async function revert(context: MemberContext, epoch: number): Promise<void> {
   const { server, cluster, file, memory, log } = context;
   if (file.record.promise !== epoch || cluster.state.epoch !== epoch) return;
   memory.handover = null;

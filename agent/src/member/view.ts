@@ -2,6 +2,7 @@
 
 import type { MemberView } from '../tasks/task.ts';
 import { holdsNow, type MemberContext } from './context.ts';
+import { heardSite } from './site/peer.ts';
 import { readWatermark } from './watermark.ts';
 
 export function viewOf(context: MemberContext, isStopping: () => boolean): MemberView {
@@ -20,6 +21,7 @@ export function viewOf(context: MemberContext, isStopping: () => boolean): Membe
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
     observation: () => memory.observation,
+    peerSite: () => heardSite(context),
     watermark: () => readWatermark(context),
   };
 }

@@ -10,7 +10,8 @@ import { readDonorGtids } from './donor-gtids.ts';
 import { removeDurably, syncTree } from './durable-files.ts';
 import { recordEmptiedTables } from './emptied-tables.ts';
 import { CloneError } from './errors.ts';
-import { createEmptyServer } from './initialise.ts';
+import { adoptionFileContent } from './init-sql.ts';
+import { createEmptyServer, writeSecret } from './initialise.ts';
 import type { MysqldLayout } from './layout.ts';
 import { killServersOf } from './leftover.ts';
 import { logSize } from './log-tail.ts';
@@ -34,6 +35,8 @@ export interface CloneContext {
   readonly credentials: AgentCredentials;
   readonly layout: MysqldLayout;
   readonly signal: AbortSignal;
+  /** The donor is of another cluster, and has other internal passwords. */
+  readonly isForeign?: boolean;
   readonly connection: (dataFolder: string) => MysqldSqlAdapter;
   readonly onProgress: (progress: { bytesDone: number; bytesTotal: number }) => void;
 }
@@ -79,9 +82,12 @@ export async function fetchClone(
     // The donor's uuid is not cloned; should that ever change, two members would hand out the same GTIDs (I11).
     await removeDurably(path.join(layout.incoming, 'auto.cnf'));
     const logFrom = await logSize(layout.log);
+    const initFile = `${layout.incoming}.sql`;
+    if (context.isForeign) await writeSecret(initFile, adoptionFileContent(context.credentials));
+    const args = context.isForeign ? [`--init-file=${initFile}`] : [];
     await withServer(
       context,
-      { folder: layout.incoming, mode: 'closed', end: 'stop' },
+      { folder: layout.incoming, mode: 'closed', end: 'stop', args },
       async (sql) => {
         // The donor's own source came along, with positions in relay logs that do not exist here.
         await sql.execute('forget the source of the donor', 'RESET REPLICA ALL');
@@ -96,6 +102,7 @@ export async function fetchClone(
         await recordEmptiedTables(sql, layout.incoming);
       },
     );
+    await rm(initFile, { force: true });
     await syncTree(layout.incoming);
     // Recovery mixes up XA transactions of several format ids, and a clone begins with one (docs/design/mysql-facts.md).
     const { xa } = await rolledBackSince(layout.log, logFrom);
@@ -165,6 +172,7 @@ async function withServer<T>(
     readonly folder: string;
     readonly mode: 'closed' | 'scratch';
     readonly end: 'kill' | 'stop';
+    readonly args?: readonly string[];
   },
   work: (sql: MysqldSqlAdapter) => Promise<T>,
 ): Promise<T> {
@@ -176,7 +184,7 @@ async function withServer<T>(
   try {
     child = await runServer({
       config,
-      args: startArgs(config, server.folder, server.mode),
+      args: [...startArgs(config, server.folder, server.mode), ...(server.args ?? [])],
       logFile: layout.log,
       deadlineMs: PATIENCE_MS[server.mode],
       signal,

@@ -12,7 +12,8 @@ export async function readDonorGtids(
   signal: AbortSignal,
 ): Promise<GtidSet> {
   const { host, port, user, password, caFile } = donor;
-  const tls = caFile === null ? {} : { ssl: { ca: await readFile(caFile, 'utf8') } };
+  const ssl = caFile ? { ca: await readFile(caFile, 'utf8') } : { rejectUnauthorized: false };
+  const tls = caFile === null ? {} : { ssl };
   const sessions = new Sessions({ host, port, user, password, ...tls }, OWN_DEFAULTS);
   const what = 'read the GTIDs of the donor';
   try {

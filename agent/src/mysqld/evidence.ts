@@ -24,7 +24,7 @@ interface Evidence {
   readonly content: GtidSet;
   readonly reason: string;
   readonly epoch: number;
-  readonly only?: 'relay-log';
+  readonly only?: 'binlog' | 'relay-log';
 }
 
 interface SavedFile {

@@ -47,7 +47,7 @@ export async function createEmptyServer(options: {
   }
 }
 
-async function writeSecret(file: string, content: string): Promise<void> {
+export async function writeSecret(file: string, content: string): Promise<void> {
   await rm(file, { force: true });
   const handle = await open(file, 'wx', 0o600);
   try {

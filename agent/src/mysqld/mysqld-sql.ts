@@ -17,6 +17,7 @@ import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';
 import { SemiSync } from './semi-sync.ts';
 import { only, type Session, Sessions, type SessionTarget } from './sessions.ts';
+import { pastSuperReadOnly } from './site-accounts.ts';
 
 const OBSERVE_MS = 2_000;
 const STATEMENT_MS = 5_000;
@@ -183,12 +184,18 @@ export class MysqldSqlAdapter implements MysqldSql {
     await this.#semiSync.setWaitCount(w);
   }
 
-  async admitReplicas(accounts: readonly ReplicaAccount[]): Promise<void> {
+  async admitReplicas(
+    accounts: readonly ReplicaAccount[],
+    options?: { readonly isReadOnly: boolean },
+  ): Promise<void> {
     const how = { user: this.#replicationUser, isAgain: !this.#hasAdmitted };
     this.#hasAdmitted = false;
     await this.#sessions.use(
       { what: 'admit replicas', deadlineMs: STATEMENT_MS },
-      async (session) => await admitReplicas(session, how, accounts),
+      async (session) => {
+        const admit = (): Promise<void> => admitReplicas(session, how, accounts);
+        await (options?.isReadOnly ? pastSuperReadOnly(session, admit) : admit());
+      },
     );
     this.#hasAdmitted = true;
   }

@@ -88,6 +88,8 @@ export function startArgs(
     `--ssl-key=${tls.keyFile}`,
     ...timeZoneArgs,
     ...INVARIANT_ARGS,
+    // A former primary that clones a lagging lead is sent its own transactions again.
+    ...(config.link === undefined ? [] : ['--replicate-same-server-id=ON']),
     ...(mode === 'closed' ? CLOSED_ARGS : SCRATCH_ARGS),
   ];
 }

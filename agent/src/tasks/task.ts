@@ -8,6 +8,7 @@ import type { ClusterState } from '../core/cluster-log.ts';
 import type { Sessions } from '../mysqld/sessions.ts';
 import type { Clock, Logger, MysqlObservation, Peers } from '../ports.ts';
 import type { Role, Task } from '../runtime/supervisor.ts';
+import type { HeardSite } from '../site-ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
 export interface BackgroundTask extends Pick<Task, 'name' | 'runsOn'> {
@@ -31,6 +32,8 @@ export interface MemberView {
   health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
   /** The agent's latest periodic reading of its mysqld. */
   observation(): MysqlObservation | null;
+  /** The last status of the other site; null if there is none, or it has not answered yet. */
+  peerSite(): HeardSite | null;
   /** Reads the transactions that no failover can undo; null unless this is the open primary. */
   watermark(): Promise<GtidSet | null>;
 }

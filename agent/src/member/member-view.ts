@@ -1,0 +1,59 @@
+/** What core/member-step.ts is told about a member, and what the cluster log says about its disk. */
+import { isDeepStrictEqual } from 'node:util';
+import { lastOpened } from '../core/cluster-log.ts';
+import type { MemberView } from '../core/member-step.ts';
+import { boundByLog, type MemberRecord, sinceJoined } from '../disk/member-file.ts';
+import { followsWrongly, holdsNow, isSentAstray, type MemberContext } from './context.ts';
+import { ownSince } from './own-account.ts';
+
+export function memberView(context: MemberContext): MemberView {
+  const { config, cluster, file, server, memory, lease } = context;
+  const { record } = file;
+  return {
+    self: config.member,
+    state: cluster.state,
+    caughtUp: cluster.caughtUp,
+    promise: record.promise,
+    server: server.state,
+    hasData: memory.hasData,
+    mayInitialise: mayInitialise(context),
+    inService: record.inService,
+    prepared: holdsNow(memory.prepared, context),
+    serving: holdsNow(memory.serving, context),
+    letIn: holdsNow(memory.letIn, context),
+    following: isSentAstray(context) ? null : holdsNow(memory.following, context),
+    followsWrongly: followsWrongly(context),
+    readable: holdsNow(memory.readable, context) === cluster.state.epoch,
+    amnesiaSinceEpoch: record.amnesiaSinceEpoch,
+    refused: memory.refused?.epoch ?? null,
+    leaseValid: lease.valid,
+    reseed: memory.reseed,
+    unsound: memory.unsoundLikePrimary === cluster.state.epoch ? null : (record.unsound ?? null),
+    mayRewind: memory.mayRewind,
+    phaseForMs: cluster.phaseForMs,
+  };
+}
+
+/** A standby gets its data by a clone, and a site's role is known only once it is founded. */
+function mayInitialise({ config, cluster, file }: MemberContext): boolean {
+  const { state } = cluster;
+  if (!config.bootstrap || file.record.hadData || lastOpened(state) !== null) return false;
+  return state.clusterId === null ? config.sites === undefined : state.site?.role !== 'standby';
+}
+
+/** What has to be written to the member file before the next step. */
+export function judgedByLog(context: MemberContext): Partial<MemberRecord> {
+  const { cluster, file } = context;
+  if (!cluster.caughtUp) return {};
+  const bound = boundByLog(file.record, lastOpened(cluster.state)?.epoch ?? 0);
+  const record = { ...file.record, ...bound };
+  const joined = sinceJoined(record, ownSince(context), cluster.state.epoch);
+  return { ...bound, ...joined, ...changedSite(context) };
+}
+
+function changedSite({ cluster, file }: MemberContext): Partial<MemberRecord> {
+  if (cluster.state.site === undefined) return {};
+  const { self, peer, role, term, dataTerm, sinceMs } = cluster.state.site;
+  const site = { self, peer, role, term, dataTerm, sinceMs };
+  return isDeepStrictEqual(site, file.record.site) ? {} : { site };
+}

@@ -1,0 +1,265 @@
+/** Keeps in touch with the other site, and carries out what core/site-step.ts decides. */
+import { type Finding, intersectGtids, isEmptyGtids, parseGtidSet } from '@radondb/api';
+import type { SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol/sites';
+import type { SiteIdentity } from '../../core/site.ts';
+import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.ts';
+import { foundingSite, nextSiteStep, type SiteStep, type SiteView } from '../../core/site-step.ts';
+import { Bell } from '../../runtime/turn.ts';
+import type { HeardSite, SiteHost, SiteLink, TunnelEnd, WriterId } from '../../site-ports.ts';
+import { holdsNow, isLeading, type MemberContext, report, settle } from '../context.ts';
+import type { Member } from '../member.ts';
+import { proposeChange } from './change.ts';
+import { handSiteOver, type SiteHandOver, whyNotNow } from './hand-over.ts';
+import { applyArchive } from './lead.ts';
+import { answerPeer, askPeer, hear, heardSite, isLinkUp, pause } from './peer.ts';
+import { TunnelEnds } from './tunnel-end.ts';
+
+const POLL_MS = 500;
+const LOOK_MS = 100;
+/** Each switch that is taken back has disconnected the clients, so the next one waits. */
+const RETRY_MS = { first: 2_000, most: 60_000 };
+/** Before a forced promotion: the time for what the link, and then the archive, still offer. */
+const LAST_CALL_MS = { link: 500, archive: 60_000 };
+const ARCHIVE_EVERY_MS = 5_000;
+
+export class SiteKeeper implements SiteHost {
+  readonly #context: MemberContext;
+  readonly #member: Pick<Member, 'inTurn' | 'withoutClients'>;
+  readonly #ends: TunnelEnds;
+  readonly #look = new Bell();
+  readonly #poll = new Bell();
+  /** The other site has been asked since the cluster log was read, with or without an answer. */
+  #hasAsked = false;
+  #obstacle: string | null = null;
+  #retry = { term: 0, delayMs: 0, atMs: 0 };
+  #archiveAtMs = 0;
+
+  constructor(context: MemberContext, member: Pick<Member, 'inTurn' | 'withoutClients'>) {
+    this.#context = context;
+    this.#member = member;
+    this.#ends = new TunnelEnds(context);
+    context.cluster.subscribe(() => {
+      if (context.config.sites === undefined) return;
+      this.#poll.ring();
+      this.#look.ring();
+    });
+  }
+
+  attach(link: SiteLink): void {
+    this.#context.memory.site.link = link;
+  }
+
+  async answer(request: SiteRequest, signal: AbortSignal): Promise<SiteAnswer> {
+    if (request.status !== null) hear(this.#context, request.status);
+    this.#look.ring();
+    return await answerPeer(this.#context, request, signal);
+  }
+
+  async tunnelEnd(writer: WriterId): Promise<TunnelEnd> {
+    return await this.#ends.of(writer);
+  }
+
+  peer(): HeardSite | null {
+    return heardSite(this.#context);
+  }
+
+  /** For the raft leader: the role to found the cluster in. */
+  founding(isRecovered: boolean): SiteIdentity | null | 'wait' {
+    const { config, file, clock } = this.#context;
+    const wanted = config.sites ?? null;
+    if (wanted !== null && !this.#hasAsked) return 'wait';
+    const heard = this.peer()?.status;
+    return foundingSite({
+      wanted,
+      peer: heard !== undefined && heard.name === wanted?.peer.name ? heard : null,
+      recovered: isRecovered ? { site: file.record.site ?? null } : null,
+      nowMs: clock.unixMs(),
+    });
+  }
+
+  /** D7: a site that returns asks first, or its next barrier alone would make it diverge. */
+  mayElect(): boolean {
+    const view = this.#view();
+    if (view?.state.site?.role !== 'active' || view.state.site.writer !== null) return true;
+    return this.#hasAsked && nextSiteStep(view).do !== 'revoke';
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#keepAsking(signal), this.#keepActing(signal), this.#keep(signal)]);
+  }
+
+  async #keepAsking(signal: AbortSignal): Promise<void> {
+    const { config, cluster, log } = this.#context;
+    while (!signal.aborted) {
+      if (config.sites !== undefined && cluster.caughtUp) {
+        await askPeer(this.#context, signal).catch((error: unknown) =>
+          log.debug({ error: String(error) }, 'the other site does not answer'),
+        );
+        this.#hasAsked = true;
+        this.#look.ring();
+      }
+      await this.#poll.wait(POLL_MS, signal);
+    }
+  }
+
+  async #keepActing(signal: AbortSignal): Promise<void> {
+    const { config, log } = this.#context;
+    while (!signal.aborted) {
+      const view = this.#view();
+      const step = view === null ? null : nextSiteStep(view);
+      if (step?.do !== 'hand-over') this.#obstacle = null;
+      this.#report(view === null ? null : this.#findingOf(view));
+      try {
+        if (step !== null) await this.#perform(step, signal);
+      } catch (error) {
+        log.warn({ step: step?.do, error: String(error) }, 'a change of the site failed');
+        await pause(POLL_MS, signal);
+      }
+      await this.#look.wait(config.sites === undefined ? POLL_MS : LOOK_MS, signal);
+    }
+  }
+
+  /** Work that may take long, and that no change of the role waits for. */
+  async #keep(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#saveDiverged(signal)
+        .then(() => this.#useArchive(signal))
+        .catch((error: unknown) =>
+          this.#context.log.warn({ error: String(error) }, "the standby's upkeep failed"),
+        );
+      await pause(POLL_MS, signal);
+    }
+  }
+
+  #view(): SiteView | null {
+    const { config, cluster, memory } = this.#context;
+    const wanted = config.sites;
+    if (wanted === undefined || !cluster.caughtUp) return null;
+    return {
+      state: cluster.state,
+      wanted,
+      token: wanted.token ? (memory.site.link?.openToken(wanted.token) ?? null) : null,
+      peer: memory.site.heard?.status ?? null,
+      isLinkUp: isLinkUp(this.#context),
+    };
+  }
+
+  #findingOf(view: SiteView): Finding | null {
+    const { state, wanted } = view;
+    if (nextSiteStep(view).do !== 'hand-over') return siteFinding(view);
+    // Only the primary knows why it has not handed over yet.
+    if (holdsNow(this.#context.memory.serving, this.#context) !== state.epoch) return null;
+    const why = this.#obstacle ?? 'the switch is about to begin';
+    return switching('WaitingForStandby', `Switching to site ${wanted.active}: ${why}.`);
+  }
+
+  #report(finding: Finding | null): void {
+    const context = this.#context;
+    for (const type of SITE_FINDINGS) if (type !== finding?.type) settle(context, type);
+    if (finding === null) return;
+    report(context, finding);
+    // `report` logs a reason once, and keeps its first message.
+    context.memory.findings.set(finding.type, finding);
+  }
+
+  async #perform(step: SiteStep, signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { cluster } = context;
+    switch (step.do) {
+      case 'rest':
+        return;
+      case 'note':
+        await cluster.propose({ kind: 'site', site: step.note }, { timeoutMs: 2_000, signal });
+        return;
+      case 'revoke':
+        await proposeChange(context, { ...step, epoch: cluster.state.epoch });
+        return;
+      case 'hand-over':
+        return await this.#handOver(step, signal);
+      case 'force':
+        return await this.#force(step.term, signal);
+    }
+  }
+
+  async #handOver(to: SiteHandOver, signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { cluster, memory, clock } = context;
+    if (this.#retry.term !== to.term) this.#retry = { term: to.term, delayMs: 0, atMs: 0 };
+    const serves = holdsNow(memory.serving, context) === cluster.state.epoch;
+    if (!serves || memory.leaving || clock.monotonicMs() < this.#retry.atMs) return;
+    this.#obstacle = await whyNotNow(context, to, signal);
+    if (this.#obstacle !== null) return await pause(POLL_MS, signal);
+    try {
+      await this.#member.withoutClients('switching to the other site', (took) =>
+        this.#inEpoch(signal, (within) => handSiteOver(context, { ...to, took }, within)),
+      );
+    } catch (error) {
+      const delayMs = Math.min(this.#retry.delayMs * 2 || RETRY_MS.first, RETRY_MS.most);
+      this.#retry = { term: to.term, delayMs, atMs: clock.monotonicMs() + delayMs };
+      this.#obstacle = `the last attempt failed (${error instanceof Error ? error.message : ''})`;
+      throw error;
+    }
+    // The token goes out at once, whatever the regular request is waiting for.
+    await askPeer(context, signal);
+  }
+
+  async #force(term: number, signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { cluster, server, memory } = context;
+    if (!isLeading(context)) return;
+    const { epoch } = cluster.state;
+    const offered = isLinkUp(context) ? memory.site.heard?.status.executed : null;
+    if (offered)
+      await server.sql.waitExecuted(parseGtidSet(offered), { deadlineMs: LAST_CALL_MS.link, signal });
+    const lastCall = AbortSignal.any([signal, AbortSignal.timeout(LAST_CALL_MS.archive)]);
+    await this.#applyArchive(lastCall).catch(() => signal.throwIfAborted());
+    const view = this.#view();
+    if (view === null || nextSiteStep(view).do !== 'force' || view.wanted.term !== term) return;
+    const change = { kind: 'force', term, heard: memory.site.lastExecuted } as const;
+    await proposeChange(context, { epoch, change, cause: `forced promotion in term ${term}` });
+  }
+
+  async #useArchive(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#context;
+    if (!this.#hasAsked || isLinkUp(this.#context) || clock.monotonicMs() < this.#archiveAtMs)
+      return;
+    await this.#applyArchive(signal).finally(() => {
+      this.#archiveAtMs = clock.monotonicMs() + ARCHIVE_EVERY_MS;
+    });
+  }
+
+  async #applyArchive(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    if (context.memory.site.link?.applyArchive === undefined || !isLeading(context)) return;
+    await this.#member.inTurn(() =>
+      this.#inEpoch(signal, (within) => applyArchive(context, within)),
+    );
+  }
+
+  /** The next promise waits for the member's turn, so work in it must end with the epoch. */
+  async #inEpoch<T>(signal: AbortSignal, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const { cluster } = this.#context;
+    const { epoch } = cluster.state;
+    const ended = new AbortController();
+    const stop = cluster.subscribe(() => {
+      if (cluster.state.epoch !== epoch) ended.abort(new Error(`epoch ${epoch} has ended`));
+    });
+    return await work(AbortSignal.any([signal, ended.signal])).finally(stop);
+  }
+
+  /** At once, because binlogs may be purged long before anybody decides on a discard. */
+  async #saveDiverged(signal: AbortSignal): Promise<void> {
+    const { cluster, memory, server, log } = this.#context;
+    const { epoch, site } = cluster.state;
+    const gtids = site?.diverged ?? null;
+    if (gtids === null || memory.site.evidence?.gtids === gtids) return;
+    // A readable member has executed the base, in which the divergence was found.
+    if (holdsNow(memory.readable, this.#context) !== epoch) return;
+    const content = intersectGtids(parseGtidSet(gtids), (await server.sql.content()).executed);
+    if (isEmptyGtids(content)) return;
+    const reason = `site ${site?.peer} does not have these transactions`;
+    const folder = await server.saveBinlogs({ content, reason, epoch, signal });
+    memory.site.evidence = { gtids, folder };
+    log.warn({ folder, gtids }, 'saved the binlogs of the diverged transactions');
+  }
+}

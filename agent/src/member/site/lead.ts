@@ -1,0 +1,68 @@
+/** What the lead of a standby does in place of a promotion. It is never made writable (D1). */
+import { formatGtidSet, parseGtidSet, unionGtids } from '@radondb/api';
+import type { Primaryship } from '../../core/cluster-log.ts';
+import { upstreamOf } from '../../core/site.ts';
+import type { ReplicationSource } from '../../ports.ts';
+import { isLeading, type MemberContext, sourceOf } from '../context.ts';
+import { admitMembers } from '../replica-account.ts';
+
+const SLICE_MS = 1_000;
+const RECEIVER_DEADLINE_MS = 2_500;
+
+/** Where this member replicates and clones from. Null: it is a lead with no writer to follow. */
+export async function upstreamSource(
+  context: MemberContext,
+  primaryship: Primaryship,
+): Promise<ReplicationSource | null> {
+  const { cluster, config, memory } = context;
+  if (primaryship.primary !== config.member) return sourceOf(context, primaryship);
+  // The writer of a later epoch may be followed only after its promise (D3).
+  if (cluster.state.epoch !== primaryship.epoch) throw new Error('another epoch has begun');
+  const writer = upstreamOf(cluster.state);
+  return writer === null ? null : ((await memory.site.link?.openTunnel(writer)) ?? null);
+}
+
+/** Lets the other members replicate from this one. False: it has not applied enough yet. */
+export async function prepareLead(
+  context: MemberContext,
+  { epoch, base, writer }: Primaryship,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { server, file, cluster, memory } = context;
+  // Without a writer, `open` makes the base the site's final history, so it must be durable.
+  if (writer === undefined) {
+    const within = { deadlineMs: SLICE_MS, signal };
+    if (!(await server.sql.waitExecuted(parseGtidSet(base), within))) return false;
+  }
+  const { generation } = server;
+  await admitMembers(context, cluster.state.config.voters);
+  if (file.record.founds) await file.update({ founds: null });
+  memory.waitsFor = cluster.state.config.w;
+  memory.prepared = { epoch, generation, barrier: '', steps: [], unacknowledgedBefore: 0 };
+  return true;
+}
+
+/** In the member's turn. Its next step follows the other site again. @returns what it holds */
+export async function stopReceiving({ server, memory }: MemberContext): Promise<string> {
+  memory.following = null;
+  memory.site.link?.closeTunnel();
+  if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
+    throw new Error('the receiver does not stop');
+  const { executed, retrieved } = await server.sql.content();
+  return formatGtidSet(unionGtids(executed, retrieved));
+}
+
+/** In the member's turn. @returns whether the archive had anything that the lead lacked */
+export async function applyArchive(context: MemberContext, signal: AbortSignal): Promise<boolean> {
+  const { link } = context.memory.site;
+  const writer = upstreamOf(context.cluster.state);
+  if (link?.applyArchive === undefined || writer === null || !isLeading(context)) return false;
+  await stopReceiving(context);
+  try {
+    return await link.applyArchive(writer, signal);
+  } catch (error) {
+    signal.throwIfAborted();
+    context.log.warn({ error: String(error) }, 'cannot apply the binlog archive');
+    return false;
+  }
+}

@@ -1,0 +1,15 @@
+import type { SiteStatus } from '@radondb/api/agent-protocol/sites';
+import type { SiteLink } from '../../site-ports.ts';
+
+/** What a member knows about the other site. It is lost with the agent. */
+export class SiteMemory {
+  /** Null in a pod without a link. */
+  link: SiteLink | null = null;
+  heard: { readonly status: SiteStatus; readonly monotonicMs: number } | null = null;
+  /** The last executed set that the other site has reported while it was active. */
+  lastExecuted: { readonly gtids: string; readonly atMs: number } | null = null;
+  /** Where this member saved the binlogs of a diverged GTID set. */
+  evidence: { readonly gtids: string; readonly folder: string } | null = null;
+  /** The source has purged binlogs that this member needs. */
+  lacksBinlogs = false;
+}

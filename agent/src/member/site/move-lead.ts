@@ -1,0 +1,48 @@
+/** A switchover on a standby: another voter becomes the lead. No client has to leave. */
+import type { SwitchoverRequest } from '@radondb/api';
+import { isLeading, type MemberContext } from '../context.ts';
+import { otherReplicaOf } from '../rebuild.ts';
+import { SwitchoverRefusedError } from '../switchover.ts';
+import { stopReceiving } from './lead.ts';
+
+const APPLY_MS = 2_000;
+
+/** @throws SwitchoverRefusedError */
+export async function chooseNextLead(
+  context: MemberContext,
+  { to }: SwitchoverRequest,
+): Promise<string> {
+  const { cluster, config, peers } = context;
+  if (!isLeading(context)) throw new SwitchoverRefusedError('this member is not the lead');
+  if (to === config.member) throw new SwitchoverRefusedError(`${to} is already the lead`);
+  const names = cluster.state.config.voters.filter(
+    (name) => name !== config.member && name === (to ?? name),
+  );
+  const reports = await Promise.all(
+    names.map((name) => peers.status(name, { timeoutMs: 1_000 }).catch(() => null)),
+  );
+  const fit = reports.find((it) => it && !it.leaving && otherReplicaOf(it.member, it).receives);
+  if (fit) return fit.member;
+  throw new SwitchoverRefusedError(
+    to === null ? 'no other voter is in sync' : `${to} is not a voter that is in sync`,
+  );
+}
+
+/** In the member's turn. The longest content is elected, so the target must have all of it. */
+export async function moveLead(context: MemberContext, to: string): Promise<number> {
+  const { cluster, config, peers, clock } = context;
+  if (!isLeading(context)) throw new SwitchoverRefusedError('this member is no longer the lead');
+  const epoch = cluster.state.epoch + 1;
+  const noticedAtMs = clock.unixMs();
+  await peers.applied(to, { executed: await stopReceiving(context), timeoutMs: APPLY_MS });
+  const entry = {
+    kind: 'revoke' as const,
+    epoch,
+    cause: `switchover from ${config.member} to ${to}`,
+    planned: { from: config.member, to },
+    noticedAtMs,
+    atMs: clock.unixMs(),
+  };
+  await cluster.propose(entry, { timeoutMs: 2_000 });
+  return epoch;
+}

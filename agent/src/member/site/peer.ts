@@ -1,0 +1,99 @@
+/** The control requests between the two sites: asking, and answering. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatGtidSet, parseGtidSet } from '@radondb/api';
+import type { SiteAnswer, SiteRequest, SiteStatus } from '@radondb/api/agent-protocol/sites';
+import { currentPrimaryship, quorumOf } from '../../core/cluster-log.ts';
+import { statusOf } from '../../core/site-status.ts';
+import type { HeardSite } from '../../site-ports.ts';
+import type { MemberContext } from '../context.ts';
+
+const ASK_MS = 1_500;
+const CONFIRM_MS = 1_000;
+/** The link counts as down when the other site has been silent for this long. */
+const LINK_UP_MS = 3_000;
+const HEALTH_VALID_MS = 3_000;
+const MOST_AWAITED_MS = 30_000;
+
+export function heardSite({ memory, clock }: MemberContext): HeardSite | null {
+  const { heard } = memory.site;
+  return heard && { status: heard.status, ageMs: clock.monotonicMs() - heard.monotonicMs };
+}
+
+export function isLinkUp(context: MemberContext): boolean {
+  return (heardSite(context)?.ageMs ?? LINK_UP_MS) < LINK_UP_MS;
+}
+
+export function hear({ memory, clock }: MemberContext, status: SiteStatus): void {
+  memory.site.heard = { status, monotonicMs: clock.monotonicMs() };
+  if (status.role === 'active' && status.executed !== null)
+    memory.site.lastExecuted = { gtids: status.executed, atMs: clock.unixMs() };
+}
+
+function ownStatus(context: MemberContext): SiteStatus | null {
+  const { cluster, config, health, clock } = context;
+  if (!cluster.caughtUp || config.sites === undefined) return null;
+  const told = health?.of(currentPrimaryship(cluster.state)?.primary ?? '');
+  const isValid =
+    told?.health.serving === cluster.state.epoch &&
+    told.health.executed !== '' &&
+    clock.monotonicMs() - told.heardAtMs < HEALTH_VALID_MS;
+  return statusOf(cluster.state, config.sites, isValid ? told.health.executed : null);
+}
+
+/** Also tells the other site this one's status. @throws when it does not answer */
+export async function askPeer(
+  context: MemberContext,
+  signal: AbortSignal,
+  awaits?: SiteRequest['awaits'],
+): Promise<SiteAnswer> {
+  const { link } = context.memory.site;
+  if (link === null) throw new Error('this pod has no link to the other site');
+  const request = { status: ownStatus(context), ...(awaits && { awaits }) };
+  const answer = await link.ask(request, { timeoutMs: ASK_MS + (awaits?.timeoutMs ?? 0), signal });
+  hear(context, answer.status);
+  return answer;
+}
+
+/** @throws when this member cannot confirm that its cluster log is current */
+export async function answerPeer(
+  context: MemberContext,
+  { awaits }: SiteRequest,
+  signal: AbortSignal,
+): Promise<SiteAnswer> {
+  const [holds] = await Promise.all([
+    awaits !== undefined && majorityExecutes(context, awaits, signal),
+    context.cluster.confirm({ timeoutMs: CONFIRM_MS, signal }),
+  ]);
+  const status = ownStatus(context);
+  if (status === null) throw new Error('this member has no cluster log or no spec.sites yet');
+  return { status, holds };
+}
+
+async function majorityExecutes(
+  { cluster, config, peers, server }: MemberContext,
+  awaits: NonNullable<SiteRequest['awaits']>,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { voters } = cluster.state.config;
+  const set = parseGtidSet(awaits.gtids);
+  const timeoutMs = Math.max(1, Math.round(Math.min(awaits.timeoutMs, MOST_AWAITED_MS)));
+  const executes = async (name: string): Promise<boolean> => {
+    if (name === config.member)
+      return await server.sql.waitExecuted(set, { deadlineMs: timeoutMs, signal });
+    await peers.applied(name, { executed: formatGtidSet(set), timeoutMs }, { signal });
+    return true;
+  };
+  let missing = quorumOf(voters.length);
+  const majority = Promise.withResolvers<boolean>();
+  const all = voters.map(async (name) => {
+    if (!(await executes(name).catch(() => false))) return;
+    missing -= 1;
+    if (missing === 0) majority.resolve(true);
+  });
+  return await Promise.race([majority.promise, Promise.all(all).then(() => missing <= 0)]);
+}
+
+/** Like `setTimeout`, but it resolves when the signal aborts. */
+export async function pause(ms: number, signal: AbortSignal): Promise<void> {
+  await sleep(ms, undefined, { signal }).catch(() => undefined);
+}

@@ -1,0 +1,24 @@
+import type { SiteReport } from '@radondb/api/agent-protocol/sites';
+import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { activeSiteOf, upstreamOf } from '../../core/site.ts';
+import type { MemberContext } from '../context.ts';
+
+export function siteField({ cluster, memory }: MemberContext): { readonly site?: SiteReport } {
+  const { state } = cluster;
+  const { site } = state;
+  if (site === undefined) return {};
+  const { link, evidence } = memory.site;
+  const follows = state.phase === 'open' && upstreamOf(state) !== null;
+  const folder = evidence?.gtids === site.diverged ? evidence.folder : null;
+  return {
+    site: {
+      role: site.role,
+      active: activeSiteOf(state) ?? site.peer,
+      term: site.term,
+      lead: follows ? (currentPrimaryship(state)?.primary ?? null) : null,
+      token: site.token && (link?.sealToken(site.token) ?? null),
+      loss: site.writer === null ? site.loss : null,
+      diverged: site.diverged === null ? null : { gtids: site.diverged, evidence: folder },
+    },
+  };
+}

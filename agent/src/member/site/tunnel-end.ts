@@ -1,0 +1,69 @@
+/** Decides where a tunnel from the standby ends: at the primary that it names, or nowhere (D3). */
+import { currentPrimaryship } from '../../core/cluster-log.ts';
+import { isSameWriter, writerOf } from '../../core/site-status.ts';
+import { ensureLinkAccount } from '../../mysqld/site-accounts.ts';
+import { linkUser, type TunnelEnd, type WriterId } from '../../site-ports.ts';
+import { holdsNow, type MemberContext } from '../context.ts';
+
+const ACCOUNT_MS = 5_000;
+
+export class TunnelEnds {
+  readonly #context: MemberContext;
+  #open: { readonly writer: WriterId; readonly ended: AbortController } | null = null;
+  #account: { readonly key: string; readonly ready: Promise<void> } | null = null;
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+    context.cluster.subscribe(() => {
+      if (this.#open === null || this.#isCurrent(this.#open.writer)) return;
+      this.#open.ended.abort(new Error('the epoch or the term has ended'));
+      this.#open = null;
+    });
+  }
+
+  async of(writer: WriterId): Promise<TunnelEnd> {
+    const { cluster, config, memory } = this.#context;
+    const refusal = {
+      kind: 'refuse',
+      why: `epoch ${writer.epoch} of term ${writer.term} is not open at this site`,
+    } as const;
+    const primary = currentPrimaryship(cluster.state)?.primary;
+    if (primary === undefined || !this.#isCurrent(writer)) return refusal;
+    if (primary !== config.member) return { kind: 'forward', member: primary };
+    // A mysqld that was restarted has committed its unacknowledged tail (fact 4).
+    const isPrepared = (): boolean => holdsNow(memory.prepared, this.#context) === writer.epoch;
+    if (!isPrepared()) return refusal;
+    await this.#ensureAccount(writer.epoch);
+    if (!this.#isCurrent(writer) || !isPrepared()) return refusal;
+    this.#open ??= { writer, ended: new AbortController() };
+    return {
+      kind: 'gate',
+      signal: this.#open.ended.signal,
+      waitsFor: () => memory.waitsFor,
+      unacknowledgedBefore: () => memory.prepared?.unacknowledgedBefore ?? 0,
+    };
+  }
+
+  #isCurrent(writer: WriterId): boolean {
+    const { cluster } = this.#context;
+    return cluster.caughtUp && isSameWriter(writerOf(cluster.state), writer);
+  }
+
+  async #ensureAccount(epoch: number): Promise<void> {
+    const { server, credentials, memory } = this.#context;
+    const password = memory.site.link?.password() ?? null;
+    if (password === null) throw new Error('the link Secret is missing');
+    const key = `${epoch} ${password}`;
+    if (this.#account?.key !== key) {
+      const signal = AbortSignal.timeout(ACCOUNT_MS);
+      const account = { user: linkUser(credentials.replication), password };
+      const ready = server.sql.write(
+        { what: 'create the link account', deadlineMs: ACCOUNT_MS, signal },
+        (session) => ensureLinkAccount(session, account),
+      );
+      this.#account = { key, ready };
+      ready.catch(() => (this.#account = null));
+    }
+    await this.#account.ready;
+  }
+}

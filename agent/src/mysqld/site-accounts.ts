@@ -1,0 +1,45 @@
+/** The accounts that a second site needs. None of these statements is written to the binlog. */
+import type { WriteSession } from '../accounts/observe.ts';
+import { MysqlStatementError } from './errors.ts';
+import { quote, quoteAccount } from './quote.ts';
+
+const OPTION_PREVENTS_STATEMENT = 1290;
+
+function isReadOnlyError(error: unknown): boolean {
+  return error instanceof MysqlStatementError && error.errno === OPTION_PREVENTS_STATEMENT;
+}
+
+/** Creates the account that the other site replicates and clones with, or sets its password. */
+export async function ensureLinkAccount(
+  session: WriteSession,
+  { user, password }: { readonly user: string; readonly password: string },
+): Promise<void> {
+  const name = quoteAccount(user, '%');
+  const identified = `${name} IDENTIFIED BY ${quote(password)} PASSWORD EXPIRE NEVER`;
+  await session.execute('SET SESSION sql_log_bin=0');
+  await session.execute(`CREATE USER IF NOT EXISTS ${identified}`);
+  await session.execute(`ALTER USER ${identified}`);
+  // CONNECTION_ADMIN: the last transactions of a switch leave while offline_mode is on.
+  await session.execute(`GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN ON *.* TO ${name}`);
+}
+
+/**
+ * Repeats `work` with `super_read_only` off if that variable has refused it. `read_only` stays on,
+ * so no client can write meanwhile.
+ */
+export async function pastSuperReadOnly(
+  session: Pick<WriteSession, 'execute'>,
+  work: () => Promise<void>,
+): Promise<void> {
+  try {
+    return await work();
+  } catch (error) {
+    if (!isReadOnlyError(error)) throw error;
+  }
+  await session.execute('SET GLOBAL super_read_only=OFF');
+  try {
+    await work();
+  } finally {
+    await session.execute('SET GLOBAL super_read_only=ON');
+  }
+}
