@@ -17,6 +17,7 @@ import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
 import type { PodIdentity } from './config/pod-settings.ts';
 import type { Settings } from './config/settings.ts';
 import { currentPrimaryship, type RecoveredHistory } from './core/cluster-log.ts';
+import { isStandby } from './core/site.ts';
 import { spaceOf } from './disk/disk-space.ts';
 import type { MemberFile } from './disk/member-file.ts';
 import { createHandlers } from './handlers.ts';
@@ -27,6 +28,7 @@ import { createPeerClient, type PeerClient } from './http/peer-client.ts';
 import { peersOf } from './http/peers-of.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
+import { Link } from './links/link.ts';
 import { sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext, MemberMemory } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
@@ -77,6 +79,7 @@ export class Agent {
   readonly #client: PeerClient;
   readonly #member: Member;
   readonly #site: SiteKeeper;
+  readonly #link: Link;
   readonly #coordinator: Coordinator;
   readonly #health: HealthTable;
   readonly #sender: HealthSender;
@@ -134,6 +137,8 @@ export class Agent {
         ),
     });
     const view = viewOf(context, () => this.#isStopping);
+    this.#link = new Link({ ...parts, view, host: this.#site });
+    if (config.link !== undefined) this.#site.attach(this.#link);
     const metrics = createAgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
@@ -157,6 +162,7 @@ export class Agent {
       tasks: () => this.#supervisor.statuses(),
       reported: () => this.#taskHost.reported(),
       proxies: () => this.#proxies,
+      link: () => this.#link.report(),
     });
     this.#loops = this.#safetyLoops();
   }
@@ -193,6 +199,7 @@ export class Agent {
     const background = [
       // These two exchange state with the health report and with the member's own steps.
       ...agentTasks(false, {
+        link: (signal) => this.#link.run(signal),
         backlog: (signal) => sampleBacklog(context, signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),
@@ -292,6 +299,7 @@ export class Agent {
         health: this.#health,
         nowMs,
         caughtUp: cluster.caughtUp,
+        activeSite: isStandby(cluster.state) ? cluster.state.site?.peer : undefined,
         lateMs: this.#coordinator.lateMs + this.#absence.lately(nowMs),
       }),
     );

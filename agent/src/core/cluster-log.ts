@@ -282,6 +282,8 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
     electedAtMs: null,
     openedAtMs: null,
     steps: entry.steps ?? [],
+    // As after a recovery, acknowledged writes may be missing.
+    ...(entry.site?.kind === 'force' && { recovered: true }),
   };
   const failovers = [...state.failovers, record].slice(-FAILOVERS_KEPT);
   return {

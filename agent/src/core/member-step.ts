@@ -184,7 +184,10 @@ function asLead(view: MemberView, current: Primaryship): MemberStep {
   if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryship: current };
   if (!view.readable) return { do: 'open-for-reads', primaryship: current };
   const peer = `site ${state.site?.peer}`;
-  return rest('following', hasUpstream ? `replicating from ${peer}` : `not replicating from ${peer}`);
+  return rest(
+    'following',
+    hasUpstream ? `replicating from ${peer}` : `not replicating from ${peer}`,
+  );
 }
 
 function asReplica(view: MemberView, current: Primaryship): MemberStep {

@@ -42,7 +42,12 @@ export function nextSiteStep(view: SiteView): SiteStep {
   const { state, wanted } = view;
   const { site } = state;
   if (state.clusterId === null) return REST;
-  const pair = { kind: 'pair', self: wanted.self, peer: wanted.peer.name, term: wanted.term } as const;
+  const pair = {
+    kind: 'pair',
+    self: wanted.self,
+    peer: wanted.peer.name,
+    term: wanted.term,
+  } as const;
   if (site === undefined) return wanted.active === wanted.self ? { do: 'note', note: pair } : REST;
   if (site.peer !== wanted.peer.name && wanted.term >= site.term) return { do: 'note', note: pair };
   const peer = view.peer?.name === site.peer ? view.peer : null;

@@ -78,11 +78,12 @@ export async function followPrimary(
     (memory.observation ?? (await server.sql.observe(STATUS_MS))).applierError !== null;
   if (state.phase !== 'open' && (await isStuck())) await mustBePrepared(context, primaryship);
   if (source === null) await server.sql.startApplier();
-  else await point(context, source, {
-    ...{ acknowledge: acknowledging, delaySeconds, superReadOnly, signal },
-    onDrop: async (dropped, when) =>
-      await admitAmnesia(context, { dropped, when, primaryship }, signal),
-  });
+  else
+    await point(context, source, {
+      ...{ acknowledge: acknowledging, delaySeconds, superReadOnly, signal },
+      onDrop: async (dropped, when) =>
+        await admitAmnesia(context, { dropped, when, primaryship }, signal),
+    });
   await file.update({
     inService: null,
     configVersion: Math.max(version, file.record.configVersion),

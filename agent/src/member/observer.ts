@@ -138,7 +138,9 @@ export class Observer {
     if (serving !== null) {
       this.#judgePrimary(serving, waitsFor);
       this.#settleIn(serving);
-    } else if (holdsNow(this.#context.memory.following, this.#context) !== null)
+    } else if (isLead(this.#context) && upstreamOf(this.#context.cluster.state) === null)
+      settle(this.#context, 'ReplicationHealthy');
+    else if (holdsNow(this.#context.memory.following, this.#context) !== null)
       this.#judgeReplica();
   }
 
@@ -227,10 +229,6 @@ export class Observer {
     const seen = memory.observation;
     const current = currentPrimaryship(cluster.state);
     if (seen === null || current === null) return;
-    if (isLead(this.#context) && upstreamOf(cluster.state) === null) {
-      settle(this.#context, 'ReplicationHealthy');
-      return;
-    }
     this.#receiverOffRounds =
       seen.receiver === 'OFF' || !seen.applierRunning ? this.#receiverOffRounds + 1 : 0;
     if (seen.applierError !== null || seen.receiverError !== null) {

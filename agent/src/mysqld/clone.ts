@@ -10,7 +10,6 @@ import { readDonorGtids } from './donor-gtids.ts';
 import { removeDurably, syncTree } from './durable-files.ts';
 import { recordEmptiedTables } from './emptied-tables.ts';
 import { CloneError } from './errors.ts';
-import { adoptionFileContent } from './init-sql.ts';
 import { createEmptyServer, writeSecret } from './initialise.ts';
 import type { MysqldLayout } from './layout.ts';
 import { killServersOf } from './leftover.ts';
@@ -21,6 +20,7 @@ import { quote, quoteAccount } from './quote.ts';
 import { rolledBackSince } from './rewind-check.ts';
 import { runServer } from './run-server.ts';
 import { startArgs } from './server-args.ts';
+import { adoptionFileContent } from './site-accounts.ts';
 
 /** To start a server and to end it. The cloned one recovers first and flushes last, as any of its size: a copy of hours must not be thrown away for that. */
 const PATIENCE_MS = { scratch: 60_000, closed: 600_000 } as const;

@@ -15,6 +15,7 @@ import type {
   ReplicationSource,
   RewindOutcome,
 } from '../ports.ts';
+import { linkUser } from '../site-ports.ts';
 import { fetchClone, removeUnfinished } from './clone.ts';
 import { finishSwap, previousFolders, setAside, swapIn } from './data-swap.ts';
 import { readDiskContent } from './disk-content.ts';
@@ -324,6 +325,7 @@ class MysqldServerAdapter implements MysqldServer {
     options: {
       readonly signal: AbortSignal;
       readonly beforeSwap: (unsound: string | null) => Promise<void>;
+      readonly isForeign?: boolean;
       readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
     },
   ): Promise<string | null> {
@@ -336,6 +338,7 @@ class MysqldServerAdapter implements MysqldServer {
           credentials: this.#credentials,
           layout: this.#layout,
           signal: options.signal,
+          isForeign: options.isForeign ?? false,
           connection: (folder) => this.#connection(folder),
           onProgress: options.onProgress ?? (() => {}),
         }),
@@ -373,6 +376,10 @@ class MysqldServerAdapter implements MysqldServer {
 
   async saveRelayLog(request: Parameters<MysqldServer['saveRelayLog']>[0]): Promise<string> {
     return await saveEvidence(this.#layout, { ...request, only: 'relay-log' }, request.signal);
+  }
+
+  async saveBinlogs(request: Parameters<MysqldServer['saveBinlogs']>[0]): Promise<string> {
+    return await saveEvidence(this.#layout, { ...request, only: 'binlog' }, request.signal);
   }
 
   async renewServerUuid(): Promise<void> {
@@ -427,7 +434,7 @@ class MysqldServerAdapter implements MysqldServer {
     const { host, port } = this.#config.listen.admin;
     return new MysqldSqlAdapter({
       target: { host, port, user: agent.user, password: agent.password },
-      ownUsers: [agent.user, replication.user],
+      ownUsers: [agent.user, replication.user, linkUser(replication)],
       replication,
       ...spokenFrom(this.#config.listen.mysql),
       dataFolder,

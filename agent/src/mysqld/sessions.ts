@@ -31,7 +31,7 @@ export interface SessionTarget {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  readonly ssl?: { readonly ca: string };
+  readonly ssl?: { readonly ca: string } | { readonly rejectUnauthorized: boolean };
 }
 
 /** One conversation with the server. */

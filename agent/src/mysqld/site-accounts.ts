@@ -1,8 +1,12 @@
 /** The accounts that a second site needs. None of these statements is written to the binlog. */
 import type { WriteSession } from '../accounts/observe.ts';
+import type { AgentCredentials } from '../config/agent-config.ts';
 import { MysqlStatementError } from './errors.ts';
 import { quote, quoteAccount } from './quote.ts';
+import { accountStatements, replicaAccounts } from './replica-accounts.ts';
+import { OWN_DEFAULTS } from './sessions.ts';
 
+const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];
 const OPTION_PREVENTS_STATEMENT = 1290;
 
 function isReadOnlyError(error: unknown): boolean {
@@ -20,7 +24,23 @@ export async function ensureLinkAccount(
   await session.execute(`CREATE USER IF NOT EXISTS ${identified}`);
   await session.execute(`ALTER USER ${identified}`);
   // CONNECTION_ADMIN: the last transactions of a switch leave while offline_mode is on.
-  await session.execute(`GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN ON *.* TO ${name}`);
+  await session.execute(
+    `GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN ON *.* TO ${name}`,
+  );
+}
+
+/** An init file that gives the clone of another cluster this cluster's internal passwords. */
+export function adoptionFileContent({ agent, replication }: AgentCredentials): string {
+  const replicas = [replication.user, ...replicaAccounts(replication.user)];
+  const identified = `IDENTIFIED BY ${quote(agent.password)}`;
+  const statements = [
+    OWN_DEFAULTS,
+    'SET SESSION sql_log_bin=0',
+    ...AGENT_HOSTS.map((host) => `ALTER USER ${quoteAccount(agent.user, host)} ${identified}`),
+    `DROP USER IF EXISTS ${replicas.map((user) => quoteAccount(user, '%')).join(', ')}`,
+    ...accountStatements(replicas.map((user) => ({ user, password: replication.password }))),
+  ];
+  return statements.map((statement) => `${statement.replaceAll('\n', ' ')};\n`).join('');
 }
 
 /**

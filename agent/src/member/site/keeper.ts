@@ -210,7 +210,10 @@ export class SiteKeeper implements SiteHost {
     const { epoch } = cluster.state;
     const offered = isLinkUp(context) ? memory.site.heard?.status.executed : null;
     if (offered)
-      await server.sql.waitExecuted(parseGtidSet(offered), { deadlineMs: LAST_CALL_MS.link, signal });
+      await server.sql.waitExecuted(parseGtidSet(offered), {
+        deadlineMs: LAST_CALL_MS.link,
+        signal,
+      });
     const lastCall = AbortSignal.any([signal, AbortSignal.timeout(LAST_CALL_MS.archive)]);
     await this.#applyArchive(lastCall).catch(() => signal.throwIfAborted());
     const view = this.#view();

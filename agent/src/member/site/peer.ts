@@ -84,13 +84,13 @@ async function majorityExecutes(
     return true;
   };
   let missing = quorumOf(voters.length);
-  const majority = Promise.withResolvers<boolean>();
-  const all = voters.map(async (name) => {
-    if (!(await executes(name).catch(() => false))) return;
-    missing -= 1;
-    if (missing === 0) majority.resolve(true);
+  return await new Promise<boolean>((resolve) => {
+    const all = voters.map(async (name) => {
+      if (await executes(name).catch(() => false)) missing -= 1;
+      if (missing === 0) resolve(true);
+    });
+    void Promise.all(all).then(() => resolve(false));
   });
-  return await Promise.race([majority.promise, Promise.all(all).then(() => missing <= 0)]);
 }
 
 /** Like `setTimeout`, but it resolves when the signal aborts. */

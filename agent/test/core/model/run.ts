@@ -106,7 +106,11 @@ function to(able: Able, then: (world: World, node: Node) => unknown): (world: Wo
   };
 }
 
-export function eventsOf({ destroys, changes, stopsAppliers }: Omit<RunOptions, 'seed'>): readonly Event[] {
+export function eventsOf({
+  destroys,
+  changes,
+  stopsAppliers,
+}: Omit<RunOptions, 'seed'>): readonly Event[] {
   const events: Event[] = [
     [36, to(runs, acts)],
     [
@@ -303,26 +307,26 @@ export function endFaults(world: World): void {
 /** Everybody gets one turn. Returns the leader's choice, if it made one. */
 export function calmRound(world: World, round: number): string | null {
   let seen: string | null = null;
-    for (const node of world.nodes) {
-      world.now += 1;
-      while (world.applyNext(node));
-      world.renewLease(node);
-      act(world, node);
-      world.check();
-      applies(node);
-      while (world.deliver(node));
-      while (world.acks.length > 0) world.readAck(0);
-    }
-    settleVoters(world);
-    const raft = [...world.raft];
-    const leader = raft[round % raft.length] as Node;
-    if (canLead(world, leader)) {
-      if (leader.state.phase === 'revoked') {
-        for (const voter of leader.state.config.voters) collect(world, leader, world.node(voter));
-        seen = chooseAndPropose(world, leader);
-      } else if (primaryIsLost(world, leader)) proposeRevoke(world, leader, 'lost');
-    }
-    while (world.proposals.length > 0) world.append(world.proposals.shift() as never);
+  for (const node of world.nodes) {
+    world.now += 1;
+    while (world.applyNext(node));
+    world.renewLease(node);
+    act(world, node);
+    world.check();
+    applies(node);
+    while (world.deliver(node));
+    while (world.acks.length > 0) world.readAck(0);
+  }
+  settleVoters(world);
+  const raft = [...world.raft];
+  const leader = raft[round % raft.length] as Node;
+  if (canLead(world, leader)) {
+    if (leader.state.phase === 'revoked') {
+      for (const voter of leader.state.config.voters) collect(world, leader, world.node(voter));
+      seen = chooseAndPropose(world, leader);
+    } else if (primaryIsLost(world, leader)) proposeRevoke(world, leader, 'lost');
+  }
+  while (world.proposals.length > 0) world.append(world.proposals.shift() as never);
   return seen;
 }
 

@@ -23,7 +23,9 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     world: {
       rules: {
         nextMemberStep: (view) =>
-          nextMemberStep(view.hasData ? { ...view, state: { ...view.state, site: undefined } } : view),
+          nextMemberStep(
+            view.hasData ? { ...view, state: { ...view.state, site: undefined } } : view,
+          ),
       },
     },
   },

@@ -4,7 +4,7 @@ import { isSameWriter, writerOf } from '../../../src/core/site-status.ts';
 import { Violation } from '../model/checks.ts';
 import { Random } from '../model/random.ts';
 import { calmRound, describe, endFaults, eventsOf, isWell, pickEvent } from '../model/run.ts';
-import { type Between, SiteWorld, SOUND_SITES, type SiteRules, type Wanted } from './site-world.ts';
+import { type Between, type SiteRules, SiteWorld, SOUND_SITES, type Wanted } from './site-world.ts';
 
 export interface SitesOptions {
   readonly seed: number;
