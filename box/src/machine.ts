@@ -43,6 +43,7 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
     join(layout.node, 'pods', metadata.namespace ?? '', metadata.name, metadata.uid);
   return runNode({
     ...{ client, logger: log, addresses, imageRoot, setpriv },
+    hostsFile: hostsFileOf(layout),
     folders: {
       pod: podFolder,
       claim: (namespace, claim) =>
@@ -66,6 +67,10 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
     },
     extraEnv: async (pod) => await environmentOf(pod, options),
   });
+}
+
+function hostsFileOf(layout: BoxLayout): string {
+  return join(layout.node, 'hosts.json');
 }
 
 /** Everything of a member in one place that a person finds: `clusters/demo/members/demo-0`. */
@@ -100,6 +105,7 @@ async function environmentOf(
     ...(Object.fromEntries(inherited) as Record<string, string>),
     ...(RADONDB_LOG_LEVEL === undefined ? {} : { RADONDB_LOG_LEVEL }),
     RADONDB_ADDRESSES: JSON.stringify(known),
+    RADONDB_HOSTS_FILE: hostsFileOf(layout),
     RADONDB_LISTEN_HOST: ip,
     RADONDB_LOOPBACK_HOST: ip,
     RADONDB_SERVICE_ACCOUNT_DIR: await serviceAccountFolder(pod, {

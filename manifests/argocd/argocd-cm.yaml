@@ -87,6 +87,11 @@ data:
     if ready.reason == "ApplierStopped" then
       return {status = "Degraded", message = ready.message}
     end
+    -- A standby that has followed and lost its link. One that is still being set up is Progressing.
+    local sites = obj.status.sites
+    if sites ~= nil and sites.lead ~= nil and sites.link == "Down" and ready.reason ~= "Hibernated" then
+      return {status = "Degraded", message = ready.message}
+    end
     if ready.reason == "Hibernated" then
       return {status = "Suspended", message = ready.message}
     end
@@ -189,7 +194,8 @@ data:
       end
       if it.type == "Ready" then
         health.message = it.message
-        if it.status == "True" then
+        -- A standby replicates the object's result, and waiting for it would block later sync waves.
+        if it.status == "True" or it.reason == "ClusterIsStandby" then
           health.status = "Healthy"
         end
       end
@@ -210,7 +216,8 @@ data:
       end
       if it.type == "Ready" then
         health.message = it.message
-        if it.status == "True" then
+        -- A standby replicates the object's result, and waiting for it would block later sync waves.
+        if it.status == "True" or it.reason == "ClusterIsStandby" then
           health.status = "Healthy"
         end
       end

@@ -38,7 +38,7 @@ spec:
     - name: radondb-mysql
       rules:
         - alert: RadonDBNoPrimary
-          expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0
+          expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0 unless on (namespace, cluster) max by (namespace, cluster) (radondb_site_active) == 0
           for: 30s
           labels:
             severity: critical
@@ -210,3 +210,50 @@ spec:
             summary: The certificate of the webhook in {{ $labels.namespace }} expires in {{ $value | humanizeDuration }}
             description: After it expires, clusters cannot be created or changed. Run kubectl radondb doctor and check the log of the controller.
             runbook: docs/runbook/server.md#radondbwebhookcertificateexpires
+    - name: radondb-mysql-sites
+      rules:
+        - alert: RadonDBSiteLinkDown
+          expr: max by (namespace, cluster) (radondb_site_link_up) == 0
+          for: 2m
+          labels:
+            severity: warning
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} cannot reach its other site"
+            description: The lag of the standby is unknown. Run kubectl radondb site status for the cause.
+            runbook: docs/runbook/sites.md#radondbsitelinkdown
+        - alert: RadonDBStandbyLags
+          expr: max by (namespace, cluster) (radondb_site_lag_seconds) > 60 or (max by (namespace, cluster) (radondb_site_link_up) == 1 unless on (namespace, cluster) radondb_site_lag_seconds)
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The standby of {{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind, or does not replicate
+            description: A forced promotion would lose the missing writes. Run kubectl radondb site status at the standby.
+            runbook: docs/runbook/sites.md#radondbstandbylags
+        - alert: RadonDBSiteBlocked
+          expr: max by (namespace, cluster, reason) (radondb_finding{type="SiteBlocked"}) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not agree with its other site: {{ $labels.reason }}"
+            description: The standby may not be protecting your data. The condition SiteBlocked says what to do.
+            runbook: docs/runbook/sites.md#radondbsiteblocked
+        - alert: RadonDBSiteSwitchStuck
+          expr: max by (namespace, cluster) (radondb_finding{type="SiteSwitching",reason="HandedOver"}) > 0
+          for: 30s
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has stopped writes for a site switch that has not finished"
+            description: Probably neither site accepts writes. Repair the link, or copy status.sites.token to the other site.
+            runbook: docs/runbook/sites.md#radondbsiteswitchstuck
+        - alert: RadonDBSiteCredentialsDiffer
+          expr: max by (namespace, cluster) (radondb_site_credentials_differ) > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The two sites of {{ $labels.namespace }}/{{ $labels.cluster }} have different application passwords
+            description: A promotion would change the password. Run kubectl radondb site pair --secrets-only at the active site.
+            runbook: docs/runbook/sites.md#radondbsitecredentialsdiffer

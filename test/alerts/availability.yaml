@@ -8,6 +8,16 @@ RadonDBNoPrimary:
       radondb_fenced{demo-0}: 0
       radondb_mysqld_up{demo-0}: 1 1 0 0
     fires: ["{demo}"]
+  - when: the cluster is a standby
+    at: 3m
+    series:
+      radondb_epoch{demo-0}: 4
+      radondb_primary{demo-0}: 1
+      radondb_open{demo-0}: 1
+      radondb_fenced{demo-0}: 1
+      radondb_mysqld_up{demo-0}: 1
+      radondb_site_active{demo-0}: 0
+    fires: []
   - when: another member took over
     at: 3m
     series:

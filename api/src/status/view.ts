@@ -93,11 +93,12 @@ function isLater(a: MemberReport, b: MemberReport): boolean {
 }
 
 function isWorking(report: MemberReport | null, log: LogReport | null): boolean {
-  if (report === null || log === null || report.mysql === null || report.fenced) return false;
+  if (report === null || log === null || report.mysql === null) return false;
   if (report.log.epoch !== log.epoch) return false;
   // A lead does its part for this site even while the link to the other site is down.
   if (report.member === log.primary && report.site?.role === 'standby')
     return report.state === 'following';
+  if (report.fenced) return false;
   return report.member === log.primary
     ? report.state === 'primary' && !report.mysql.offline && !report.mysql.readOnly
     : report.state === 'following' && replicationErrorOf(report) === null;

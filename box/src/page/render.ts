@@ -1,6 +1,7 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
 import { describeRecoverable } from '@radondb/api/status/archive';
 import { needsAttention } from '@radondb/api/status/polarity';
+import { describeLag } from '@radondb/api/status/sites';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { type Html, html } from './html.ts';
@@ -32,7 +33,7 @@ function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Htm
   return html`<section>
     <header><h2>${cluster.metadata.name}</h2>${badges(view)}
       <dl class="facts">${fact('epoch', status.epoch ?? '–')}${fact('members', status.readyMembers ?? '–')}
-      ${fact('primary', status.primary ?? 'none')}
+      ${roleFacts(view)}
       ${recoverable === null ? html`` : fact('recoverable', recoverable)}</dl></header>
     ${problems(view)}
     <div class="topology">${members.map((member) => memberCard(member, viewOf(view, member)))}</div>
@@ -42,13 +43,23 @@ function renderCluster(view: ClusterView, loads: Loads, source: PageSource): Htm
   </section>`;
 }
 
+function roleFacts({ cluster: { status } }: ClusterView): Html {
+  const sites = status?.sites;
+  const primary = fact('primary', status?.primary ?? 'none');
+  if (sites === undefined) return primary;
+  return html`${sites.role === 'Standby' ? fact('lead', sites.lead ?? 'none') : primary}
+    ${fact('active site', `${sites.active}, term ${sites.term}`)}${fact('link', sites.link.toLowerCase())}
+    ${fact('standby lag', describeLag(sites))}`;
+}
+
 function badges(view: ClusterView): Html {
+  const sites = view.cluster.status?.sites;
   const badge = (type: string, words: readonly [string, string]): Html =>
     isTrue(view.cluster, type)
       ? html`<span class="badge good">${words[0]}</span>`
       : html`<span class="badge bad">${words[1]}</span>`;
   return html`${badge('Ready', ['Ready', 'Not ready'])}
-    ${badge('Available', ['Accepting writes', 'No writes'])}
+    ${sites?.role === 'Standby' ? html`<span class="badge">Standby of ${sites.active}</span>` : badge('Available', ['Accepting writes', 'No writes'])}
     ${badge('Redundant', ['Redundant', 'Not redundant'])}`;
 }
 

@@ -3,7 +3,7 @@ groups:
   - name: radondb-mysql
     rules:
       - alert: RadonDBNoPrimary
-        expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0
+        expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0 unless on (namespace, cluster) max by (namespace, cluster) (radondb_site_active) == 0
         for: 30s
         labels: { severity: critical }
         annotations:

@@ -1,5 +1,6 @@
 import { BACKUP_STORE_CASES } from './backup-store-cases.ts';
 import type { RuleCase, Spec } from './case.ts';
+import { SITES_CASES } from './sites-cases.ts';
 
 type ClusterCase = Omit<RuleCase, 'kind'>;
 
@@ -424,9 +425,12 @@ const CHANGES: readonly ClusterCase[] = [
   },
 ];
 
-export const CLUSTER_CASES: readonly RuleCase[] = [...NEW, ...CHANGES, ...BACKUP_STORE_CASES].map(
-  (it) => ({
-    ...it,
-    kind: 'MysqlCluster',
-  }),
-);
+export const CLUSTER_CASES: readonly RuleCase[] = [
+  ...NEW,
+  ...CHANGES,
+  ...BACKUP_STORE_CASES,
+  ...SITES_CASES,
+].map((it) => ({
+  ...it,
+  kind: 'MysqlCluster',
+}));

@@ -34,6 +34,11 @@ end
 if ready.reason == "ApplierStopped" then
   return {status = "Degraded", message = ready.message}
 end
+-- A standby that has followed and lost its link. One that is still being set up is Progressing.
+local sites = obj.status.sites
+if sites ~= nil and sites.lead ~= nil and sites.link == "Down" and ready.reason ~= "Hibernated" then
+  return {status = "Degraded", message = ready.message}
+end
 if ready.reason == "Hibernated" then
   return {status = "Suspended", message = ready.message}
 end

@@ -51,3 +51,11 @@ tests:
       status: Degraded
       message: "Writes are accepted. demo-1 has stopped replicating (1032: Can't find record)."
     inputPath: testdata/applier_stopped.yaml
+  - healthStatus:
+      status: Degraded
+      message: "Cannot reach east at east.example.com:7443 (ETIMEDOUT)."
+    inputPath: testdata/standby_link_down.yaml
+  - healthStatus:
+      status: Progressing
+      message: "Waiting for an answer from east."
+    inputPath: testdata/standby_seeding.yaml

@@ -27,3 +27,7 @@ tests:
       status: Progressing
       message: "Being deleted"
     inputPath: testdata/deleting.yaml
+  - healthStatus:
+      status: Healthy
+      message: "MysqlCluster shop/demo is a standby."
+    inputPath: testdata/standby.yaml

@@ -12,7 +12,8 @@ for _, it in ipairs(obj.status.conditions or {}) do
   end
   if it.type == "Ready" then
     health.message = it.message
-    if it.status == "True" then
+    -- A standby replicates the object's result, and waiting for it would block later sync waves.
+    if it.status == "True" or it.reason == "ClusterIsStandby" then
       health.status = "Healthy"
     end
   end

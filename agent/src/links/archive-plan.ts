@@ -1,0 +1,31 @@
+/** Which part of the active site's archive a standby may apply. Pure. */
+import { containsGtids, type GtidSet, gtidsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
+import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { type Archive, followArchive, type Span } from '../archiver/chain.ts';
+
+export interface CatchUp {
+  /** In the order of replay. */
+  readonly spans: readonly Span[];
+  /** The archive was continued by this later primary, whose transactions were left out. */
+  readonly newerWriter: SiteWriter | null;
+  /** What the archive lacks before its later segments can be applied. */
+  readonly missing: GtidSet;
+}
+
+/** D3: nothing of a writer is applied before the standby's cluster log names that writer. */
+export function planCatchUp(archive: Archive, executed: GtidSet, writer: SiteWriter): CatchUp {
+  const known = unionGtids(executed, parseGtidSet(writer.base));
+  const spans = archive.spans.filter(({ gtids }) =>
+    containsGtids(unionGtids(known, gtidsOfUuid(gtids, writer.uuid)), gtids),
+  );
+  const [newest = writer] = archive.spans
+    .map((span) => ({ ...span.writer, clusterId: writer.clusterId }))
+    .toSorted((a, b) => b.term - a.term || b.epoch - a.epoch);
+  const isNewer =
+    newest.term === writer.term ? newest.epoch > writer.epoch : newest.term > writer.term;
+  return {
+    spans: followArchive(executed, { spans, marker: null }).spans,
+    newerWriter: isNewer ? newest : null,
+    missing: followArchive(executed, archive).missing,
+  };
+}
