@@ -1,3 +1,4 @@
+import type { Operation } from '../checker/operation.ts';
 import type { Random } from '../checker/random.ts';
 import { judge, type Verdict } from '../checker/verdict.ts';
 import type { PlannedFault } from './fault-plan.ts';
@@ -33,6 +34,8 @@ export interface RunPorts {
   readonly database: ChaosDatabase;
   readonly print: (line: string) => void;
   readonly signal: AbortSignal;
+  /** Is given everything that the clients did, when the workload has ended. */
+  readonly onHistory?: (operations: readonly Operation[]) => void;
 }
 
 export interface RunResult {
@@ -50,10 +53,11 @@ export interface RunResult {
   readonly workloadMs: number;
 }
 
+export const INITIAL_BALANCE = 1_000;
 const SHAPE: Omit<WorkloadShape, 'counters'> = {
   accounts: 8,
   registers: 3,
-  initialBalance: 1_000,
+  initialBalance: INITIAL_BALANCE,
 };
 const WARM_UP_DEADLINE_MS = 30_000;
 
@@ -98,6 +102,7 @@ export async function runChaos(options: RunOptions, ports: RunPorts): Promise<Ru
     monitors.stop();
   }
   const workloadMs = nowMs() - startedAtMs;
+  ports.onHistory?.(workload.history.operations());
   const judged = await judgeEnd(ports, workload, view);
   return {
     mysqlVersion,
