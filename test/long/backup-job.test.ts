@@ -50,7 +50,7 @@ describe('a backup Job', { skip: 'reason' in found ? found.reason : lacksTools }
   };
 
   before(async () => {
-    const myCnf = ['lower-case-table-names=1', 'collation-server=utf8mb4_bin'];
+    const myCnf = ['lower-case-table-names=1', 'character-set-server=latin1'];
     sandbox = await openMysqldSandbox(found.installation, { myCnf });
     [donor] = await sandbox.cluster(['donor']);
     const { mysqld } = donor.config;
