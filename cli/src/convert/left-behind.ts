@@ -14,7 +14,7 @@ const IMAGES =
   'this operator brings its own agent in place of sidecars; spec.mysql.image names the image of MySQL';
 const ELECTION = 'Xenon is not used: the agents elect the primary and need no configuration';
 const LOGS =
-  'logs go to standard output, as kubectl logs and "kubectl radondb logs" show them; there are no sidecars that tail files';
+  'logs go to standard output without sidecars: switch them on with spec.logs.slow.enabled and spec.logs.audit.enabled (docs/guides/logs.md)';
 const ROOT =
   'there is no root to log in as: accounts are declared as MysqlUser, without administrators';
 const METRICS = 'every member serves metrics on port 9104 (/metrics) without an exporter';

@@ -15,6 +15,8 @@ export const CONTROLLER_REASONS = Object.freeze({
   rollingRestart: 'RollingRestart',
   /** ConfigApplied, Reconciling: running members are given settings that need no restart. */
   applyingSettings: 'ApplyingSettings',
+  /** ConfigApplied: a member needs a newer agent to write the logs of spec.logs. */
+  logsNeedRestart: 'LogsNeedRestart',
   /** PendingRestart: the next restart waits for something. */
   restartWaits: 'RestartWaits',
   /** ConfigApplied: it cannot be said, since nothing is changed. */
