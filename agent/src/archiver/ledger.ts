@@ -60,8 +60,8 @@ export class Ledger {
  */
 export function foreignGtids(archive: Archive, own: ArchiveWriter, settled: GtidSet): GtidSet {
   const base = parseGtidSet(own.base);
-  const isOwn = ({ term, epoch, uuid }: ArchiveWriter): boolean =>
-    term === own.term && epoch === own.epoch && uuid === own.uuid;
+  const isOwn = ({ epoch, uuid }: ArchiveWriter): boolean =>
+    epoch === own.epoch && uuid === own.uuid;
   return [...archive.spans, ...(archive.marker === null ? [] : [archive.marker])].reduce(
     (all, { writer, gtids }) =>
       unionGtids(all, subtractGtids(gtids, isOwn(writer) ? settled : base)),

@@ -1,20 +1,22 @@
 /** What the tasks of the binlog archive share. */
+
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import type { ArchiverInput } from '../archiver/messages.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { isStandby } from '../core/site.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { TaskContext } from './task.ts';
 
 const STATUS_MS = 3_000;
 
-/** Null when the cluster does not archive. */
+/** Null when the cluster does not archive. A standby site leaves that to the active one. */
 export function archiverInput({ config, view }: TaskContext): Omit<ArchiverInput, 'start'> | null {
   const { backup, clusterName, clusterId, member } = config;
   const state = view.cluster();
   const primaryship = currentPrimaryship(state);
-  if (backup?.archive.enabled !== true || primaryship === null) return null;
+  if (backup?.archive.enabled !== true || primaryship === null || isStandby(state)) return null;
   const { epoch, uuid, base } = primaryship;
-  const writer = { term: 0, epoch, uuid, base };
+  const writer = { term: state.site?.term ?? 0, epoch, uuid, base };
   const dataFolder = mysqldLayout(config.directory).data;
   return { backup, clusterName, clusterId, member, dataFolder, writer };
 }

@@ -42,8 +42,12 @@ export const archive: BackgroundTask = {
   runsOn: 'primary',
   metrics: Object.values(METRICS),
   async run(signal, context) {
-    const input = archiverInput(context);
-    if (input !== null) await new ArchiveRun(context, input, signal).run();
+    for (
+      let input = archiverInput(context);
+      input && !signal.aborted;
+      input = archiverInput(context)
+    )
+      await new ArchiveRun(context, input, signal).run();
   },
 };
 
@@ -66,6 +70,7 @@ class ArchiveRun {
     this.#health = new ArchiveHealth(nowMs, input.backup.archive.intervalMs);
   }
 
+  /** Returns when the site term changes, which segments record. It can do so within an epoch. */
   async run(): Promise<void> {
     const { clock } = this.#context;
     const { intervalMs } = this.#input.backup.archive;
@@ -74,7 +79,7 @@ class ArchiveRun {
     try {
       this.#publish();
       await delay(START_DELAY_MS, undefined, { signal });
-      while (!signal.aborted) {
+      while (archiverInput(this.#context)?.writer.term === this.#input.writer.term) {
         const beganMs = clock.monotonicMs();
         const watermark = await this.#readWatermark();
         if (watermark !== null) this.#send(watermark, signal);

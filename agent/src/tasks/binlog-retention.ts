@@ -117,9 +117,11 @@ async function consumersOf(
   const { config, view } = context;
   const state = view.cluster();
   const members = [...state.config.voters, ...(state.settings?.directory ?? []).map((m) => m.name)];
-  const has = new Map<string, string | undefined>();
+  const has = new Map<string, string | null | undefined>();
   for (const name of members)
     if (name !== config.member) has.set(name, view.health(name)?.health.executed);
+  if (state.site?.role === 'active' && config.sites !== undefined)
+    has.set('the standby site', view.peerSite()?.status.executed);
   if (archiverInput(context) !== null)
     has.set('the archive', (await primaryArchive(context, signal))?.archived);
   return [...has].map(([name, gtids]) => ({ name, has: parseGtidSet(gtids ?? '') }));

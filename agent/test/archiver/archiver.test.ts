@@ -202,3 +202,12 @@ test('the report tolerates a short failure, and names a lasting one, a lag and a
   assert.equal(report(301_000, { ...hole(301_000), survey: empty }), 'NoBackup');
   assert.equal(report(302_000, { foreign: text('7'), survey: empty }), 'ForeignHistory');
 });
+
+test('a site term that is raised within an epoch is not another history', async (t) => {
+  const [store, member] = [aStore(t), aMember(t).commit(1, 2)];
+  await member.archive(store, '1');
+  await running(member, store, { writer: { ...WRITER, term: 1 } }, async ({ until }) => {
+    const state = await until((it) => it.survey !== null);
+    assert.equal(state.foreign, '');
+  });
+});
