@@ -21,6 +21,7 @@ interface OpenFile {
   offset: number;
   /** Reading began in the middle of a line. */
   isInLine: boolean;
+  isUnread: boolean;
 }
 
 export class FileTail {
@@ -48,6 +49,8 @@ export class FileTail {
     const { bytesRead } = await file.handle.read(this.#buffer, 0, CHUNK_BYTES, file.offset);
     if (bytesRead > 0) {
       file.offset += bytesRead;
+      if (isCurrent && file.isUnread) await this.#onPreviousRead();
+      file.isUnread = false;
       const lines = file.splitter.push(this.#buffer.subarray(0, bytesRead));
       const skipped = file.isInLine && lines.length > 0 ? 1 : 0;
       file.isInLine &&= lines.length === 0;
@@ -55,7 +58,6 @@ export class FileTail {
     }
     if (current === null || current.size === 0) return null;
     if (!(await this.#open(this.#files.current, 0))) return null;
-    await this.#onPreviousRead();
     return await this.read();
   }
 
@@ -96,7 +98,6 @@ export class FileTail {
     const isKnown = now.ino === Number(inode);
     const from = isKnown ? Math.min(Number(offset), now.size) : Math.max(0, now.size - FIRST_BYTES);
     await this.#open(current, from, !isKnown && from > 0);
-    if (now.size > 0) await this.#onPreviousRead();
     return this.#file;
   }
 
@@ -105,7 +106,7 @@ export class FileTail {
     if (handle === null) return false;
     await this.#file?.handle.close();
     const { ino: inode } = await handle.stat();
-    this.#file = { handle, inode, offset, isInLine, splitter: new LineSplitter() };
+    this.#file = { handle, inode, offset, isInLine, isUnread: true, splitter: new LineSplitter() };
     return true;
   }
 }

@@ -40,8 +40,7 @@ export function rotateQueryLogs(rotateBytes: number = ROTATE_BYTES): BackgroundT
         if (!unflushed.has(log.table) && !(await replaceTableFile(files, rotateBytes, isRead)))
           return;
         unflushed.add(log.table);
-        if ((await statIfExists(files.previous)) !== null)
-          await sql.use(use, (session) => reopenTable(session, log));
+        await sql.use(use, (session) => reopenTable(session, log));
         unflushed.delete(log.table);
       };
       const round = async (): Promise<void> => {

@@ -67,6 +67,18 @@ test('a new reader continues at the saved position, even after a rotation', asyn
   await second.close();
 });
 
+test('a stale previous file is released once the current one has content', async (t) => {
+  const files = aLog(t);
+  fs.writeFileSync(files.previous, 'from before a clone\n');
+  fs.writeFileSync(files.current, '');
+  const tail = new FileTail(files, async () => fs.rmSync(files.previous, { force: true }));
+  await readAll(tail);
+  fs.appendFileSync(files.current, 'one\n');
+  assert.deepEqual(await readAll(tail), ['one']);
+  await tail.close();
+  assert.equal(fs.existsSync(files.previous), false);
+});
+
 test('a flood is dropped and counted, and does not displace other events', () => {
   const batcher = new Batcher('audit', ORIGIN);
   batcher.take(0);
