@@ -116,11 +116,13 @@ async function readNode(lock: ImagesLock, arch: DebianArchitecture): Promise<Buf
   );
 }
 
-/** Of the package that node's own installs: any later `npm install` takes it away. @throws ImageInputError */
+/** A later `npm install` removes the copy that `node` installs, but not ours. @throws ImageInputError */
 async function readNodeLicense(): Promise<Buffer> {
   const folder = `node-${process.platform}-${process.arch}`;
-  const path = join('node_modules/node/node_modules', folder, 'LICENSE');
-  return await readFile(join(ROOT, path)).catch((cause: unknown) => {
-    throw new ImageInputError(`${path} cannot be read: run npm ci`, { cause });
-  });
+  const path = join('node_modules', folder, 'LICENSE');
+  return await readFile(join(ROOT, path))
+    .catch(async () => await readFile(join(ROOT, 'node_modules/node', path)))
+    .catch((cause: unknown) => {
+      throw new ImageInputError(`${path} cannot be read: run npm ci`, { cause });
+    });
 }
