@@ -15,6 +15,7 @@ import { saveWitness } from '../nodes/witness.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { type Outcome, runScenario } from './run-scenario.ts';
 import type { Scenario } from './scenario.ts';
+import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
 import { LOG_SCENARIOS } from './scenarios/logs.ts';
@@ -31,6 +32,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
+  ...BACKUP_SCENARIOS,
   ...MAJORITY_SCENARIOS,
 ];
 const NODES = 3;
