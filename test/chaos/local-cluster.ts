@@ -67,6 +67,7 @@ export class LocalCluster implements ChaosCluster {
   constructor(options: LocalClusterOptions) {
     this.#options = options;
     this.#env = {
+      RADONDB_LOCAL_BACKUPS: 'off',
       ...process.env,
       RADONDB_DATA: options.dataFolder,
       // The program's first line looks for node in the PATH, and needs this one.

@@ -10,6 +10,7 @@ import {
   type RunningController,
   runController,
 } from '@radondb/controller/runtime/index';
+import { unless } from '@radondb/controller/runtime/kube/api-error';
 import { JOBS, PODS } from '@radondb/controller/runtime/resources';
 import type { StatefulSetControllerOptions } from '../stateful-set/controller.ts';
 import { nextJobStep, podNameOf } from './plan.ts';
@@ -69,11 +70,4 @@ export function runJobs(options: StatefulSetControllerOptions): RunningControlle
     fence: end,
     logger,
   });
-}
-
-function unless(isExpected: (error: unknown) => boolean): (error: unknown) => null {
-  return (error) => {
-    if (isExpected(error)) return null;
-    throw error;
-  };
 }

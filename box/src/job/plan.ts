@@ -38,14 +38,16 @@ export function nextJobStep(job: KubeObject, pod: KubeObject | null, nowMs: numb
   if (startTime === undefined)
     return { do: 'start', pod: podOf(job), status: { startTime: now, active: 1 } };
   const phase = pod === null ? 'Failed' : (pod['status'] as { readonly phase?: string }).phase;
+  // A real API server accepts each final condition only together with its preliminary one.
   const ended = { status: 'True', lastTransitionTime: now };
   if (phase === 'Succeeded') {
-    const conditions = [{ type: 'Complete', ...ended }];
+    const conditions = ['Complete', 'SuccessCriteriaMet'].map((type) => ({ type, ...ended }));
     return { do: 'finish', status: { active: 0, succeeded: 1, completionTime: now, conditions } };
   }
   if (phase !== 'Failed') return { do: 'wait' };
-  const failed = { type: 'Failed', reason: 'BackoffLimitExceeded', ...ended };
-  return { do: 'finish', status: { active: 0, failed: 1, conditions: [failed] } };
+  const reason = 'BackoffLimitExceeded';
+  const failed = ['Failed', 'FailureTarget'].map((type) => ({ type, reason, ...ended }));
+  return { do: 'finish', status: { active: 0, failed: 1, conditions: failed } };
 }
 
 function podOf(job: KubeObject): ObjectToWrite {

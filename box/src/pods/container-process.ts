@@ -42,9 +42,7 @@ export function containerProcess(container: Container, place: ContainerPlace): C
   const env = Object.fromEntries(
     (container.env ?? []).map((it) => [it.name, at(envValue(it, place))]),
   );
-  const { terminationMessagePath: message = '/dev/' } = container as {
-    terminationMessagePath?: string;
-  };
+  const { terminationMessagePath: message = '/dev/' } = container;
   return {
     file: at(file),
     args: rest.map(at),

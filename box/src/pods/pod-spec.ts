@@ -31,6 +31,7 @@ export interface Container {
   readonly env?: readonly EnvVar[];
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
   readonly volumeMounts?: readonly VolumeMount[];
+  readonly terminationMessagePath?: string;
   readonly startupProbe?: HttpProbe;
   readonly livenessProbe?: HttpProbe;
   readonly readinessProbe?: HttpProbe;
@@ -48,6 +49,7 @@ export interface PodSpec {
   readonly initContainers?: readonly Container[];
   readonly containers: readonly Container[];
   readonly volumes?: readonly Volume[];
+  readonly restartPolicy?: 'Always' | 'OnFailure' | 'Never';
   readonly serviceAccountName?: string;
   readonly subdomain?: string;
   readonly terminationGracePeriodSeconds?: number;

@@ -109,7 +109,7 @@ interface StoredStatus {
 }
 
 export function runsOnce(pod: KubeObject): boolean {
-  return (pod['spec'] as { readonly restartPolicy?: string }).restartPolicy === 'Never';
+  return podSpecOf(pod).restartPolicy === 'Never';
 }
 
 /** The containers of a pod that runs once and was started before the box stopped; else null. */

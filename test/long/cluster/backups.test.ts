@@ -32,10 +32,14 @@ describe('backups of a local cluster', { skip }, () => {
   /** The first Backup with that label, once it is complete. */
   async function completed(label) {
     const first = async () => (await backups()).find(({ metadata }) => metadata.labels?.[label]);
-    await demo.eventually(`a Backup with ${label} has finished`, async () => {
-      const conditions = (await first())?.status?.conditions ?? [];
-      return conditions.some((it) => /Ready|Stalled/.test(it.type) && it.status === 'True');
-    }, 180_000);
+    await demo.eventually(
+      `a Backup with ${label} has finished`,
+      async () => {
+        const conditions = (await first())?.status?.conditions ?? [];
+        return conditions.some((it) => /Ready|Stalled/.test(it.type) && it.status === 'True');
+      },
+      180_000,
+    );
     const result = await first();
     assert.equal(result.status.conditions[0].reason, 'Completed', JSON.stringify(result.status));
     return result;

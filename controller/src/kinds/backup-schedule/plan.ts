@@ -8,7 +8,12 @@ import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import type { StoredBackup } from '../backup/backups.ts';
 import { taskOf } from '../backup/plan.ts';
 import { BACKUP_REASONS as R } from '../backup/reasons.ts';
-import { conditionOf, isStandby, type SourceCluster, whyNoStore } from '../backup/source-cluster.ts';
+import {
+  conditionOf,
+  isStandby,
+  type SourceCluster,
+  whyNoStore,
+} from '../backup/source-cluster.ts';
 
 export interface ScheduleObservation {
   readonly nowMs: number;

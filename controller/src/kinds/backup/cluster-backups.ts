@@ -1,7 +1,7 @@
 /** The part of a cluster's reconcile that depends on its Backups. */
 import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
 import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
+import { isAlreadyExists, isNotFound, unless } from '../../runtime/kube/api-error.ts';
 import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
 import { BACKUPS } from '../../runtime/resources.ts';
 import { backupsOf } from './backups.ts';
@@ -13,7 +13,7 @@ import {
   obsoleteBackups,
 } from './protection.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
-import { type BackupDeps, FIELD_MANAGER, unless } from './reconcile.ts';
+import { type BackupDeps, FIELD_MANAGER } from './reconcile.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 
 /** A reconcile that repeats with a stale cache chooses the same name. */

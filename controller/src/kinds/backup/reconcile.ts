@@ -2,7 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { statefulSetName } from '@radondb/api';
 import { BACKUP_FINALIZER } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
+import { isAlreadyExists, isNotFound, unless } from '../../runtime/kube/api-error.ts';
 import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
 import type { KubeWriter, Reconcile, Store } from '../../runtime/ports.ts';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '../../runtime/resources.ts';
@@ -155,11 +155,4 @@ export async function writeStatus(
       preconditions: { uid, resourceVersion },
     },
   );
-}
-
-export function unless(isExpected: (error: unknown) => boolean): (error: unknown) => null {
-  return (error) => {
-    if (isExpected(error)) return null;
-    throw error;
-  };
 }

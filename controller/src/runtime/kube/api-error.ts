@@ -77,3 +77,11 @@ export function isGone(error: unknown): boolean {
     (error.code === 410 || error.reason === 'Expired' || error.reason === 'Gone')
   );
 }
+
+/** For `catch`: an expected error gives null, and any other is thrown again. */
+export function unless(isExpected: (error: unknown) => boolean): (error: unknown) => null {
+  return (error) => {
+    if (isExpected(error)) return null;
+    throw error;
+  };
+}
