@@ -4,7 +4,7 @@ import { accountStatements, replicaAccounts } from './replica-accounts.ts';
 import { OWN_DEFAULTS } from './sessions.ts';
 
 /** The agent comes over loopback; with and without skip_name_resolve one of these is its name. */
-const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];
+export const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];
 
 /** Everything that the agent does, and nothing that reads the application's secrets beyond what SUPER-like accounts could. */
 const AGENT_PRIVILEGES = ['ALL PRIVILEGES'];

@@ -2,15 +2,18 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { JobResult } from '@radondb/api/backup/job';
-import { BACKUP_FILES, backupFolder } from '@radondb/api/backup/layout';
+import { BACKUP_FILES, backupFolder, timelineFolder } from '@radondb/api/backup/layout';
 import { BACKUP_FORMAT_VERSION, type BackupManifest } from '@radondb/api/backup/manifest';
-import { equalGtids, parseGtidSet } from '@radondb/api/gtid';
+import { parseGtidSet } from '@radondb/api/gtid';
+import { readArchive } from '../../archiver/catalog.ts';
+import { followArchive } from '../../archiver/chain.ts';
+import { withRestoredData } from '../../restore/restore-data.ts';
 import { readBackup } from '../catalog.ts';
 import { readIdentities } from '../encryption.ts';
-import { BackupError, codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '../errors.ts';
 import { withHold } from '../hold.ts';
-import { UNLIMITED_MS, type Workplace, withPrivateServer } from '../private-server.ts';
-import { downloadData, unpackBackup } from '../unpack-backup.ts';
+import type { Workplace } from '../private-server.ts';
+import { downloadData } from '../unpack-backup.ts';
 import { checkTables } from './check-tables.ts';
 import { shortened } from './failure.ts';
 import type { Job } from './job.ts';
@@ -20,6 +23,8 @@ type Verification = NonNullable<JobResult['verification']>;
 
 /** These say that the backup cannot be restored. Other errors say nothing about the backup. */
 const VERDICTS = ['BackupDamaged', 'MYSQLD_START', 'MYSQL_UNREACHABLE', 'MYSQL_STATEMENT'];
+/** The verification fails, but the backup itself may be good. */
+const NOT_THE_BACKUP = ['KeyInvalid', 'ReplayFailed', 'ArchiveDamaged', 'ARCHIVE_DAMAGED'];
 
 export async function verifyBackup(
   job: Job,
@@ -45,7 +50,7 @@ export async function verifyBackup(
         );
       }
       const found = await restoreAndCheck(job, manifest, place, identities);
-      const result = verdict('Verified', `Restored the backup and checked ${found.tables} tables`);
+      const result = verdict('Verified', `Restored the backup, replayed the archive and checked ${found.tables} tables`);
       // B2: the record of the first verification is not replaced.
       if (verified === null) {
         const record = { formatVersion: BACKUP_FORMAT_VERSION, verifiedAt: result.at, ...found };
@@ -55,7 +60,7 @@ export async function verifyBackup(
     });
   } catch (error) {
     signal.throwIfAborted();
-    if (codeOf(error) === 'KeyInvalid') return verdict('Failed', messageOf(error));
+    if (NOT_THE_BACKUP.includes(codeOf(error))) return verdict('Failed', messageOf(error));
     if (!VERDICTS.includes(codeOf(error))) throw error;
     // B8: retention must not rely on a damaged backup. A server may also fail for lack of memory.
     if (codeOf(error) === 'BackupDamaged') await store.delete(key, { signal }).catch(() => {});
@@ -75,22 +80,18 @@ async function restoreAndCheck(
   place: Workplace,
   identities: readonly string[],
 ): Promise<{ gtids: string; tables: number }> {
-  const { signal } = job;
+  const { store, signal, report } = job;
   const folder = join(place.directory, 'verify');
+  const archive = await readArchive(store, timelineFolder(manifest.timeline), { signal });
+  // A gap is reported by the archiver, and says nothing about this backup.
+  const { spans } = followArchive(parseGtidSet(manifest.gtids), archive);
+  const plan = { backup: manifest, spans, point: { kind: 'archive-end' } } as const;
+  const options = { place, folder, identities, signal, report };
   try {
-    await unpackBackup(job.store, manifest, folder, { ...downloading(job), identities });
-    const options = { folder, settings: manifest.mysql.settings, signal };
-    return await withPrivateServer(place, options, ({ sql }) =>
-      sql.use({ what: 'check the tables', deadlineMs: UNLIMITED_MS, signal }, async (session) => {
-        const [row] = await session.rows('SELECT @@GLOBAL.gtid_executed AS gtids');
-        const gtids = String(row?.['gtids']);
-        if (!equalGtids(parseGtidSet(gtids), parseGtidSet(manifest.gtids))) {
-          const problem = `The restored data has the GTID set ${gtids} instead of ${manifest.gtids}`;
-          throw new BackupError('BackupDamaged', problem);
-        }
-        return { gtids: manifest.gtids, tables: await checkTables(session, job.report) };
-      }),
-    );
+    return await withRestoredData(store, plan, options, async ({ session, gtids }) => ({
+      gtids: String(gtids),
+      tables: await checkTables(session, report),
+    }));
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -1,0 +1,76 @@
+/** The endpoints of a restore, and what a restore adds to the member's report. */
+import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
+import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { describeRestoreProgress } from '@radondb/api/status/restore';
+import { waitFor } from '../mysqld/wait-for.ts';
+import { RestoreKeeper } from '../restore/keeper.ts';
+import type { AgentHandlers } from '../http/agent-api.ts';
+import { holdsNow, type MemberContext } from './context.ts';
+import type { Monitor } from './monitor.ts';
+import { SupersededError } from './superseded-error.ts';
+
+const DENY_MS = 5_000;
+const ARCHIVE_MS = 5_000;
+/** The pod is deleted within seconds, unless the controller has stopped or changed its mind. */
+const DRAINED_FOR_MS = 30_000;
+
+type Names = 'status' | 'stageRestore' | 'discardRestore' | 'drain' | 'planRestore' | 'find';
+
+export function restoreHandlers(
+  context: MemberContext,
+  monitor: Monitor,
+): Required<Pick<AgentHandlers, Names>> {
+  const keeper = new RestoreKeeper(context);
+  return {
+    status: async () => withRestore(await monitor.report(), await keeper.report()),
+    stageRestore: (request) => keeper.stage(request),
+    discardRestore: ({ id }) => keeper.discard(id),
+    drain: async (request, { signal }) => {
+      await requireKnown(keeper, request);
+      await drain(context, monitor, signal);
+    },
+    planRestore: (request, { signal }) => keeper.plan(request, signal),
+    find: (request, { signal }) => keeper.find(request, signal),
+  };
+}
+
+/** A member without data has nothing else to say than how its restore is going. */
+function withRestore(report: MemberReport, restore: RestoreReport | null): MemberReport {
+  if (restore === null || report.disk?.hasData !== false) return { ...report, restore };
+  const { state, failure, progress } = restore;
+  if (failure !== undefined) return { ...report, restore, state: 'failed', why: failure.message };
+  if (state !== 'running') return { ...report, restore };
+  const why = `restoring. ${describeRestoreProgress(progress)}`;
+  return { ...report, restore, state: 'starting', why };
+}
+
+async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<void> {
+  if ((await keeper.report())?.id !== id) throw new SupersededError(`it has no restore ${id}`);
+}
+
+/**
+ * Stops writes before a cutover, so that the ending timeline's archive gets its last transactions.
+ * No write depends on this: the primary's disk has them all, and it becomes the undo copy.
+ */
+async function drain(context: MemberContext, monitor: Monitor, signal: AbortSignal): Promise<void> {
+  const { server, memory, log } = context;
+  const { serving } = memory;
+  const isServing = (): boolean => holdsNow(serving, context) !== null && memory.serving === serving;
+  if (!isServing()) throw new SupersededError('it is not the open primary');
+  if (await server.sql.denyWrites(DENY_MS, signal)) {
+    // Only a new epoch may make a server writable again, so this one is ended.
+    const giveUp = (): void => {
+      if (!isServing() || memory.leaving) return;
+      log.warn({}, 'the cutover of a restore did not follow; restarting mysqld to accept writes');
+      server.kill().catch(() => {});
+    };
+    setTimeout(giveUp, DRAINED_FOR_MS).unref();
+    const isArchived = async (): Promise<true | null> => {
+      const { archive, mysql } = await monitor.report();
+      if (archive === undefined || mysql === null) return true;
+      return containsGtids(parseGtidSet(archive.archived), parseGtidSet(mysql.gtidExecuted)) || null;
+    };
+    await waitFor(isArchived, { deadlineMs: ARCHIVE_MS, everyMs: 100, signal });
+  }
+  if (!isServing()) throw new SupersededError('it is no longer the open primary');
+}

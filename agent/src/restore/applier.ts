@@ -1,0 +1,126 @@
+/** Applies one relay log file through a replication channel of its own. */
+import { readdir, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { spaceOf } from '../disk/disk-space.ts';
+import { quote } from '../mysqld/quote.ts';
+import { RestoreError } from './errors.ts';
+import type { RelayFile } from './relay-file.ts';
+
+const CHANNEL = 'restore';
+const FOR_CHANNEL = `FOR CHANNEL '${CHANNEL}'`;
+/** mysqld derives this name from `--relay-log=relay-log` and the channel. */
+const RELAY_LOG = `relay-log-${CHANNEL}`;
+/** Every file that a replay puts into the data folder starts with this. */
+export const RELAY_FILE_PREFIX = RELAY_LOG;
+const WAIT_SECONDS = 0.25;
+/** An applier can hang without an error. A long statement does not count, as its worker is busy. */
+const IDLE_MS = 120_000;
+/** On a full disk, mysqld waits instead of failing. */
+const MIN_FREE_BYTES = 32 * 1024 ** 2;
+const ROW_CONFLICTS = [1032, 1062];
+
+const WORKERS = `SELECT w.LAST_ERROR_NUMBER AS errno, w.LAST_ERROR_MESSAGE AS message,
+    w.APPLYING_TRANSACTION AS gtid, t.PROCESSLIST_STATE AS state
+  FROM performance_schema.replication_applier_status_by_worker w
+  LEFT JOIN performance_schema.threads t USING (THREAD_ID) WHERE w.CHANNEL_NAME = '${CHANNEL}'`;
+
+type Row = Readonly<Record<string, unknown>>;
+
+/** A server that runs with `--relay-log=relay-log` and a `server_id` that no event has. */
+export interface ReplayServer {
+  readonly dataFolder: string;
+  /** Runs any statement with the agent's privileges. */
+  rows(statement: string): Promise<readonly Row[]>;
+}
+
+export interface ApplyOptions {
+  readonly signal: AbortSignal;
+  readonly onExecuted: (executed: GtidSet) => void;
+}
+
+/**
+ * Each file needs a fresh channel: an applier hangs when the logical clock of another member's
+ * binlog follows. After a failure, the channel is left for the caller to remove.
+ * @throws RestoreError
+ */
+export async function applyRelayFile(
+  server: ReplayServer,
+  file: RelayFile,
+  options: ApplyOptions,
+): Promise<void> {
+  const name = `${RELAY_LOG}.000001`;
+  await rename(file.path, join(server.dataFolder, name));
+  await writeFile(join(server.dataFolder, `${RELAY_LOG}.index`), `./${name}\n`);
+  // The host is never dialed, but without one the channel reports no status.
+  await server.rows(
+    `CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', RELAY_LOG_FILE='${name}', RELAY_LOG_POS=4 ${FOR_CHANNEL}`,
+  );
+  await server.rows(`START REPLICA SQL_THREAD ${FOR_CHANNEL}`);
+  await waitUntilApplied(server, file.gtids, options);
+  await dropChannel(server);
+}
+
+/** Removes the channel and the files that an interrupted replay left, if any. */
+export async function removeReplayChannel(server: ReplayServer): Promise<void> {
+  const channels = await server.rows(
+    `SELECT 1 FROM performance_schema.replication_applier_status WHERE CHANNEL_NAME = '${CHANNEL}'`,
+  );
+  if (channels.length > 0) await dropChannel(server);
+  for (const name of await readdir(server.dataFolder))
+    if (name.startsWith(RELAY_FILE_PREFIX)) await rm(join(server.dataFolder, name), { force: true });
+}
+
+export async function executedGtids(server: ReplayServer): Promise<GtidSet> {
+  const [row] = await server.rows('SELECT @@GLOBAL.gtid_executed AS executed');
+  return parseGtidSet(String(row?.['executed']));
+}
+
+async function dropChannel(server: ReplayServer): Promise<void> {
+  await server.rows(`STOP REPLICA ${FOR_CHANNEL}`);
+  await server.rows(`RESET REPLICA ALL ${FOR_CHANNEL}`);
+}
+
+async function waitUntilApplied(
+  server: ReplayServer,
+  gtids: GtidSet,
+  { signal, onExecuted }: ApplyOptions,
+): Promise<void> {
+  let before = '';
+  let activeAtMs = performance.now();
+  for (;;) {
+    signal.throwIfAborted();
+    await server.rows(`DO WAIT_FOR_EXECUTED_GTID_SET(${quote(String(gtids))}, ${WAIT_SECONDS})`);
+    const executed = await executedGtids(server);
+    onExecuted(executed);
+    if (containsGtids(executed, gtids)) return;
+    if ((await spaceOf(server.dataFolder)).freeBytes < MIN_FREE_BYTES)
+      throw new RestoreError('VolumeTooSmall', 'The volume became full during the replay');
+    const [status] = await server.rows(`SHOW REPLICA STATUS ${FOR_CHANNEL}`);
+    const workers = await server.rows(WORKERS);
+    if (status?.['Replica_SQL_Running'] !== 'Yes')
+      throw stoppedError(workers, String(status?.['Last_SQL_Error']));
+    const isBusy = workers.some(({ state }) => !/^Waiting for (an event|prec)/.test(String(state)));
+    if (isBusy || String(executed) !== before) activeAtMs = performance.now();
+    before = String(executed);
+    if (performance.now() - activeAtMs > IDLE_MS)
+      throw new RestoreError('ReplayFailed', `The replay makes no progress after ${executed}`);
+  }
+}
+
+/** Workers that were merely waiting for their turn to commit report an error too. */
+function stoppedError(workers: readonly Row[], coordinatorError: string): RestoreError {
+  const failed = workers.filter(({ errno }) => Number(errno) !== 0);
+  const cause = failed.find(({ errno }) => Number(errno) !== 3030) ?? failed[0];
+  if (cause === undefined)
+    return new RestoreError('ReplayFailed', `The replay stopped: ${coordinatorError}`);
+  const { errno, gtid, message } = cause;
+  const detail = String(message).replace(/^Worker \d+ failed executing [^;]*; /, '');
+  const force = ROW_CONFLICTS.includes(Number(errno))
+    ? ', or ignore row conflicts (--ignore-conflicts, or ignoreConflicts: true)'
+    : '';
+  return new RestoreError(
+    'ReplayFailed',
+    `MySQL cannot replay transaction ${String(gtid)} (error ${String(errno)}). Restore to before that GTID, start from a backup taken after it${force}. MySQL reported: ${detail}`,
+  );
+}

@@ -1,0 +1,52 @@
+/** Fills a folder with restored data that a member can start on. */
+import { readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { formatTimeUs } from '@radondb/api/restore-point';
+import type { Restored } from '@radondb/api/v1/restore-status';
+import { withHold } from '../backup/hold.ts';
+import type { Store } from '../backup/store/store.ts';
+import type { AgentCredentials } from '../config/agent-config.ts';
+import { recordBase } from '../mysqld/disk-content.ts';
+import { syncTree } from '../mysqld/durable-files.ts';
+import { moveOwners, readLeftovers, resetInternalAccounts } from './adopt.ts';
+import type { RestorePlan } from './plan.ts';
+import { type RestoreOptions, withRestoredData } from './restore-data.ts';
+
+/** What the temporary server created for itself. */
+const LEFTOVERS = /^(auto\.cnf|relay-log.*\.(index|\d+))$/;
+
+export interface StageOptions extends RestoreOptions {
+  readonly credentials: Pick<AgentCredentials, 'agent' | 'replication'>;
+  /** Of the cluster that takes the data over. */
+  readonly namespace: string;
+}
+
+/** The folder is durable when this resolves. @throws what `withRestoredData` throws */
+export async function stageData(
+  store: Store,
+  plan: RestorePlan,
+  options: StageOptions,
+): Promise<Restored> {
+  const { backup } = plan;
+  const { folder, credentials, namespace, report } = options;
+  const { gtids, lastCommitUs, ...found } = await withHold(store, backup, () =>
+    withRestoredData(store, plan, options, async ({ session, ...replayed }) => {
+      report({ phase: 'Finishing', bytesDone: 0, bytesTotal: 0 });
+      // After the replay, which can bring old passwords back.
+      await resetInternalAccounts(session, credentials);
+      await moveOwners(session, backup.timeline.namespace, namespace);
+      return { ...replayed, ...(await readLeftovers(session)) };
+    }),
+  );
+  for (const name of await readdir(folder)) if (LEFTOVERS.test(name)) await rm(join(folder, name));
+  // No binlog has these transactions, and an election reads the files of a stopped server (I3).
+  await recordBase(folder, gtids);
+  await syncTree(folder);
+  return {
+    timeline: backup.timeline.clusterId,
+    backup: backup.id,
+    gtids: String(gtids),
+    time: lastCommitUs === 0 ? backup.consistentAt : formatTimeUs(lastCommitUs),
+    ...found,
+  };
+}

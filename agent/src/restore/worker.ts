@@ -1,0 +1,119 @@
+/** The child process that restores data or reads the store for the agent. */
+import { mkdir, readFile } from 'node:fs/promises';
+import type {
+  FindRequest,
+  PlanRestoreRequest,
+  RestoreSource,
+  StageRestoreRequest,
+} from '@radondb/api/agent-protocol/restore';
+import type { BackupConfig } from '@radondb/api/backup-config';
+import { storeMounts } from '@radondb/api/backup/store';
+import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
+import { restorePointOf } from '@radondb/api/restore-point';
+import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';
+import { trackProgress } from '../backup/job/progress.ts';
+import { openStore } from '../backup/store/open-store.ts';
+import type { Store } from '../backup/store/store.ts';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import type { WorkerContext } from '../workers/worker-side.ts';
+import { requireCompatible } from './adopt.ts';
+import { restoreLayout } from './folders.ts';
+import { inspectPlan, inspectStatements, withSource } from './inspect.ts';
+import type { TimelineContent } from './plan.ts';
+import { readPlan, readTimelines } from './source.ts';
+import { stageData } from './stage.ts';
+import { requireNoLaterTimeline } from './timelines.ts';
+
+const PATIENCE_MS = 5 * 60_000;
+const PROGRESS_MS = 250;
+
+export interface StageInput {
+  readonly kind: 'stage';
+  readonly request: StageRestoreRequest;
+  readonly member: Pick<AgentConfig, 'clusterName' | 'directory' | 'mysqld'>;
+  readonly credentials: Pick<AgentCredentials, 'agent' | 'replication'>;
+}
+
+export type RestoreInput = { readonly backup: BackupConfig | undefined } & (
+  | StageInput
+  | { readonly kind: 'plan'; readonly request: PlanRestoreRequest }
+  | { readonly kind: 'find'; readonly request: FindRequest }
+);
+
+/** `stage` sends `RestoreProgress` messages. */
+export async function main(input: RestoreInput, context: WorkerContext): Promise<unknown> {
+  const { source } = input.request;
+  const access = { volumeDir: volumeOf(source, input.backup), signal: context.signal };
+  if (input.kind === 'plan') return await inspectPlan(input.request, access);
+  if (input.kind === 'find') return await inspectStatements(input.request, access);
+  return await withSource(source, { ...access, patienceMs: PATIENCE_MS }, (store, identities) =>
+    stage(input, { store, identities }, context),
+  );
+}
+
+function volumeOf({ store }: RestoreSource, own: BackupConfig | undefined): string | undefined {
+  const isOwn = store.volume?.claimName === own?.store.volume?.claimName;
+  return storeMounts(process.env, isOwn ? 'own' : 'source').volumeDir;
+}
+
+async function stage(
+  input: RestoreInput & StageInput,
+  { store, identities }: { readonly store: Store; readonly identities: readonly string[] },
+  { signal, send }: WorkerContext,
+): Promise<Restored> {
+  const { request, member, credentials } = input;
+  const { bootstrap, namespace, ignoreConflicts } = request;
+  const plan = await readPlan(store, request.source, restorePointOf(request.to), { signal });
+  const myCnf = await readFile(member.mysqld.configFile, 'utf8');
+  requireCompatible(plan.backup, { series: request.mysqlVersion, myCnf });
+  if (bootstrap !== undefined)
+    requireNoLaterTimeline(await ownTimelines(input, store, signal), plan, bootstrap.supersedes);
+  const { staged: folder, work: directory } = restoreLayout(member.directory);
+  await mkdir(directory, { recursive: true, mode: 0o750 });
+  const tracker = trackProgress(() => performance.now());
+  const timer = setInterval(() => {
+    const { phase: step, bytesDone = 0, bytesTotal = 0, secondsLeft } = tracker.current();
+    const left = secondsLeft === undefined ? {} : { secondsLeft };
+    send({ step, bytesDone, bytesTotal, ...left } satisfies RestoreProgress);
+  }, PROGRESS_MS);
+  try {
+    return await stageData(store, plan, {
+      place: { directory, mysqld: member.mysqld, serverArgs: member.mysqld.serverArgs },
+      folder,
+      identities,
+      ignoreConflicts,
+      // In place, the member's own server already has the container's memory.
+      bufferPoolBytes: bootstrap === undefined ? undefined : bufferPoolOf(myCnf),
+      credentials,
+      namespace,
+      signal,
+      report: tracker.report,
+    });
+  } finally {
+    clearInterval(timer);
+  }
+}
+
+/** In the source's store, and in the store that the new cluster is going to write to. */
+async function ownTimelines(
+  { request, member, backup }: RestoreInput & StageInput,
+  source: Store,
+  signal: AbortSignal,
+): Promise<readonly TimelineContent[]> {
+  const own = { namespace: request.namespace, name: member.clusterName };
+  const found = await readTimelines(source, own, { signal });
+  if (backup === undefined) return found;
+  const store = await openStore(backup.store, storeMounts(process.env));
+  try {
+    const isSame = JSON.stringify(backup.store) === JSON.stringify(request.source.store);
+    return isSame ? found : [...found, ...(await readTimelines(store, own, { signal }))];
+  } finally {
+    store.close();
+  }
+}
+
+function bufferPoolOf(myCnf: string): number | undefined {
+  const last = [...myCnf.matchAll(/^innodb_buffer_pool_size = (.*)$/gm)].at(-1)?.[1];
+  const bytes = last === undefined ? undefined : wholeNumber(last);
+  return bytes === undefined ? undefined : Number(bytes);
+}

@@ -1,0 +1,120 @@
+/** Restores, as the controller and the command line ask an agent for them. */
+import { type Static, Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import type { BackupStoreSpec } from '../v1/backup-store.ts';
+import type { RestoreTo } from '../v1/restore-source.ts';
+import { restoredSchema, restoreProgressSchema } from '../v1/restore-status.ts';
+import { amount, count, flag, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+/** It carries the contents of Secrets, so that no pod has to restart to mount them. */
+const sourceSchema = Type.Object({
+  store: Type.Unsafe<BackupStoreSpec>({ type: 'object' }),
+  credentials: Type.Optional(Type.Record(text, text)),
+  ca: Type.Optional(text),
+  /** The text of an age identity file. */
+  identity: Type.Optional(text),
+  namespace: text,
+  name: text,
+  timeline: Type.Optional(text),
+  /** Without `timeline`, only this timeline and the ones that it descends from are considered. */
+  upToTimeline: Type.Optional(text),
+  backup: Type.Optional(text),
+});
+
+const toSchema = Type.Unsafe<RestoreTo>({ type: 'object' });
+const id = Type.String({ minLength: 1, maxLength: 63 });
+
+const stageSchema = Type.Object({
+  id,
+  /** The timeline that the member must be on. */
+  clusterId: text,
+  /** Of the restored cluster. */
+  namespace: text,
+  mysqlVersion: text,
+  source: sourceSchema,
+  to: toSchema,
+  ignoreConflicts: Type.Optional(flag),
+  /** Present for a new cluster, whose members must have no data. */
+  bootstrap: Type.Optional(Type.Object({ supersedes: Type.Optional(text) })),
+});
+
+const idSchema = Type.Object({ id });
+
+const reportSchema = Type.Object({
+  id,
+  /**
+   * `staged`: the data is ready beside the member's own. `applied`: it has replaced that data,
+   * which is kept if there was any. `undone`: the kept data is in use again.
+   */
+  state: Type.Enum(['running', 'failed', 'staged', 'applied', 'undone'], { type: 'string' }),
+  /** Whether the data from before an applied restore is kept. */
+  hasUndo: Type.Optional(flag),
+  progress: Type.Optional(restoreProgressSchema),
+  restored: Type.Optional(restoredSchema),
+  /** `mayPass`: the same request can succeed later, as when the store was unreachable. */
+  failure: Type.Optional(Type.Object({ reason: text, message: text, mayPass: flag })),
+});
+
+const planRequestSchema = Type.Object({ source: sourceSchema, to: toSchema });
+
+const planAnswerSchema = Type.Object({
+  timeline: text,
+  backup: Type.Object({
+    id: text,
+    consistentAt: text,
+    mysqlVersion: text,
+    settings: Type.Record(text, text),
+    storedBytes: count,
+    diskBytes: count,
+    encrypted: flag,
+  }),
+  segments: count,
+  segmentBytes: count,
+  /** The time up to which the archive is complete from that backup. */
+  recoverableUntil: text,
+});
+
+const findRequestSchema = Type.Object({
+  source: sourceSchema,
+  match: Type.String({ minLength: 1, maxLength: 1_000 }),
+  sinceUs: Type.Optional(amount),
+  untilUs: Type.Optional(amount),
+  limit: Type.Integer({ minimum: 1, maximum: 1_000 }),
+});
+
+const foundSchema = Type.Object({ time: text, gtid: text, schema: text, statement: text });
+
+const findAnswerSchema = Type.Object({
+  timeline: text,
+  /** The newest matches, oldest first. */
+  statements: Type.Array(foundSchema),
+  /** Whether there may be earlier matches beyond the limit. */
+  isLimited: flag,
+  /** Why segments could not be searched. */
+  problems: Type.Array(text),
+});
+
+export type RestoreSource = Static<typeof sourceSchema>;
+export type StageRestoreRequest = Static<typeof stageSchema>;
+export type RestoreId = Static<typeof idSchema>;
+export type RestoreReport = Static<typeof reportSchema>;
+export type PlanRestoreRequest = Static<typeof planRequestSchema>;
+export type PlanRestoreAnswer = Static<typeof planAnswerSchema>;
+export type FindRequest = Static<typeof findRequestSchema>;
+export type FindAnswer = Static<typeof findAnswerSchema>;
+export type FoundStatement = Static<typeof foundSchema>;
+
+export const restoreReportSchema = reportSchema;
+
+/** These throw a ProtocolError that lists everything that is wrong. */
+export const parseStageRestoreRequest = makeParser(stageSchema, refusing('StageRestoreRequest'));
+export const parseRestoreId = makeParser(idSchema, refusing('RestoreId'));
+export const parseRestoreReport = makeParser(reportSchema, refusing('RestoreReport'));
+export const parsePlanRestoreRequest = makeParser(
+  planRequestSchema,
+  refusing('PlanRestoreRequest'),
+);
+export const parsePlanRestoreAnswer = makeParser(planAnswerSchema, refusing('PlanRestoreAnswer'));
+export const parseFindRequest = makeParser(findRequestSchema, refusing('FindRequest'));
+export const parseFindAnswer = makeParser(findAnswerSchema, refusing('FindAnswer'));

@@ -1,0 +1,27 @@
+/** A restore in words. */
+import type { Restored, RestoreProgress } from '../v1/restore-status.ts';
+
+/** Such as `Downloading: 120.0 MB of 480.0 MB, 36 s left`. */
+export function describeRestoreProgress(progress: RestoreProgress | undefined): string {
+  if (progress === undefined) return 'Starting';
+  const { step, bytesDone, bytesTotal, secondsLeft } = progress;
+  if (bytesTotal === 0) return step;
+  const size = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
+  const done = `${step}: ${size(bytesDone)} of ${size(bytesTotal)}`;
+  if (secondsLeft === undefined) return done;
+  return `${done}, ${secondsLeft < 120 ? `${secondsLeft} s` : `${Math.round(secondsLeft / 60)} min`} left`;
+}
+
+export function describeRestored(restored: Restored | undefined): string {
+  if (restored === undefined) return 'The data is restored.';
+  const { backup, transactions, time, preparedXa, events } = restored;
+  const sentences = [
+    `Restored backup ${backup} and ${transactions} archived transactions, up to ${time}.`,
+  ];
+  if (preparedXa.length > 0)
+    sentences.push(
+      `Prepared XA transactions hold locks until you commit or roll them back: ${preparedXa.join('; ')}.`,
+    );
+  if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
+  return sentences.join(' ');
+}

@@ -1,0 +1,55 @@
+/** How far a restore is, and what it produced. Agents report this in the same shape. */
+import { type Static, Type } from 'typebox';
+import { listAtomic } from './structural.ts';
+
+const text = (description: string) => Type.String({ description });
+const count = (description: string) => Type.Integer({ description });
+const names = (description: string) =>
+  Type.Array(text('One name.'), { ...listAtomic, description });
+
+export const restoreProgressSchema = Type.Object(
+  {
+    step: text('Planning, Downloading, Replaying or Finishing.'),
+    bytesDone: count('Stored bytes that this step has processed.'),
+    bytesTotal: count('Stored bytes that this step reads.'),
+    secondsLeft: Type.Optional(count('Estimated time left in this step.')),
+  },
+  { description: 'Progress while the data is being restored.' },
+);
+
+export const restoredSchema = Type.Object(
+  {
+    timeline: text('The timeline that was read.'),
+    backup: text('ID of the backup that the restore started from.'),
+    gtids: text('The GTID set of the restored data.'),
+    time: text(
+      'Commit time of the last replayed transaction, or the time of the backup if none was replayed (RFC 3339).',
+    ),
+    transactions: count('Number of transactions replayed from the archive.'),
+    preparedXa: names(
+      'XA transactions that were prepared at that point. They hold locks until you commit or roll them back. At most 20 are listed.',
+    ),
+    events: names(
+      'Scheduled events that are not disabled. They can run as soon as the cluster accepts writes. At most 20 are listed.',
+    ),
+  },
+  { description: 'The point that the data was restored to.' },
+);
+
+export const cutoverSchema = Type.Object(
+  {
+    id: text('Identifies the restore on the member.'),
+    action: Type.Enum(['apply', 'undo'], {
+      type: 'string',
+      description: 'Whether the restored data or the undo copy is put in place.',
+    }),
+    member: text('The member that has that data.'),
+    from: text('The timeline that ends.'),
+    epoch: count('The last epoch of that timeline.'),
+  },
+  { description: 'Set while all members restart on a new timeline. It cannot be canceled.' },
+);
+
+export type Cutover = Static<typeof cutoverSchema>;
+export type RestoreProgress = Static<typeof restoreProgressSchema>;
+export type Restored = Static<typeof restoredSchema>;

@@ -1,0 +1,118 @@
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { type Context, layoutOf } from '../context.ts';
+import { durationOption } from '../duration-option.ts';
+import { UsageError } from '../exit-codes.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { withAccess } from '../kube/with-access.ts';
+import { parseGtid, parseTime, parseTimeOrAge } from '../restore/options.ts';
+import type { RestoreOptions } from '../restore/run.ts';
+
+interface Options extends KubeOptions, Omit<RestoreOptions, 'to' | 'localFolder'> {
+  readonly toTime?: string;
+  readonly beforeGtid?: string;
+  readonly afterGtid?: string;
+  readonly toEnd?: boolean;
+  readonly timeout: number;
+}
+
+interface FindOptions extends KubeOptions {
+  readonly match: string;
+  readonly since?: number;
+  readonly until?: number;
+  readonly limit: number;
+  readonly output?: string;
+}
+
+const MODES = ['into', 'inPlace', 'undo', 'confirm'];
+const TARGETS = ['toTime', 'beforeGtid', 'afterGtid', 'toEnd'];
+const OUTCOMES = ['undo', 'confirm'];
+
+export function restoreCommand(context: Context): Command {
+  const options = [
+    oneOf(MODES, '--into <new>', 'create a new cluster with the restored data'),
+    oneOf(MODES, '--in-place', "replace the cluster's data, and keep a copy for --undo"),
+    oneOf(MODES, '--undo', 'return to the data from before an in-place restore, or cancel it'),
+    oneOf(MODES, '--confirm', 'delete the data from before an in-place restore'),
+    ...[
+      new Option('--dry-run', 'only print the backup, segments and bytes that would be used'),
+      oneOf(TARGETS, '--to-time <time>', 'stop at this time, which needs a time zone').argParser(parseTime),
+      oneOf(TARGETS, '--before-gtid <gtid>', 'stop before this transaction').argParser(parseGtid),
+      oneOf(TARGETS, '--after-gtid <gtid>', 'stop after this transaction').argParser(parseGtid),
+      oneOf(TARGETS, '--to-end', 'replay the whole archive (the default without --backup)'),
+      new Option('--backup <backup>', 'start from this Backup or backup ID').conflicts('timeline'),
+      ...sourceOptions(),
+      new Option('--ignore-conflicts', 'ignore missing and duplicate rows during the replay'),
+      new Option('--replicas <count>', 'members of the new cluster').argParser(between(1, 7)).conflicts('inPlace'),
+      new Option('--supersedes <timeline>', 'leave this later timeline of the new name behind').conflicts('inPlace'),
+    ].map((option) => option.conflicts(OUTCOMES)),
+    new Option('--yes', 'do not ask for confirmation'),
+    durationOption('--timeout <duration>', 'how long to wait; the restore continues after the timeout', 24 * 3_600_000),
+  ];
+  const command = new Command('restore')
+    .description('Restore a cluster from its backups and binary log archive')
+    .argument('<name>', 'name of the cluster that was backed up');
+  for (const option of options) command.addOption(option);
+  return withKubeOptions(command).action(async (name: string, given: Options) => {
+    if (![...MODES, 'dryRun'].some((mode) => mode in given))
+      throw new UsageError('Specify --into NEW, --in-place, --dry-run, --undo or --confirm');
+    const { toTime: time, beforeGtid, afterGtid, toEnd } = given;
+    const to = {
+      ...(time && { time }),
+      ...(beforeGtid && { beforeGtid }),
+      ...(afterGtid && { afterGtid }),
+      ...(toEnd && ({ end: 'archive' } as const)),
+    };
+    const { terminal } = context;
+    const { restore } = await import('../restore/run.ts');
+    const localFolder = layoutOf(context, given).backups;
+    await withAccess(context, given, async (access) => {
+      const call = { access, terminal, waitMs: given.timeout };
+      terminal.out(`${await restore(call, name, { ...given, to, localFolder })}\n`);
+    });
+  });
+}
+
+/** A subcommand of `backup`, which has the connection options. */
+export function findCommand(context: Context): Command {
+  const command = new Command('find')
+    .description('Find statements such as DROP TABLE in the archive, with their times and GTIDs')
+    .argument('<name>', 'name of the cluster')
+    .requiredOption('--match <text>', 'text to find; case, spacing and backticks are ignored')
+    .option('--since <time>', 'a time, or an age such as 2h', parseTimeOrAge)
+    .option('--until <time>', 'a time, or an age such as 30m', parseTimeOrAge)
+    .option('--limit <count>', 'show the newest matches, at most 1000', between(1, 1_000), 20)
+    .addOption(new Option('-o, --output <format>', 'output format').choices(['json']));
+  for (const option of sourceOptions()) command.addOption(option);
+  return command.action(async (name: string) => {
+    const given = command.optsWithGlobals<FindOptions>();
+    const { match, limit, since: sinceUs, until: untilUs } = given;
+    if (match.trim() === '' || match.length > 1_000)
+      throw new UsageError('--match must have 1 to 1000 characters');
+    const query = { match, limit, ...(sinceUs && { sinceUs }), ...(untilUs && { untilUs }) };
+    const { find } = await import('../restore/run.ts');
+    const localFolder = layoutOf(context, given).backups;
+    const options = { ...given, query, localFolder, isJson: given.output === 'json' };
+    await withAccess(context, given, (access) =>
+      find({ access, terminal: context.terminal }, name, options),
+    );
+  });
+}
+
+function sourceOptions(): readonly Option[] {
+  return [
+    new Option('--timeline <id>', 'read this timeline (default: the newest that fits)'),
+    new Option('--identity-secret <name>', 'Secret with the age private key'),
+  ];
+}
+
+function oneOf(group: readonly string[], flags: string, description: string): Option {
+  const option = new Option(flags, description);
+  return option.conflicts(group.filter((name) => name !== option.attributeName()));
+}
+
+function between(least: number, most: number): (text: string) => number {
+  return (text) => {
+    if (/^\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+    throw new InvalidArgumentError(`It must be a number from ${least} to ${most}.`);
+  };
+}

@@ -1,0 +1,53 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Condition } from '@radondb/api';
+import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
+import { NotDoneError } from '../exit-codes.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { isPassing } from '../kube/patient-look.ts';
+import type { Terminal } from '../terminal.ts';
+import { withProgress } from '../transfer/progress.ts';
+
+const LOOK_EVERY_MS = 250;
+
+export interface Call {
+  readonly access: KubeAccess;
+  readonly terminal: Terminal;
+  readonly waitMs: number;
+}
+
+interface Reconciled {
+  readonly metadata: { readonly generation?: number };
+  readonly status?: { readonly observedGeneration?: number; readonly conditions?: Condition[] };
+}
+
+export function conditionOf({ status }: Reconciled, type: string): Condition | undefined {
+  return status?.conditions?.find((it) => it.type === type);
+}
+
+/** Shows the message of the condition Ready until `isOver` accepts a current status. */
+export async function follow<Type extends Reconciled>(
+  { access, terminal, waitMs }: Call,
+  { resource, name }: { readonly resource: Resource; readonly name: string },
+  isOver: (object: Type) => boolean,
+): Promise<Type> {
+  const { client, namespace, call } = access;
+  const endMs = performance.now() + waitMs;
+  let progress = 'Waiting for the controller.';
+  const look = async (): Promise<Type> => {
+    for (; performance.now() < endMs; await sleep(LOOK_EVERY_MS)) {
+      const found = await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
+        if (!isPassing(error)) throw error;
+        progress = 'The API server is unreachable.';
+      });
+      if (found === undefined) continue;
+      const object = found as KubeObject & Type;
+      if (object.status?.observedGeneration !== object.metadata.generation) continue;
+      if (isOver(object)) return object;
+      progress = conditionOf(object, 'Ready')?.message ?? progress;
+    }
+    throw new NotDoneError(
+      `${name}: not finished after ${waitMs / 1_000} s (${progress}). It continues; follow it with: kubectl get ${resource.plural}.${resource.group} ${name} -o wide${access.kubectlPlace}`,
+    );
+  };
+  return await withProgress(terminal, () => `${name}: ${progress}`, look);
+}

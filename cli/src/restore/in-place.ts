@@ -1,0 +1,69 @@
+/** `restore --in-place`, `--undo` and `--confirm`: creates a Restore, and sets its outcome. */
+import { API_VERSION, type MysqlCluster } from '@radondb/api';
+import { timeInName } from '@radondb/api/v1/backup';
+import { RESTORE_KIND, type Restore } from '@radondb/api/v1/restore';
+import { isFinished } from '@radondb/controller/kinds/restore/plan';
+import { RESTORES } from '@radondb/controller/runtime/resources';
+import { NotDoneError } from '../exit-codes.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { listAll } from '../kube/list-all.ts';
+import { type Call, conditionOf, follow } from './follow.ts';
+
+export async function restoreInPlace(
+  call: Call,
+  { metadata, status }: MysqlCluster,
+  wanted: Pick<Restore['spec'], 'from' | 'to' | 'ignoreConflicts'>,
+): Promise<string> {
+  const { client, namespace, command, place } = call.access;
+  const { name: cluster } = metadata;
+  const clusterId = status?.clusterId;
+  if (clusterId === undefined) throw new NotDoneError(`${cluster} has not been started yet`);
+  const name = `${cluster}-${timeInName(new Date())}`;
+  const spec = { clusterRef: { name: cluster }, clusterId, ...wanted };
+  await client.create(
+    RESTORES,
+    { apiVersion: API_VERSION, kind: RESTORE_KIND, metadata: { name, namespace }, spec },
+    { ...call.access.call, fieldManager: FIELD_MANAGER },
+  );
+  const next = (option: string): string => `${command} restore ${cluster} ${option}${place}`;
+  return [
+    await untilSettled(call, name),
+    `Keep the restored data:       ${next('--confirm')}`,
+    `Return to the previous data:  ${next('--undo')}`,
+  ].join('\n');
+}
+
+/** The Restore of this cluster whose outcome is still open. @throws NotDoneError */
+export async function pendingRestore(access: KubeAccess, cluster: string): Promise<Restore> {
+  const all = await listAll(access, RESTORES, { namespace: access.namespace });
+  const pending = (all as unknown as Restore[]).find(
+    ({ spec, status }) => spec.clusterRef.name === cluster && !isFinished(status),
+  );
+  if (pending === undefined) throw new NotDoneError(`${cluster} has no restore to confirm or undo`);
+  return pending;
+}
+
+export async function setOutcome(
+  call: Call,
+  { metadata: { name } }: Restore,
+  outcome: 'Confirm' | 'Undo',
+): Promise<string> {
+  const { client, namespace } = call.access;
+  const patch = { type: 'merge', value: { spec: { outcome } } } as const;
+  const options = { ...call.access.call, fieldManager: FIELD_MANAGER };
+  await client.patch(RESTORES, { namespace, name }, patch, options);
+  return await untilSettled(call, name);
+}
+
+async function untilSettled(call: Call, name: string): Promise<string> {
+  const restore = await follow<Restore>(
+    call,
+    { resource: RESTORES, name },
+    (it) => conditionOf(it, 'Reconciling')?.status === 'False',
+  );
+  const ready = conditionOf(restore, 'Ready');
+  const message = `${name}: ${ready?.message}`;
+  if (ready?.status !== 'True') throw new NotDoneError(message);
+  return message.replace(/ Set spec\.outcome .*/, '');
+}

@@ -1,0 +1,31 @@
+/** Times and GTIDs on the command line. */
+import { parseDurationMs } from '@radondb/api';
+import { parseTimeUs } from '@radondb/api/restore-point';
+import { GTID_PATTERN, RESTORE_MESSAGES } from '@radondb/api/v1/restore-source';
+import { DURATION_PATTERN } from '@radondb/api/v1/values';
+import { InvalidArgumentError } from 'commander';
+
+/** Also accepts the forms that MySQL and `date` print, as long as they have a time zone. */
+export function parseTime(text: string): string {
+  const time = text
+    .trim()
+    .toUpperCase()
+    .replace(/^(\S+) (?=\d)/, '$1T')
+    .replace(/ ?(UTC|GMT)$/, 'Z')
+    .replace(/ ?([+-]\d\d):?(\d\d)$/, '$1:$2')
+    .replace(/[.,](\d{1,6})\d*/, '.$1');
+  if (parseTimeUs(time) !== null) return time;
+  throw new InvalidArgumentError(`It ${RESTORE_MESSAGES.time}.`);
+}
+
+/** A time, or a duration before now such as `2h`. */
+export function parseTimeOrAge(text: string): number {
+  if (new RegExp(DURATION_PATTERN).test(text))
+    return Math.max(0, Date.now() - parseDurationMs(text)) * 1_000;
+  return Math.max(0, parseTimeUs(parseTime(text)) ?? 0);
+}
+
+export function parseGtid(text: string): string {
+  if (new RegExp(GTID_PATTERN).test(text.trim())) return text.trim();
+  throw new InvalidArgumentError(`It ${RESTORE_MESSAGES.gtid}.`);
+}

@@ -1,0 +1,188 @@
+/** Finds the backups of a cluster, and asks questions about them. */
+import {
+  type MysqlCluster,
+  tlsSecretName,
+} from '@radondb/api';
+import type {
+  FindAnswer,
+  FindRequest,
+  PlanRestoreAnswer,
+  RestoreSource,
+} from '@radondb/api/agent-protocol/restore';
+import { isBackupId } from '@radondb/api/backup/layout';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { LOCAL_STORE, LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
+import type { RestoreFrom, RestoreTo } from '@radondb/api/v1/restore-source';
+import { NotFoundError } from '@radondb/box';
+import {
+  createMemberClient,
+  type MemberCallOptions,
+  type MemberClient,
+  MemberError,
+  type MemberTarget,
+} from '@radondb/controller/agent-client/member-client';
+import { objectKey } from '@radondb/controller/kinds/cluster/observation';
+import { targetOf } from '@radondb/controller/kinds/cluster/observe';
+import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
+import {
+  type ResolvedSource,
+  resolveSource,
+  SourceError,
+  withSecrets,
+} from '@radondb/controller/kinds/restore/source';
+import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
+import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
+import { BACKUPS, MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/controller/runtime/resources';
+import { listBackups, noSuchBackup } from '../backup/objects.ts';
+import { ConnectionError, NotDoneError } from '../exit-codes.ts';
+import { asCluster } from '../kube/clusters.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { forwardPort } from '../kube/forward.ts';
+
+const ANSWER_MS = 30 * 60_000;
+
+export interface SourceOptions {
+  /** The name of a Backup, or the ID of a backup. */
+  readonly backup?: string;
+  readonly timeline?: string;
+  readonly identitySecret?: string;
+}
+
+export interface Source {
+  readonly access: KubeAccess;
+  /** Null if it has been deleted. */
+  readonly cluster: MysqlCluster | null;
+  /** For a manifest. */
+  readonly from: RestoreFrom;
+  readonly resolved: ResolvedSource;
+  /** The folder of the local store. */
+  readonly localFolder: string;
+}
+
+export async function getIfExists(
+  { client, namespace, call }: KubeAccess,
+  resource: Resource,
+  name: string,
+): Promise<KubeObject | undefined> {
+  return await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  });
+}
+
+export async function findSource(
+  access: KubeAccess,
+  name: string,
+  options: SourceOptions & { readonly localFolder: string },
+): Promise<Source> {
+  const { backup, timeline, identitySecret, localFolder } = options;
+  const cluster = await getIfExists(access, MYSQL_CLUSTERS, name);
+  const isObject = backup !== undefined && !isBackupId(backup);
+  const object = isObject ? await getIfExists(access, BACKUPS, backup) : undefined;
+  if (isObject && object === undefined) throw noSuchBackup(access, backup);
+  const from: RestoreFrom = {
+    ...(isObject
+      ? { backupRef: { name: backup } }
+      : {
+          cluster: { name },
+          ...(cluster === undefined && { store: await storeOfDeleted(access, name) }),
+          ...(timeline && { timeline }),
+          ...(backup && { backup }),
+        }),
+    ...(identitySecret && { identitySecret }),
+  };
+  const target = { metadata: { name, namespace: access.namespace }, spec: {} };
+  const resolved = resolveSource(from, target, (it) => (it === BACKUPS ? object : cluster));
+  if (resolved instanceof SourceError) throw new NotDoneError(resolved.message);
+  if (resolved.name !== name) throw new NotDoneError(`Backup ${backup} is of ${resolved.name}`);
+  return { access, cluster: cluster ? asCluster(cluster) : null, from, resolved, localFolder };
+}
+
+async function storeOfDeleted(access: KubeAccess, name: string): Promise<ResolvedSource['store']> {
+  const backups = await listBackups(access, name);
+  const store = backups.findLast(({ status }) => status?.id !== undefined)?.status?.store;
+  if (store !== undefined || access.isBox) return store ?? LOCAL_STORE;
+  throw new NotFoundError(
+    `There is no MysqlCluster ${name} in namespace ${access.namespace}, and no Backup of it. To restore from the store alone, create a cluster with spec.bootstrap.restore`,
+  );
+}
+
+/** @throws NotDoneError with the cause; ConnectionError if nothing can read the store for us */
+export async function planOf(source: Source, to: RestoreTo): Promise<PlanRestoreAnswer> {
+  return await ask(source, {
+    agent: (members, target, it, call) => members.planRestore(target, { source: it, to }, call),
+    local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, to }, access),
+  });
+}
+
+export async function findIn(source: Source, query: Omit<FindRequest, 'source'>): Promise<FindAnswer> {
+  return await ask(source, {
+    agent: (members, target, it, call) => members.find(target, { source: it, ...query }, call),
+    local: ({ inspectStatements }, it, access) => inspectStatements({ source: it, ...query }, access),
+  });
+}
+
+type Inspector = typeof import('@radondb/box/cluster/inspect-store');
+
+interface Question<Answer> {
+  agent(
+    members: MemberClient,
+    target: MemberTarget,
+    source: RestoreSource,
+    call: MemberCallOptions,
+  ): Promise<Answer>;
+  local(
+    inspector: Inspector,
+    source: RestoreSource,
+    access: Parameters<Inspector['inspectPlan']>[1],
+  ): Promise<Answer>;
+}
+
+/** A member reads the store, because it can reach it. Locally, this process can too. */
+async function ask<Answer>(from: Source, question: Question<Answer>): Promise<Answer> {
+  const { access, resolved } = from;
+  const { namespace, call } = access;
+  const source = await withSecrets(resolved, access.client, { namespace, signal: call.signal });
+  const target = await memberOf(from);
+  if (target === null && access.isBox) {
+    const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
+    const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
+    return await question.local(await import('@radondb/box/cluster/inspect-store'), source, local);
+  }
+  if (target === null)
+    throw new ConnectionError(`No member of ${resolved.name} is running that could read the store`);
+  const forwarding = access.isBox
+    ? null
+    : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
+  const members = createMemberClient();
+  try {
+    const way = { ...target, ...(forwarding && { host: forwarding.host, port: forwarding.port }) };
+    return await question.agent(members, way, source, { ...call, timeoutMs: ANSWER_MS });
+  } catch (error) {
+    if (!(error instanceof MemberError)) throw error;
+    if (error.code === 'REFUSED') throw new NotDoneError(error.message.replace(/^\S+: /, ''));
+    throw new ConnectionError(forwarding?.failure() ?? error.message);
+  } finally {
+    members.close();
+    await forwarding?.close();
+  }
+}
+
+/** A replica if there is one, because reading the archive takes processor time. */
+async function memberOf({ access, cluster }: Source): Promise<MemberTarget | null> {
+  const members = cluster?.status?.members?.filter(({ state }) => state !== 'unreachable') ?? [];
+  const member = (members.find(({ role }) => role !== 'primary') ?? members[0])?.name;
+  if (cluster === null || member === undefined) return null;
+  const { name } = cluster.metadata;
+  const objects = new Map<string, KubeObject>();
+  const needed = [
+    [PODS, member],
+    [SECRETS, tlsSecretName(name)],
+    [SECRETS, authoritySecretName(name)],
+  ] as const;
+  for (const [resource, of] of needed) {
+    const object = await getIfExists(access, resource, of);
+    if (object !== undefined) objects.set(objectKey(resource.kind, of), object);
+  }
+  return targetOf({ cluster: cluster as unknown as KubeObject, objects }, member);
+}

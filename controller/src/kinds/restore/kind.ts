@@ -1,0 +1,26 @@
+import { keysFrom } from '../../runtime/keys-from.ts';
+import { keyOf } from '../../runtime/kube-object.ts';
+import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS, RESTORES } from '../../runtime/resources.ts';
+import { BY_CLUSTER, changedBeyondProgress } from '../backup/backups.ts';
+import type { Kind } from '../kind.ts';
+import { createRestoreReconcile, RESTORE_EVENT_REASONS } from './reconcile.ts';
+
+/** A Restore that is under way polls its cluster twice a second. */
+export const restoreKind: Kind = {
+  resource: RESTORES,
+  cache: { indexes: BY_CLUSTER },
+  children: [],
+  eventReasons: Object.values(RESTORE_EVENT_REASONS),
+  triggers: (caches) => [
+    keysFrom({
+      source: caches.of(RESTORES),
+      keysOf: ({ metadata }) => [keyOf(metadata)],
+      isRelevant: changedBeyondProgress,
+    }),
+    // These trigger nothing, but no Restore may fail because their caches are still empty.
+    ...[BACKUPS, MYSQL_CLUSTERS, CONFIG_MAPS].map((resource) =>
+      keysFrom({ source: caches.of(resource), keysOf: () => [], isDependent: true }),
+    ),
+  ],
+  reconciler: createRestoreReconcile,
+};

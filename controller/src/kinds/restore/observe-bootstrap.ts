@@ -1,0 +1,31 @@
+import type { MysqlCluster } from '@radondb/api';
+import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { Observation } from '../cluster/observation.ts';
+import type { ObserveDeps } from '../cluster/observe.ts';
+import { resolveSource, SourceError, withSecrets } from './source.ts';
+
+/** The source of a new cluster's restore. Its Secrets are looked up only when one is due. */
+export async function observeBootstrap(
+  { read, client }: Pick<ObserveDeps, 'read' | 'client'>,
+  object: KubeObject,
+  signal: AbortSignal,
+): Promise<Pick<Observation, 'bootstrapSource'>> {
+  const cluster = object as unknown as Partial<MysqlCluster> & Pick<MysqlCluster, 'metadata'>;
+  const { metadata, spec = {}, status } = cluster;
+  const from = spec.bootstrap?.restore?.from;
+  if (from === undefined || status?.epoch !== undefined) return {};
+  const { namespace = 'default' } = metadata;
+  const source = resolveSource(from, { metadata, spec }, (resource, name) =>
+    read(resource, { namespace, name }),
+  );
+  const isRunning = (status?.restore?.progress ?? status?.restore?.cutover) !== undefined;
+  if (source instanceof SourceError || isRunning || client === undefined)
+    return { bootstrapSource: source };
+  try {
+    await withSecrets(source, client, { namespace, signal });
+    return { bootstrapSource: source };
+  } catch (error) {
+    if (error instanceof SourceError) return { bootstrapSource: error };
+    throw error;
+  }
+}

@@ -1,0 +1,226 @@
+/** The next step of an in-place Restore. Pure. See docs/design/restore.md. */
+import { applyDefaults, type MemberReport, type MysqlCluster } from '@radondb/api';
+import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
+import type { Restore, RestoreStatus } from '@radondb/api/v1/restore';
+import { contentDigest } from '../../content-digest.ts';
+import type { Verdict } from '../accounts/verdict.ts';
+import { openPrimary } from '../cluster/open-primary.ts';
+import { type ResolvedSource, SourceError, targetOrDefault } from './source.ts';
+import type { StageOrder } from './stage.ts';
+
+export type RestoreFields = Omit<RestoreStatus, 'conditions' | 'observedGeneration'>;
+
+export interface SeenCluster {
+  readonly object: MysqlCluster;
+  /** From its ConfigMap. */
+  readonly clusterId: string;
+  readonly voters: readonly string[];
+  readonly reports: ReadonlyMap<string, MemberReport | null>;
+  readonly source: ResolvedSource | SourceError;
+}
+
+export type RestoreCall =
+  | { readonly do: 'stage'; readonly order: StageOrder }
+  | { readonly do: 'discard' }
+  | { readonly do: 'switchover'; readonly from: string }
+  | { readonly do: 'drain' };
+
+export interface RestoreStep {
+  readonly fields: RestoreFields;
+  readonly verdict: Verdict<string>;
+  /** To `fields.member`, unless it says otherwise. `fields` are stored only after it. */
+  readonly call?: RestoreCall;
+}
+
+interface Situation {
+  readonly restore: Restore;
+  readonly cluster: SeenCluster;
+  readonly fields: RestoreFields;
+  readonly member: string;
+  /** Null: the member has nothing of this restore. Undefined: it does not answer. */
+  readonly own: RestoreReport | null | undefined;
+}
+
+/** A Restore that is created again from the same manifest finds its undo copy. */
+export function restoreIdOf({ metadata, spec }: Restore): string {
+  return contentDigest({ name: metadata.name, ...spec, outcome: null });
+}
+
+/** Nothing is left of it on any member. */
+export function isFinished(status: RestoreFields | undefined): boolean {
+  return status?.phase === 'Confirmed' || status?.phase === 'Undone' || status?.phase === 'Failed';
+}
+
+export function planRestore(restore: Restore, cluster: SeenCluster | null): RestoreStep {
+  const { conditions: _, observedGeneration: _generation, ...fields } = restore.status ?? {};
+  if (cluster === null)
+    return waiting(fields, 'WaitingForCluster', `MysqlCluster ${nameOf(restore)} does not exist.`);
+  const { member } = fields;
+  if (member === undefined) return begin(restore, cluster);
+  const report = cluster.reports.get(member) ?? undefined;
+  const own = report && (report.restore?.id === restoreIdOf(restore) ? report.restore : null);
+  const situation = { restore, cluster, fields, member, own };
+  if (fields.cutover !== undefined) return awaitCutover(situation);
+  if (!cluster.voters.includes(member))
+    return failed('MemberRemoved', `${member} is no longer a member of the cluster.`);
+  const hasReplaced = fields.phase === 'Restored' || fields.phase === 'Undoing';
+  return hasReplaced || own?.state === 'applied' ? afterRestore(situation) : stage(situation);
+}
+
+export function failed(reason: string, message: string): RestoreStep {
+  return { fields: { phase: 'Failed' }, verdict: { state: 'stalled', reason, message } };
+}
+
+function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
+  const reports = cluster.voters.flatMap((name) => cluster.reports.get(name) ?? []);
+  const known = reports.find((it) => it.restore?.id === restoreIdOf(restore));
+  if (known?.restore?.hasUndo === true) return restoring(known.member, 'Resuming.');
+  if (restore.spec.outcome === 'Undo') return canceled();
+  const refusal = timelineRefusal(restore, cluster);
+  if (refusal !== null) return refusal;
+  if (cluster.object.spec.sites !== undefined)
+    return failed('Unsupported', 'A cluster with spec.sites can be restored only into a new one.');
+  const busy = reports.find((it) => it !== known && isBusyWithRestore(it));
+  if (busy !== undefined)
+    return failed('AnotherRestoreActive', 'Confirm, undo or delete the earlier Restore first.');
+  const primary = openPrimary(cluster)?.member;
+  if (primary === undefined || reports.length < cluster.voters.length)
+    return waiting({}, 'WaitingForCluster', 'Waiting for a primary, and for all voters to answer.');
+  const able = reports.filter((it) => it.restore !== undefined);
+  if (able.length < reports.length)
+    return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
+  const replica = able.find((it) => it.state === 'following' && !it.fenced && !it.amnesiac);
+  // A Restore of the same name and spec may have left its failure, and this one starts afresh.
+  if (known !== undefined) return { ...restoring(known.member, 'Starting.'), call: { do: 'discard' } };
+  return restoring(replica?.member ?? primary, 'Starting.');
+}
+
+/** A bootstrap also leaves an applied restore, but without an undo copy. */
+function isBusyWithRestore({ restore }: MemberReport): boolean {
+  return restore?.state === 'running' || restore?.state === 'staged' || restore?.hasUndo === true;
+}
+
+/** B9. */
+function timelineRefusal(restore: Restore, { clusterId }: SeenCluster): RestoreStep | null {
+  if (restore.spec.clusterId === clusterId) return null;
+  return failed(
+    'TimelineChanged',
+    `This Restore is for timeline ${restore.spec.clusterId}, and the cluster is on ${clusterId}. Nothing was changed. To restore again, create a new Restore with the current clusterId.`,
+  );
+}
+
+function stage(situation: Situation): RestoreStep {
+  const { restore, cluster, member, own } = situation;
+  const { spec, metadata } = restore;
+  const isCanceled = spec.outcome === 'Undo' || metadata.deletionTimestamp !== undefined;
+  const end = isCanceled ? canceled() : timelineRefusal(restore, cluster);
+  if (own === undefined) return restoring(member, `Waiting for ${member} to answer.`);
+  if (end !== null) return { ...end, fields: { ...end.fields, member }, call: { do: 'discard' } };
+  if (own?.failure !== undefined)
+    return failed(own.failure.reason, `${own.failure.message}. The cluster's data is unchanged.`);
+  if (own?.state === 'staged') return cutOver(situation, 'apply');
+  if (own !== null) {
+    const step = restoring(member, `${describeRestoreProgress(own.progress)}.`);
+    return { ...step, fields: { ...step.fields, ...(own.progress && { progress: own.progress }) } };
+  }
+  const { source, object } = cluster;
+  if (source instanceof SourceError) return failed(source.code, `${source.message}.`);
+  const order: StageOrder = {
+    id: restoreIdOf(restore),
+    clusterId: spec.clusterId,
+    namespace: metadata.namespace ?? 'default',
+    mysqlVersion: applyDefaults(object).spec.mysql.version,
+    source,
+    to: targetOrDefault(spec.from ?? {}, spec.to),
+    ignoreConflicts: spec.ignoreConflicts === true,
+  };
+  return { ...restoring(member, 'Starting.'), call: { do: 'stage', order } };
+}
+
+/**
+ * The member's data must hold every acknowledged write when all stop. So it becomes the primary,
+ * and the other voters are fenced, which keeps them from being elected.
+ */
+function cutOver(situation: Situation, action: 'apply' | 'undo'): RestoreStep {
+  const { restore, cluster, member, own } = situation;
+  const phase = action === 'apply' ? 'CuttingOver' : 'Undoing';
+  const fields = { phase, member, ...(own?.restored && { restored: own.restored }) } as const;
+  const say = (message: string, more: RestoreFields = {}): RestoreStep =>
+    waiting({ ...fields, ...more }, phase, message);
+  if (cluster.object.spec.paused === true) return say('Waiting: the cluster is paused.');
+  const silent = cluster.voters.filter((name) => !cluster.reports.get(name));
+  if (silent.length > 0) return say(`Waiting for ${silent.join(', ')} to answer.`);
+  const primary = openPrimary(cluster);
+  if (primary === null) return say('Waiting for a primary.');
+  if (primary.member !== member)
+    return { ...say(`Switching over to ${member}.`), call: { do: 'switchover', from: primary.member } };
+  const isFenced = (name: string) => name === member || cluster.reports.get(name)?.fencedByHand;
+  if (situation.fields.fencing !== true || !cluster.voters.every(isFenced))
+    return say('Fencing the other voters.', { fencing: true });
+  const id = restoreIdOf(restore);
+  const cutover = { id, action, member, from: cluster.clusterId, epoch: primary.log.epoch };
+  return { ...say('Stopping all members.', { fencing: true, cutover }), call: { do: 'drain' } };
+}
+
+function awaitCutover(situation: Situation): RestoreStep {
+  const { cluster, fields, member, own } = situation;
+  const { cutover, fencing: _, ...rest } = fields;
+  const reason = fields.phase ?? 'CuttingOver';
+  if (cutover?.from === cluster.clusterId) return waiting(fields, reason, 'Stopping all members.');
+  const isOpen = openPrimary(cluster)?.clusterId === cluster.clusterId;
+  if (!isOpen || (own === undefined && cluster.voters.includes(member)))
+    return waiting(fields, reason, `Starting ${member} on timeline ${cluster.clusterId}.`);
+  if (own?.state === 'applied' || own?.state === 'undone')
+    return afterRestore({ ...situation, fields: rest });
+  if (own) return { ...waiting(fields, reason, 'Cleaning up.'), call: { do: 'discard' } };
+  return failed('MemberLost', `The cluster was recovered without the data on ${member}.`);
+}
+
+function afterRestore(situation: Situation): RestoreStep {
+  const { restore, member, own } = situation;
+  const { outcome = 'Pending' } = restore.spec;
+  const restored = own?.restored ?? situation.fields.restored;
+  const result = restored === undefined ? {} : { restored };
+  const fields = { phase: 'Restored', member, ...result } as const;
+  const done = (phase: 'Restored' | 'Confirmed' | 'Undone', message: string): RestoreStep => ({
+    fields: { ...fields, phase },
+    verdict: { state: 'ready', reason: phase, message },
+  });
+  if (outcome === 'Pending') {
+    const copy = own === null ? `${member} has lost the undo copy` : `${member} keeps the previous data`;
+    const advice = 'Set spec.outcome to Confirm or Undo';
+    return done('Restored', `${describeRestored(restored)} ${copy}. ${advice}.`);
+  }
+  const phase = outcome === 'Undo' ? 'Undoing' : 'Restored';
+  const say = (message: string): RestoreStep =>
+    waiting({ ...fields, phase }, outcome === 'Undo' ? phase : 'Confirming', message);
+  if (own === undefined) return say(`Waiting for ${member} to answer.`);
+  if (own?.state === 'undone') {
+    const step = done('Undone', 'The cluster has its data from before the restore again.');
+    return { ...step, call: { do: 'discard' } };
+  }
+  if (outcome === 'Confirm')
+    return own === null
+      ? done('Confirmed', `${describeRestored(restored)} The previous data is deleted.`)
+      : { ...say('Deleting the previous data.'), call: { do: 'discard' } };
+  if (own?.hasUndo === true) return cutOver(situation, 'undo');
+  return failed('UndoCopyLost', `${member} has lost the undo copy. The restored data stays in use.`);
+}
+
+function restoring(member: string, message: string): RestoreStep {
+  return waiting({ phase: 'Restoring', member }, 'Restoring', message);
+}
+
+function canceled(): RestoreStep {
+  const message = "The restore was canceled before it changed the cluster's data.";
+  return { fields: { phase: 'Undone' }, verdict: { state: 'ready', reason: 'Undone', message } };
+}
+
+function waiting(fields: RestoreFields, reason: string, message: string): RestoreStep {
+  return { fields, verdict: { state: 'waiting', reason, message } };
+}
+
+function nameOf({ spec }: Restore): string {
+  return spec.clusterRef.name;
+}

@@ -1,0 +1,164 @@
+/** Observes the cluster of a Restore, makes at most one call to an agent, and stores the status. */
+import { isDeepStrictEqual } from 'node:util';
+import type { MysqlCluster } from '@radondb/api';
+import { RESTORE_FINALIZER, type Restore } from '@radondb/api/v1/restore';
+import { validateRestore } from '@radondb/api/validate/restore';
+import { MemberError } from '../../agent-client/member-client.ts';
+import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
+import type { Reconcile } from '../../runtime/ports.ts';
+import { RESTORES } from '../../runtime/resources.ts';
+import { observeCluster } from '../accounts/observe-cluster.ts';
+import { invalidSpec } from '../accounts/plan.ts';
+import { conditionsOf } from '../accounts/verdict.ts';
+import { readConfig } from '../cluster/kept.ts';
+import type { Observation } from '../cluster/observation.ts';
+import { observe, targetOf } from '../cluster/observe.ts';
+import type { KindContext } from '../kind.ts';
+import {
+  failed,
+  isFinished,
+  planRestore,
+  type RestoreStep,
+  restoreIdOf,
+  type SeenCluster,
+} from './plan.ts';
+import { resolveSource, SourceError } from './source.ts';
+import { sendStage } from './stage.ts';
+
+const FIELD_MANAGER = 'radondb-controller';
+const STATUS_MANAGER = 'radondb-controller-status';
+const CALL_MS = 20_000;
+const BUSY_MS = 500;
+const IDLE_MS = 30_000;
+
+export const RESTORE_EVENT_REASONS = Object.freeze({
+  changed: 'RestorePhaseChanged',
+  failed: 'RestoreFailed',
+});
+
+type Stored = Restore & KubeObject;
+
+export function createRestoreReconcile(context: KindContext): Reconcile {
+  return async (key, { signal }) => {
+    const restore = context.read(RESTORES, nameOfKey(key)) as Stored | undefined;
+    if (restore === undefined) return { outcome: 'gone' };
+    const { namespace = 'default', deletionTimestamp, finalizers = [] } = restore.metadata;
+    const isDeleted = deletionTimestamp !== undefined;
+    const name = { namespace, name: restore.spec.clusterRef.name };
+    const found = await observeCluster(context, name, namespace, { signal, mustBeSure: isDeleted });
+    const isOver = isFinished(restore.status);
+    const holdsData = !isOver && restore.status?.member !== undefined;
+    const isNeeded = isDeleted ? holdsData && found.object !== null && !found.isBeingDeleted : !isOver;
+    if (isNeeded !== finalizers.includes(RESTORE_FINALIZER) && !(isDeleted && isNeeded)) {
+      await setFinalizer(context, restore, isNeeded, signal);
+      return { outcome: 'finalizer changed' };
+    }
+    if (isOver && !isDeleted) await store(context, restore, null, signal);
+    if (!isNeeded) return { outcome: 'finished' };
+    const observation = found.object && (await observe(context, found.object, signal));
+    const { problems } = validateRestore(restore);
+    const planned =
+      problems.length > 0
+        ? failed('InvalidSpec', invalidSpec(problems).message)
+        : planRestore(restore, observation && seenCluster(context, restore, observation));
+    const step =
+      observation === null ? planned : await call(context, { restore, observation }, planned, signal);
+    await store(context, restore, step, signal);
+    const { state, reason } = step.verdict;
+    return { outcome: reason, requeueAfterMs: state === 'waiting' ? BUSY_MS : IDLE_MS };
+  };
+}
+
+function seenCluster(context: KindContext, restore: Restore, seen: Observation): SeenCluster | null {
+  const config = readConfig(seen);
+  if (config === null) return null;
+  const object = seen.cluster as unknown as MysqlCluster;
+  const { name, namespace = 'default' } = object.metadata;
+  const from = restore.spec.from ?? { cluster: { name } };
+  return {
+    object,
+    clusterId: config.clusterId,
+    voters: config.members.map((member) => member.name),
+    reports: seen.reports,
+    source: resolveSource(from, object, (resource, of) =>
+      context.read(resource, { namespace, name: of }),
+    ),
+  };
+}
+
+/** @returns the step to store: after a failed call, the status stays and says why */
+async function call(
+  context: KindContext,
+  { restore, observation }: { readonly restore: Restore; readonly observation: Observation },
+  step: RestoreStep,
+  signal: AbortSignal,
+): Promise<RestoreStep> {
+  const { call: wanted, fields } = step;
+  if (wanted === undefined) return step;
+  const { member = '' } = fields;
+  const { members } = context;
+  const options = { signal, timeoutMs: CALL_MS };
+  const id = restoreIdOf(restore);
+  try {
+    const target = targetOf(observation, wanted.do === 'switchover' ? wanted.from : member);
+    if (target === null) throw new MemberError(`${member} has no address`, 'UNREACHABLE');
+    if (wanted.do === 'stage') await sendStage(context, target, wanted.order, signal);
+    else if (wanted.do === 'discard') await members.discardRestore(target, { id }, options);
+    else if (wanted.do === 'drain') await members.drain(target, { id }, options);
+    else await members.switchover(target, { to: member, timeoutMs: CALL_MS / 2 }, options);
+    return step;
+  } catch (error) {
+    if (error instanceof SourceError) return failed(error.code, `${error.message}.`);
+    if (!(error instanceof MemberError)) throw error;
+    if (wanted.do === 'stage' && error.code === 'REFUSED') return failed('Refused', error.message);
+    const { conditions: _, observedGeneration: _generation, ...before } = restore.status ?? {};
+    const message = `Retrying: ${error.message}`;
+    const verdict = { state: 'waiting', reason: before.phase ?? 'Restoring', message } as const;
+    return { fields: wanted.do === 'switchover' ? fields : before, verdict };
+  }
+}
+
+async function setFinalizer(
+  { client }: KindContext,
+  { metadata }: Stored,
+  isNeeded: boolean,
+  signal: AbortSignal,
+): Promise<void> {
+  const { name, namespace = 'default', uid, resourceVersion } = metadata;
+  const others = (metadata.finalizers ?? []).filter((it) => it !== RESTORE_FINALIZER);
+  const value = { metadata: { finalizers: isNeeded ? [...others, RESTORE_FINALIZER] : others } };
+  const options = { signal, fieldManager: FIELD_MANAGER, preconditions: { uid, resourceVersion } };
+  await client.patch(RESTORES, { name, namespace }, { type: 'merge', value }, options);
+}
+
+/**
+ * Only onto the object that was observed: a stale one must not take back a cutover.
+ * @param step null keeps the status and only acknowledges the generation
+ */
+async function store(
+  { client, events, now }: KindContext,
+  restore: Stored,
+  step: RestoreStep | null,
+  signal: AbortSignal,
+): Promise<void> {
+  const { apiVersion, kind, status: before } = restore;
+  const { name, namespace = 'default', generation, resourceVersion } = restore.metadata;
+  const time = { before: before?.conditions ?? [], generation, now: new Date(now()).toISOString() };
+  const fields = step && { ...step.fields, conditions: conditionsOf(step.verdict, time) };
+  const status = { ...(fields ?? before), ...(generation && { observedGeneration: generation }) };
+  if (isDeepStrictEqual(before, status)) return;
+  await client.apply(
+    RESTORES,
+    { apiVersion, kind, metadata: { name, namespace, resourceVersion }, status },
+    { signal, fieldManager: STATUS_MANAGER, force: true, subresource: 'status' },
+  );
+  if (step === null || step.fields.phase === before?.phase) return;
+  const isFailed = step.fields.phase === 'Failed';
+  events.record({
+    regarding: restore,
+    type: isFailed ? 'Warning' : 'Normal',
+    reason: isFailed ? RESTORE_EVENT_REASONS.failed : RESTORE_EVENT_REASONS.changed,
+    action: 'Restore',
+    note: `${step.fields.phase}: ${step.verdict.message}`,
+  });
+}

@@ -1,0 +1,27 @@
+/** The steps that the tests of restores on a local cluster share. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { findRealMysqld } from './mysqld-sandbox.ts';
+import type { DemoCluster } from './radondb-command.ts';
+
+/** Starts the cluster, and takes a backup in which table `t` has the row 1. */
+export async function startWithBackup(demo: DemoCluster, spec: object): Promise<void> {
+  const version = (await findRealMysqld()).installation.version.slice(0, 3);
+  const file = join(demo.folder, 'cluster.yaml');
+  const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
+  await writeFile(file, JSON.stringify({ ...cluster, spec: { mysql: { version }, ...spec } }));
+  await demo.ok('up', '--detach', '--timeout', '180s', '--file', file);
+  await demo.sql('CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)');
+  await demo.ok('backup', 'create', 'demo', '--no-verify');
+}
+
+/** Waits until the archive has a matching statement, and returns the newest. */
+export async function findArchived(demo: DemoCluster, match: string) {
+  let statements = [];
+  await demo.eventually(`${match} in the archive`, async () => {
+    const out = await demo.ok('backup', 'find', 'demo', '--match', match, '-o', 'json');
+    ({ statements } = JSON.parse(out));
+    return statements.length > 0;
+  });
+  return statements.at(-1);
+}
