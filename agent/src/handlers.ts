@@ -1,4 +1,5 @@
 /** What the agent does for each endpoint of its API. */
+
 import type {
   AccountsAnswer,
   AccountsRequest,
@@ -19,6 +20,7 @@ import { allowForceApply } from './member/force-apply.ts';
 import { type Member, SupersededError } from './member/member.ts';
 import { isSameMembership } from './member/membership.ts';
 import type { Monitor } from './member/monitor.ts';
+import { restoreHandlers } from './member/restore-handlers.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 
@@ -41,7 +43,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     log,
   });
   return {
-    status: () => monitor.report(),
+    ...restoreHandlers(context, monitor),
     promise: (request, { signal }) => {
       if (request.clusterId !== config.clusterId) throw new SupersededError('of another cluster');
       return member.promise(request, signal);

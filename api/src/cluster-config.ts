@@ -51,6 +51,8 @@ export interface ClusterRecovery {
   readonly member: string;
   /** Later than any epoch before it. */
   readonly epoch: number;
+  /** The member first puts the data of restore `id`, or its undo copy, in place. */
+  readonly restore?: 'apply' | 'undo';
 }
 
 /**
@@ -166,6 +168,7 @@ const clusterConfigSchema = Type.Object({
     Type.Object({
       id: textSchema,
       member: textSchema,
+      restore: Type.Optional(Type.Enum(['apply', 'undo'], { type: 'string' })),
       epoch: Type.Integer({ minimum: 0, 'x-radondb-message': 'must be 0 or more' }),
     }),
   ),

@@ -20,6 +20,7 @@ import { rebuildCommand } from './commands/rebuild.ts';
 import { recoverCommand } from './commands/recover.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
+import { restoreCommand } from './commands/restore.ts';
 import { scaleCommand } from './commands/scale.ts';
 import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
@@ -43,6 +44,7 @@ const COMMANDS = [
   switchoverCommand,
   restartCommand,
   rebuildCommand,
+  restoreCommand,
   recoverCommand,
   forceApplyCommand,
   scaleCommand,

@@ -51,7 +51,12 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
     );
     await source.backUp('first');
     await write("SET gtid_next='AUTOMATIC:tagged'", "INSERT INTO shop.t VALUES (2, 'tagged')");
-    await write("XA START 'a'", "INSERT INTO shop.t VALUES (3, 'xa')", "XA END 'a'", "XA PREPARE 'a'");
+    await write(
+      "XA START 'a'",
+      "INSERT INTO shop.t VALUES (3, 'xa')",
+      "XA END 'a'",
+      "XA PREPARE 'a'",
+    );
     await source.archive({ segmentBytes: 1 });
     await write('FLUSH NO_WRITE_TO_BINLOG BINARY LOGS', "XA COMMIT 'a'");
     await write('SET binlog_transaction_compression=ON', "INSERT INTO shop.t VALUES (4, 'zstd')");
@@ -62,7 +67,12 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
       "ALTER USER radondb_agent@localhost IDENTIFIED BY 'changed' ACCOUNT LOCK",
       'CREATE EVENT shop.nightly ON SCHEDULE EVERY 1 DAY DO DO 1',
     );
-    await write("XA START 'b'", 'INSERT INTO shop.sparse VALUES (0, 0)', "XA END 'b'", "XA PREPARE 'b'");
+    await write(
+      "XA START 'b'",
+      'INSERT INTO shop.sparse VALUES (0, 0)',
+      "XA END 'b'",
+      "XA PREPARE 'b'",
+    );
     beforeDrop = await source.executed();
     drop = String(await write('DROP TABLE shop.t'));
     await write(...CASCADE);
@@ -82,13 +92,19 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
   };
 
   it('finds a statement, and does not show password hashes', async () => {
-    assert.deepEqual((await find('drop  table')).map(({ gtid }) => gtid), [drop]);
+    assert.deepEqual(
+      (await find('drop  table')).map(({ gtid }) => gtid),
+      [drop],
+    );
     assert.match((await find("CREATE USER 'web'"))[0].statement, /AS <secret>/);
   });
 
   it('stops before a GTID, and a member with other passwords starts on the data', async () => {
     const member = await source.sandbox.member('copy-0');
-    const options = await optionsOf({ namespace: 'other', credentials: source.sandbox.credentials });
+    const options = await optionsOf({
+      namespace: 'other',
+      credentials: source.sandbox.credentials,
+    });
     const restored = await stageData(source.store, await planOf({ beforeGtid: drop }), options);
     assert.equal(restored.gtids, String(beforeDrop));
     assert.deepEqual([restored.preparedXa, restored.events], [["X'62',X'',1"], ['shop.nightly']]);
@@ -99,16 +115,20 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
     await member.server.start(NEVER);
     await member.server.sql.allowWrites();
     assert.equal(String((await member.server.sql.content()).executed), restored.gtids);
-    await member.server.sql.write({ what: 'test', deadlineMs: 60_000, signal: NEVER }, async (it) => {
-      assert.deepEqual(await ids(it, 't'), [1, 2, 3, 4, 5]);
-      const [{ mark }] = await it.rows(
-        "SELECT User_attributes->'$.metadata.radondb' AS mark FROM mysql.user WHERE User = 'web'",
-      );
-      assert.deepEqual(mark, { owner: 'other/web', uid: 'u' });
-      const locked = "SELECT 1 FROM mysql.user WHERE User = 'radondb_agent' AND account_locked = 'Y'";
-      assert.deepEqual(await it.rows(locked), []);
-      await it.execute(`XA COMMIT ${restored.preparedXa[0]}`);
-    });
+    await member.server.sql.write(
+      { what: 'test', deadlineMs: 60_000, signal: NEVER },
+      async (it) => {
+        assert.deepEqual(await ids(it, 't'), [1, 2, 3, 4, 5]);
+        const [{ mark }] = await it.rows(
+          "SELECT User_attributes->'$.metadata.radondb' AS mark FROM mysql.user WHERE User = 'web'",
+        );
+        assert.deepEqual(mark, { owner: 'other/web', uid: 'u' });
+        const locked =
+          "SELECT 1 FROM mysql.user WHERE User = 'radondb_agent' AND account_locked = 'Y'";
+        assert.deepEqual(await it.rows(locked), []);
+        await it.execute(`XA COMMIT ${restored.preparedXa[0]}`);
+      },
+    );
     await member.server.kill();
   });
 
@@ -119,12 +139,20 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
   });
 
   it('names a transaction that no applier accepts, and passes it only on request', async () => {
-    await assert.rejects(restore({}, async () => {}), (error) => {
-      assert.equal(error.code, 'ReplayFailed');
-      assert.match(error.message, new RegExp(`transaction ${cascade} \\(error 1032\\).*--ignore-conflicts`));
-      return true;
+    await assert.rejects(
+      restore({}, async () => {}),
+      (error) => {
+        assert.equal(error.code, 'ReplayFailed');
+        assert.match(
+          error.message,
+          new RegExp(`transaction ${cascade} \\(error 1032\\).*--ignore-conflicts`),
+        );
+        return true;
+      },
+    );
+    const rows = await restore({}, ({ session }) => ids(session, 'basket'), {
+      ignoreConflicts: true,
     });
-    const rows = await restore({}, ({ session }) => ids(session, 'basket'), { ignoreConflicts: true });
     assert.deepEqual(rows, [2, 3]);
   });
 
@@ -139,7 +167,10 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
 
   it('names a wrong key', async () => {
     const wrong = { identities: [await generateIdentity()] };
-    await assert.rejects(restore({}, async () => {}, wrong), { code: 'KeyInvalid' });
+    await assert.rejects(
+      restore({}, async () => {}, wrong),
+      { code: 'KeyInvalid' },
+    );
   });
 
   it('is part of a verification, which fails if the archive cannot be replayed', async () => {
@@ -158,6 +189,9 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
     const bytes = await readFile(path);
     bytes[bytes.length - 20] ^= 1;
     await writeFile(path, bytes);
-    await assert.rejects(restore({ beforeGtid: drop }, async () => {}), (error) => error.message.includes(key));
+    await assert.rejects(
+      restore({ beforeGtid: drop }, async () => {}),
+      (error) => error.message.includes(key),
+    );
   });
 });

@@ -8,7 +8,11 @@ import type { DemoCluster } from './radondb-command.ts';
 export async function startWithBackup(demo: DemoCluster, spec: object): Promise<void> {
   const version = (await findRealMysqld()).installation.version.slice(0, 3);
   const file = join(demo.folder, 'cluster.yaml');
-  const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
+  const cluster = {
+    apiVersion: 'radondb.com/v1',
+    kind: 'MysqlCluster',
+    metadata: { name: 'demo' },
+  };
   await writeFile(file, JSON.stringify({ ...cluster, spec: { mysql: { version }, ...spec } }));
   await demo.ok('up', '--detach', '--timeout', '180s', '--file', file);
   await demo.sql('CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)');

@@ -52,6 +52,8 @@ export interface MemberRecord {
   readonly memberSince?: number;
   /** ID of the latest rebuild that a person asked for and that was done; absent: none. */
   readonly rebuilt?: string;
+  /** A restore has replaced the cluster's data, so this copy must be cloned. Absent: no. */
+  readonly outdated?: boolean;
   /** The site's role as last seen in the cluster log, so that a recovery cannot promote it. */
   readonly site?: SiteIdentity;
 }

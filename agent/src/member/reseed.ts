@@ -41,7 +41,11 @@ async function clone(
   if (cluster.state.phase !== 'open') await mustBePrepared(context, primaryship);
   await server.kill();
   memory.readable = null;
-  const isSaved = !memory.hasData || (await keepEvidence(context, reason, signal));
+  // After a restore, the undo copy has what this member held.
+  const isSaved =
+    !memory.hasData ||
+    file.record.outdated === true ||
+    (await keepEvidence(context, reason, signal));
   log.info({ donor, why }, 'cloning');
   report(context, {
     type: 'Redundant',
@@ -84,6 +88,7 @@ async function clone(
   await file.update({
     ...{ hadData: true, inService: null, stoppedAndSynced: true, unsound },
     ...(rebuilt === null ? {} : { rebuilt }),
+    ...(file.record.outdated === true && { outdated: false }),
   });
   memory.rebuild = null;
   memory.reseed = null;

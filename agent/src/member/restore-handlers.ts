@@ -2,9 +2,9 @@
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
 import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol/restore';
 import { describeRestoreProgress } from '@radondb/api/status/restore';
+import type { AgentHandlers } from '../http/agent-api.ts';
 import { waitFor } from '../mysqld/wait-for.ts';
 import { RestoreKeeper } from '../restore/keeper.ts';
-import type { AgentHandlers } from '../http/agent-api.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import type { Monitor } from './monitor.ts';
 import { SupersededError } from './superseded-error.ts';
@@ -55,7 +55,8 @@ async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<v
 async function drain(context: MemberContext, monitor: Monitor, signal: AbortSignal): Promise<void> {
   const { server, memory, log } = context;
   const { serving } = memory;
-  const isServing = (): boolean => holdsNow(serving, context) !== null && memory.serving === serving;
+  const isServing = (): boolean =>
+    holdsNow(serving, context) !== null && memory.serving === serving;
   if (!isServing()) throw new SupersededError('it is not the open primary');
   if (await server.sql.denyWrites(DENY_MS, signal)) {
     // Only a new epoch may make a server writable again, so this one is ended.
@@ -68,7 +69,9 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
     const isArchived = async (): Promise<true | null> => {
       const { archive, mysql } = await monitor.report();
       if (archive === undefined || mysql === null) return true;
-      return containsGtids(parseGtidSet(archive.archived), parseGtidSet(mysql.gtidExecuted)) || null;
+      return (
+        containsGtids(parseGtidSet(archive.archived), parseGtidSet(mysql.gtidExecuted)) || null
+      );
     };
     await waitFor(isArchived, { deadlineMs: ARCHIVE_MS, everyMs: 100, signal });
   }

@@ -2,6 +2,7 @@
  * A disk from before a recovery of the cluster (ADR 49). Its raft log, its votes and its promises are those of a cluster that is no more, and bind nobody; its data
  * do count: on the member that the cluster was recovered from they are what there is, on any other they are judged by that history, like a former primary's.
  */
+
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatGtidSet, unionGtids } from '@radondb/api';
@@ -9,6 +10,7 @@ import type { ClusterRecovery } from '@radondb/api/cluster-config';
 import type { RecoveredHistory } from '../core/cluster-log.ts';
 import type { MemberRecord } from '../disk/member-file.ts';
 import type { Logger, MysqldServer } from '../ports.ts';
+import { swapRestored } from '../restore/folders.ts';
 import { exists, renameDurably } from './durable-files.ts';
 import { mysqldLayout } from './layout.ts';
 import { renewServerUuid } from './rewind.ts';
@@ -36,6 +38,15 @@ export async function comeBack(
 ): Promise<MemberRecord> {
   const { directory, clusterId, recovery, server, log } = now;
   const founds = recovery?.member === record.member;
+  const isRestore = recovery?.restore !== undefined;
+  if (founds && isRestore) {
+    // This completes an interrupted clone, and ends a mysqld that outlived its agent.
+    await server.hasData();
+    if (!(await swapRestored(directory, recovery)))
+      throw new NothingToRecoverError(
+        `${record.member} no longer has the data of restore ${recovery.id}. No member's data was changed: run kubectl radondb recover`,
+      );
+  }
   if (founds && !(await server.hasData()))
     throw new NothingToRecoverError(
       `the cluster was to be recovered from ${record.member}, which has no data: ask for it again, from another member`,
@@ -45,6 +56,7 @@ export async function comeBack(
     ...{ clusterId, promise: 0, configVersion: 0, memberSince: 0, silence: null, rebooted: false },
     // Also one that was to found an incarnation before this one.
     founds: null,
+    ...((isRestore || record.outdated) && { outdated: isRestore && !founds }),
   };
   if (!founds) {
     log.warn({ clusterId }, 'the cluster was recovered without this member: it joins anew');
@@ -61,6 +73,7 @@ export async function comeBack(
     lastPrimaryEpoch: epoch,
     amnesiaSinceEpoch: null,
     founds: { epoch },
+    ...(isRestore && { inService: null, hadData: true, unsound: null }),
   };
 }
 

@@ -68,7 +68,8 @@ export async function removeReplayChannel(server: ReplayServer): Promise<void> {
   );
   if (channels.length > 0) await dropChannel(server);
   for (const name of await readdir(server.dataFolder))
-    if (name.startsWith(RELAY_FILE_PREFIX)) await rm(join(server.dataFolder, name), { force: true });
+    if (name.startsWith(RELAY_FILE_PREFIX))
+      await rm(join(server.dataFolder, name), { force: true });
 }
 
 export async function executedGtids(server: ReplayServer): Promise<GtidSet> {

@@ -35,7 +35,9 @@ export function planRestore(content: TimelineContent, point: RestorePoint): Rest
   const last = `The last point that can be restored is ${until}`;
   const gap = describeGap(chain);
   if (gap !== null) {
-    const later = content.backups.find((it) => !containsGtids(chain.reached, parseGtidSet(it.gtids)));
+    const later = content.backups.find(
+      (it) => !containsGtids(chain.reached, parseGtidSet(it.gtids)),
+    );
     const next = later === undefined ? '' : `, and the next is ${later.consistentAt}`;
     throw new RestoreError('ArchiveDamaged', `${gap}. ${last}${next}`);
   }

@@ -70,7 +70,11 @@ function isSelected(clusterId: string, { timeline, upToTimeline }: Selector): bo
   return isEarlierIncarnation(clusterId, upToTimeline);
 }
 
-export function summarizePlan({ backup, spans, recoverableUntilMs }: RestorePlan): PlanRestoreAnswer {
+export function summarizePlan({
+  backup,
+  spans,
+  recoverableUntilMs,
+}: RestorePlan): PlanRestoreAnswer {
   const segments = spans.flatMap((span) => span.segments);
   const { storedBytes, diskBytes, recipients } = backup.data;
   return {

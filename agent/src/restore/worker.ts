@@ -6,8 +6,8 @@ import type {
   RestoreSource,
   StageRestoreRequest,
 } from '@radondb/api/agent-protocol/restore';
-import type { BackupConfig } from '@radondb/api/backup-config';
 import { storeMounts } from '@radondb/api/backup/store';
+import type { BackupConfig } from '@radondb/api/backup-config';
 import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
 import { restorePointOf } from '@radondb/api/restore-point';
 import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';

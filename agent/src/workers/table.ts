@@ -5,4 +5,5 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['archiver', () => import('../archiver/worker.ts')],
   ['backup-job', () => import('../backup/job/main.ts')],
   ['query-logs', () => import('../logs/query-logs-worker.ts')],
+  ['restore', () => import('../restore/worker.ts')],
 ]);

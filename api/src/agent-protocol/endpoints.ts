@@ -2,6 +2,7 @@
  * The agent's HTTPS API. This table drives the agent's server, the client that agents use for
  * each other, and the controller's client. See docs/development/extending-the-agent.md.
  */
+
 import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
 import {
   DONOR_WAIT_MS,
@@ -20,6 +21,14 @@ import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
 import { parseRebuildRequest } from './rebuild.ts';
+import {
+  parseFindAnswer,
+  parseFindRequest,
+  parsePlanRestoreAnswer,
+  parsePlanRestoreRequest,
+  parseRestoreId,
+  parseStageRestoreRequest,
+} from './restore.ts';
 import { parseSitesRequest } from './site-settings.ts';
 import {
   type AppliedRequest,
@@ -170,6 +179,38 @@ export const AGENT_ENDPOINTS = {
   setSites: { method: 'POST', path: '/v1/sites', callers: OPERATORS, request: parseSitesRequest },
   /** Blocks or allows client connections to a replica. */
   fence: { method: 'POST', path: '/v1/fence', callers: OPERATORS, request: parseFenceRequest },
+  /** Starts to restore beside the member's data. The member's report shows the progress. */
+  stageRestore: {
+    method: 'POST',
+    path: '/v1/restore',
+    callers: OPERATORS,
+    request: parseStageRestoreRequest,
+  },
+  /** Cancels a restore, or deletes its undo copy. */
+  discardRestore: {
+    method: 'POST',
+    path: '/v1/restore/discard',
+    callers: OPERATORS,
+    request: parseRestoreId,
+  },
+  /** The primary stops accepting writes before the cutover of a restore. */
+  drain: { method: 'POST', path: '/v1/restore/drain', callers: OPERATORS, request: parseRestoreId },
+  /** What a restore would read. */
+  planRestore: {
+    method: 'POST',
+    path: '/v1/restore/plan',
+    callers: OPERATORS,
+    request: parsePlanRestoreRequest,
+    answer: parsePlanRestoreAnswer,
+  },
+  /** Searches the archive for statements. */
+  find: {
+    method: 'POST',
+    path: '/v1/restore/find',
+    callers: OPERATORS,
+    request: parseFindRequest,
+    answer: parseFindAnswer,
+  },
   /** Reserved: no agent has a handler for it, so it answers 404. */
   restart: { method: 'POST', path: '/v1/restart', callers: ANYONE, timeoutMs: 60_000 },
 } as const satisfies Record<string, Endpoint>;

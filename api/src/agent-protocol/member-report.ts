@@ -15,6 +15,7 @@ import {
   textOrNull,
 } from './parts.ts';
 import { refusing } from './protocol-error.ts';
+import { type RestoreReport, restoreReportSchema } from './restore.ts';
 import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 import { type SiteReport, siteReportSchema } from './sites.ts';
 
@@ -195,6 +196,8 @@ export interface MemberReport {
   readonly archive?: ArchiveReport;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
+  /** Null: it has no restore. Absent: the agent cannot restore. */
+  readonly restore?: RestoreReport | null;
   readonly rssBytes: number;
   readonly eventLoopDelayP99Ms: number;
 }
@@ -325,6 +328,7 @@ const memberReportSchema = Type.Object({
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
   capabilities: Type.Optional(Type.Array(text)),
+  restore: Type.Optional(orNull(restoreReportSchema)),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,
 });

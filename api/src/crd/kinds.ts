@@ -4,6 +4,7 @@ import { MYSQL_USER_KIND, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { BACKUP, BACKUP_SCHEDULE } from './backup-kinds.ts';
 import { age, cluster, message, ready, status } from './columns.ts';
 import type { KindDescription } from './custom-resource.ts';
+import { RESTORE } from './restore-kind.ts';
 
 export const MYSQL_CLUSTER: KindDescription = {
   kind: MYSQL_CLUSTER_KIND,
@@ -114,4 +115,5 @@ export const KINDS: readonly KindDescription[] = [
   MYSQL_DATABASE,
   BACKUP,
   BACKUP_SCHEDULE,
+  RESTORE,
 ];

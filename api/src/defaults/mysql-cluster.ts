@@ -1,5 +1,6 @@
 import type { Affinity } from '../v1/affinity.ts';
 import type { BinlogSpec } from '../v1/binlog.ts';
+import type { Bootstrap } from '../v1/bootstrap.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
@@ -74,6 +75,7 @@ export interface CompleteMysqlClusterSpec {
     readonly priorityClassName?: string | undefined;
   };
   readonly backup?: ClusterBackupSpec;
+  readonly bootstrap?: Bootstrap;
   readonly sites?: Sites;
   readonly monitoring?: MonitoringSpec;
   readonly logs?: LogsSpec;
@@ -163,6 +165,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     routing: { service: { ...routing.service, ...spec.routing?.service } },
     pod: { ...pod, ...spec.pod },
     ...(spec.backup && { backup: spec.backup }),
+    ...(spec.bootstrap && { bootstrap: spec.bootstrap }),
     ...(spec.sites && { sites: spec.sites }),
     ...(spec.logs && { logs: spec.logs }),
     ...(spec.monitoring && { monitoring: spec.monitoring }),

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { accountsSchema } from './accounts.ts';
 import { binlogSchema } from './binlog.ts';
+import { BOOTSTRAP_ONLY_AT_CREATION, bootstrapSchema } from './bootstrap.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
 import { logsSchema } from './logs.ts';
@@ -154,6 +155,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
     backup: Type.Optional(clusterBackupSchema),
+    bootstrap: Type.Optional(bootstrapSchema),
     sites: Type.Optional(sitesSchema),
     monitoring: Type.Optional(monitoringSchema),
     logs: Type.Optional(logsSchema),
@@ -197,6 +199,7 @@ export const mysqlClusterSpecSchema = Type.Object(
         fieldPath: '.mysql.version',
       },
       STANDBY_KEEPS_SITES,
+      BOOTSTRAP_ONLY_AT_CREATION,
     ),
   },
 );

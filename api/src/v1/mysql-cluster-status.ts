@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { backupRequestSchema, recoverableSchema } from './archive-status.ts';
+import { bootstrapStatusSchema } from './bootstrap.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { sitesStatusSchema } from './sites-status.ts';
 import { listAtomic, listMap } from './structural.ts';
@@ -161,6 +162,10 @@ export const mysqlClusterStatusSchema = Type.Object(
     ),
     lastFailover: Type.Optional(lastFailoverSchema),
     estimatedFailover: Type.Optional(estimatedFailoverSchema),
+    clusterId: Type.Optional(
+      text('The current timeline. Every recovery, restore and undo starts a new one.'),
+    ),
+    restore: Type.Optional(bootstrapStatusSchema),
     recoverable: Type.Optional(recoverableSchema),
     backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),

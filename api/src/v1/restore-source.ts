@@ -131,7 +131,8 @@ export const restoreToSchema = Type.Object(
   },
   {
     ...closed,
-    description: 'The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.',
+    description:
+      'The point to restore to. Defaults to the end of the backup if one is named, and otherwise to the end of the archive.',
     ...rules({
       rule: '(has(self.time) ? 1 : 0) + (has(self.beforeGtid) ? 1 : 0) + (has(self.afterGtid) ? 1 : 0) + (has(self.end) ? 1 : 0) <= 1',
       message: RESTORE_MESSAGES.oneTarget,

@@ -19,6 +19,7 @@ import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './p
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources } from './resources.ts';
+import { checkBootstrap, checkBootstrapUpdate } from './restore.ts';
 import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
 import { checkSites, checkSitesUpdate, warnOfForcedSite } from './sites.ts';
@@ -40,6 +41,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkTolerations,
   checkSpread,
   checkBackup,
+  checkBootstrap,
   checkSites,
 ];
 const WARNING_RULES: readonly WarningRule[] = [
@@ -98,6 +100,7 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ...checkFixedSettings(before, after),
     ...checkStorageKept(old, now),
     ...checkSitesUpdate(before, after),
+    ...checkBootstrapUpdate(before, after),
   ];
   if (changes.length === 0) return validation;
   return { ...validation, cluster: null, problems: [...validation.problems, ...changes] };

@@ -10,14 +10,17 @@ import { NotDoneError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { findCommand } from './restore.ts';
 import { STATUS_FORMATS } from './status-format.ts';
 
 const WAIT_MS = 24 * 3_600_000;
 
 /** The connection options belong to the group: a subcommand reads them with `optsWithGlobals()`. */
 export function backupCommand(context: Context): Command {
-  const group = new Command('backup').description('Create, list, verify and delete backups');
-  for (const create of [createCommand, listCommand, verifyCommand, deleteCommand])
+  const group = new Command('backup').description(
+    'Create, list, verify and delete backups, and search the archive',
+  );
+  for (const create of [createCommand, listCommand, verifyCommand, deleteCommand, findCommand])
     group.addCommand(create(context).configureHelp({ showGlobalOptions: true }));
   return withKubeOptions(group);
 }

@@ -35,18 +35,29 @@ export function restoreCommand(context: Context): Command {
     oneOf(MODES, '--confirm', 'delete the data from before an in-place restore'),
     ...[
       new Option('--dry-run', 'only print the backup, segments and bytes that would be used'),
-      oneOf(TARGETS, '--to-time <time>', 'stop at this time, which needs a time zone').argParser(parseTime),
+      oneOf(TARGETS, '--to-time <time>', 'stop at this time, which needs a time zone').argParser(
+        parseTime,
+      ),
       oneOf(TARGETS, '--before-gtid <gtid>', 'stop before this transaction').argParser(parseGtid),
       oneOf(TARGETS, '--after-gtid <gtid>', 'stop after this transaction').argParser(parseGtid),
       oneOf(TARGETS, '--to-end', 'replay the whole archive (the default without --backup)'),
       new Option('--backup <backup>', 'start from this Backup or backup ID').conflicts('timeline'),
       ...sourceOptions(),
       new Option('--ignore-conflicts', 'ignore missing and duplicate rows during the replay'),
-      new Option('--replicas <count>', 'members of the new cluster').argParser(between(1, 7)).conflicts('inPlace'),
-      new Option('--supersedes <timeline>', 'leave this later timeline of the new name behind').conflicts('inPlace'),
+      new Option('--replicas <count>', 'members of the new cluster')
+        .argParser(between(1, 7))
+        .conflicts('inPlace'),
+      new Option(
+        '--supersedes <timeline>',
+        'leave this later timeline of the new name behind',
+      ).conflicts('inPlace'),
     ].map((option) => option.conflicts(OUTCOMES)),
     new Option('--yes', 'do not ask for confirmation'),
-    durationOption('--timeout <duration>', 'how long to wait; the restore continues after the timeout', 24 * 3_600_000),
+    durationOption(
+      '--timeout <duration>',
+      'how long to wait; the restore continues after the timeout',
+      24 * 3_600_000,
+    ),
   ];
   const command = new Command('restore')
     .description('Restore a cluster from its backups and binary log archive')

@@ -32,6 +32,12 @@ const CONNECT: readonly Right[] = [
   core('secrets', ['get']),
   core('pods', ['get', 'create'], 'portforward'),
 ];
+/** `backup find` and `restore --dry-run` have a member read the store. */
+const ASK_AGENT: readonly Right[] = [
+  core('secrets', ['get']),
+  core('pods', ['get']),
+  core('pods', ['get', 'create'], 'portforward'),
+].map(optional);
 
 export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze({
   status: [read(['get', 'list']), optional(core('pods', ['list'])), optional(EVENTS)],
@@ -53,6 +59,14 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   backup: [
     read(['get']),
     { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list', 'create', 'patch', 'delete'] },
+    ...ASK_AGENT,
+  ],
+  restore: [
+    read(['get', 'create']),
+    { ...CLUSTERS, resource: 'restores', verbs: ['get', 'list', 'create', 'patch'] },
+    { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list'] },
+    core('persistentvolumeclaims', ['get']),
+    ...ASK_AGENT,
   ],
   top: CONNECT,
   logs: [read(['get']), core('pods', ['get'], 'log')],

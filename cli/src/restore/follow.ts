@@ -35,10 +35,12 @@ export async function follow<Type extends Reconciled>(
   let progress = 'Waiting for the controller.';
   const look = async (): Promise<Type> => {
     for (; performance.now() < endMs; await sleep(LOOK_EVERY_MS)) {
-      const found = await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
-        if (!isPassing(error)) throw error;
-        progress = 'The API server is unreachable.';
-      });
+      const found = await client
+        .get(resource, { namespace, name }, call)
+        .catch((error: unknown) => {
+          if (!isPassing(error)) throw error;
+          progress = 'The API server is unreachable.';
+        });
       if (found === undefined) continue;
       const object = found as KubeObject & Type;
       if (object.status?.observedGeneration !== object.metadata.generation) continue;

@@ -34,7 +34,8 @@ export async function restoreInto(call: Call, source: Source, wanted: NewCluster
   const object = { apiVersion: API_VERSION, kind: MYSQL_CLUSTER_KIND, metadata };
   const options = { ...access.call, fieldManager: FIELD_MANAGER };
   await access.client.create(MYSQL_CLUSTERS, { ...object, spec: specOf(source, wanted) }, options);
-  const isTrue = (cluster: MysqlCluster, type: string) => conditionOf(cluster, type)?.status === 'True';
+  const isTrue = (cluster: MysqlCluster, type: string) =>
+    conditionOf(cluster, type)?.status === 'True';
   const cluster = await follow<MysqlCluster>(
     call,
     { resource: MYSQL_CLUSTERS, name },
@@ -55,7 +56,10 @@ export function specOf(
   { cluster, resolved }: Pick<Source, 'cluster' | 'resolved'>,
   { replicas, restore, plan }: NewCluster,
 ): MysqlCluster['spec'] {
-  const original = cluster?.spec ?? { backup: { store: resolved.store }, ...(plan && mysqlOf(plan)) };
+  const original = cluster?.spec ?? {
+    backup: { store: resolved.store },
+    ...(plan && mysqlOf(plan)),
+  };
   const kept = Object.entries(original).filter(([field]) => !NOT_COPIED.includes(field));
   const count = replicas ?? cluster?.spec.replicas;
   return { ...Object.fromEntries(kept), ...(count && { replicas: count }), bootstrap: { restore } };

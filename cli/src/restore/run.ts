@@ -115,5 +115,7 @@ export async function find(
     );
   if (isLimited) terminal.err('There are earlier matches: use --until or a larger --limit.\n');
   if (problems.length > 0)
-    throw new NotDoneError(`Not all of the archive was searched: ${printable(problems.join('; '))}`);
+    throw new NotDoneError(
+      `Not all of the archive was searched: ${printable(problems.join('; '))}`,
+    );
 }

@@ -1,8 +1,5 @@
 /** Finds the backups of a cluster, and asks questions about them. */
-import {
-  type MysqlCluster,
-  tlsSecretName,
-} from '@radondb/api';
+import { type MysqlCluster, tlsSecretName } from '@radondb/api';
 import type {
   FindAnswer,
   FindRequest,
@@ -115,10 +112,14 @@ export async function planOf(source: Source, to: RestoreTo): Promise<PlanRestore
   });
 }
 
-export async function findIn(source: Source, query: Omit<FindRequest, 'source'>): Promise<FindAnswer> {
+export async function findIn(
+  source: Source,
+  query: Omit<FindRequest, 'source'>,
+): Promise<FindAnswer> {
   return await ask(source, {
     agent: (members, target, it, call) => members.find(target, { source: it, ...query }, call),
-    local: ({ inspectStatements }, it, access) => inspectStatements({ source: it, ...query }, access),
+    local: ({ inspectStatements }, it, access) =>
+      inspectStatements({ source: it, ...query }, access),
   });
 }
 

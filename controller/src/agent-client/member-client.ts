@@ -63,7 +63,7 @@ async function call(
   const late = setTimeout(() => until.abort(), timeoutMs);
   const aborted = (): void => until.abort();
   signal.addEventListener('abort', aborted, { once: true });
-  const to = { host: target.host, port: MEMBER_PORTS.api, signal: until.signal };
+  const to = { host: target.host, port: target.port ?? MEMBER_PORTS.api, signal: until.signal };
   try {
     return await new Promise((resolve, reject) => {
       const outgoing = request(

@@ -12,5 +12,7 @@ export interface MemberTarget {
   /** `namespace/name` of its cluster. */
   readonly cluster: string;
   readonly host: string;
+  /** Only where the agent's port is forwarded. */
+  readonly port?: number;
   readonly identity: OperatorIdentity;
 }

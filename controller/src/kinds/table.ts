@@ -3,6 +3,7 @@ import { backupKind } from './backup/kind.ts';
 import { backupScheduleKind } from './backup-schedule/kind.ts';
 import { mysqlClusterKind } from './cluster/kind.ts';
 import type { Kind } from './kind.ts';
+import { restoreKind } from './restore/kind.ts';
 
 /** Every kind that is reconciled. */
 export const KINDS: readonly Kind[] = [
@@ -11,4 +12,5 @@ export const KINDS: readonly Kind[] = [
   mysqlDatabaseKind,
   backupKind,
   backupScheduleKind,
+  restoreKind,
 ];

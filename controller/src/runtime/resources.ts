@@ -1,6 +1,8 @@
 /** The resources of Kubernetes that the controller reads or writes. */
+
 import { type KindDescription, MYSQL_CLUSTER, MYSQL_DATABASE, MYSQL_USER } from '@radondb/api/crd';
 import { BACKUP, BACKUP_SCHEDULE } from '@radondb/api/crd/backup-kinds';
+import { RESTORE } from '@radondb/api/crd/restore-kind';
 import { API_GROUP } from '@radondb/api/v1/group';
 import type { Resource } from './kube-object.ts';
 
@@ -80,6 +82,7 @@ export function resourceOf({ kind, plural }: KindDescription): Resource {
 }
 
 export const MYSQL_CLUSTERS = resourceOf(MYSQL_CLUSTER);
+export const RESTORES = resourceOf(RESTORE);
 export const MYSQL_USERS = resourceOf(MYSQL_USER);
 export const MYSQL_DATABASES = resourceOf(MYSQL_DATABASE);
 export const BACKUPS = resourceOf(BACKUP);

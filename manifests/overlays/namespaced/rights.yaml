@@ -13,10 +13,18 @@ rules:
     resources: [mysqlclusters, backupschedules]
     verbs: [get, list, watch]
   - apiGroups: [radondb.com]
-    resources: [mysqlusers, mysqldatabases, backups]
+    resources: [mysqlusers, mysqldatabases, backups, restores]
     verbs: [get, list, watch, patch]
   - apiGroups: [radondb.com]
-    resources: [mysqlclusters/status, mysqlusers/status, mysqldatabases/status, backups/status, backupschedules/status]
+    resources:
+      [
+        mysqlclusters/status,
+        mysqlusers/status,
+        mysqldatabases/status,
+        backups/status,
+        backupschedules/status,
+        restores/status,
+      ]
     verbs: [patch]
   - apiGroups: [radondb.com]
     resources: [mysqlclusters/finalizers]

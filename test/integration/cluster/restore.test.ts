@@ -12,16 +12,31 @@ it('restores to just before a DROP TABLE that backup find has located', { skip }
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   after(() => demo.close());
   await startWithBackup(demo, { replicas: 1 });
-  await demo.sql('INSERT INTO t VALUES (2), (3); DROP TABLE t; CREATE TABLE later (id INT PRIMARY KEY)');
+  await demo.sql(
+    'INSERT INTO t VALUES (2), (3); DROP TABLE t; CREATE TABLE later (id INT PRIMARY KEY)',
+  );
   const { gtid } = await findArchived(demo, 'DROP TABLE');
 
-  const tooEarly = await demo.run('restore', 'demo', '--into', 'copy', '--to-time', '2020-01-01T00:00:00Z');
+  const tooEarly = await demo.run(
+    'restore',
+    'demo',
+    '--into',
+    'copy',
+    '--to-time',
+    '2020-01-01T00:00:00Z',
+  );
   assert.equal(tooEarly.code, 1);
   assert.match(tooEarly.err, /The earliest point that can be restored is 20/);
-  assert.match(await demo.ok('restore', 'demo', '--dry-run', '--before-gtid', gtid), /Replay: .* segment/);
+  assert.match(
+    await demo.ok('restore', 'demo', '--dry-run', '--before-gtid', gtid),
+    /Replay: .* segment/,
+  );
 
   const out = await demo.ok('restore', 'demo', '--into', 'copy', '--before-gtid', gtid);
   assert.match(out, /Restored backup \S+ and \d+ archived transactions/);
   const sql = 'INSERT INTO t VALUES (4); SELECT GROUP_CONCAT(id ORDER BY id) FROM t; SHOW TABLES';
-  assert.equal(await demo.ok('mysql', 'copy', '--', '--skip-column-names', '-e', sql), '1,2,3,4\nt\n');
+  assert.equal(
+    await demo.ok('mysql', 'copy', '--', '--skip-column-names', '-e', sql),
+    '1,2,3,4\nt\n',
+  );
 });

@@ -50,7 +50,10 @@ export async function verifyBackup(
         );
       }
       const found = await restoreAndCheck(job, manifest, place, identities);
-      const result = verdict('Verified', `Restored the backup, replayed the archive and checked ${found.tables} tables`);
+      const result = verdict(
+        'Verified',
+        `Restored the backup, replayed the archive and checked ${found.tables} tables`,
+      );
       // B2: the record of the first verification is not replaced.
       if (verified === null) {
         const record = { formatVersion: BACKUP_FORMAT_VERSION, verifiedAt: result.at, ...found };

@@ -1,10 +1,12 @@
 /** What a plan consists of. Data: it can be printed, compared and carried out. */
+
 import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import type { SitesRequest } from '@radondb/api/agent-protocol/site-settings';
 import type { CertificateDecision } from '../../certificates/decide.ts';
 import type { ObjectToWrite, OwnerReference } from '../../runtime/kube-object.ts';
+import type { StageOrder } from '../restore/stage.ts';
 import type { OperationOrder } from './operations/operation.ts';
 import type { DesiredObject } from './resources/model.ts';
 import type { SecretOwner } from './resources/secrets.ts';
@@ -105,6 +107,7 @@ export type Action =
       readonly members: readonly string[];
       readonly request: SitesRequest;
     }
+  | { readonly do: 'stage-restore'; readonly member: string; readonly order: StageOrder }
   | { readonly do: 'switchover'; readonly from: string }
   | { readonly do: 'fence'; readonly member: string; readonly fenced: boolean }
   /** `status.operations`: requests that were taken up, or have ended. */

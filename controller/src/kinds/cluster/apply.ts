@@ -1,4 +1,5 @@
 /** Carries a plan out, action by action. Each may be the last: the next plan starts from what is there then. */
+
 import { credentialsSecretName, tlsSecretName } from '@radondb/api';
 import type { MemberClient } from '../../agent-client/member-client.ts';
 import { renewCertificates } from '../../certificates/certificates.ts';
@@ -6,6 +7,7 @@ import { ApiError, isAlreadyExists, isNotFound } from '../../runtime/kube/api-er
 import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader, KubeWriter } from '../../runtime/ports.ts';
 import { PERSISTENT_VOLUME_CLAIMS, PODS, SECRETS, STATEFUL_SETS } from '../../runtime/resources.ts';
+import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
 import { newPassword } from './generate.ts';
@@ -111,6 +113,10 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return await setMembers(step, action);
     case 'set-sites':
       return await setSites(step, action);
+    case 'stage-restore': {
+      const target = targetOf(step.observation, action.member);
+      return target === null ? undefined : await sendStage(deps, target, action.order, signal);
+    }
     case 'switchover':
       return await switchover(step, action.from);
     case 'fence':

@@ -3,12 +3,14 @@
  * whether they may run. Whoever still runs is of the old one and could go on as a cluster of its own, so all of them end first, and only then the new
  * one is written down. Pure.
  */
+
 import { possibleMembers, readersSetName, statefulSetName } from '@radondb/api';
 import { type ClusterRecovery, nextIncarnation } from '@radondb/api/cluster-config';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
 import { isStillAsked, runningRecovery, whyTakenBack } from './operations/recovery-request.ts';
+import { cutoverOf } from './restores.ts';
 
 export interface Incarnation {
   readonly clusterId: string;
@@ -26,10 +28,12 @@ export function incarnationNow(
   const { clusterId, recovery } = found;
   const isOver = isRecovered(observation, recovery);
   const known = { clusterId, ...(recovery === undefined || isOver ? {} : { recovery }) };
-  const order = orderOf(observation);
-  if (order === null || order.id === recovery?.id) return { ...known, isHalted: false };
+  const restore = restoreOrderOf(observation, clusterId);
+  const order = restore ?? orderOf(observation);
+  if (order === null || (restore === null && order.id === recovery?.id))
+    return { ...known, isHalted: false };
   // It came back by itself, perhaps hours ago while nobody looked: there is nothing to recover any more.
-  if (openPrimary(observation) !== null) return { ...known, isHalted: false };
+  if (restore === null && openPrimary(observation) !== null) return { ...known, isHalted: false };
   // Written down while nobody runs, and nobody runs before it is seen to be written down.
   return hasStopped(observation)
     ? { clusterId: nextIncarnation(clusterId), recovery: order, isHalted: true }
@@ -44,6 +48,14 @@ function isRecovered(observation: Observation, recovery: ClusterRecovery | undef
     epoch > recovery.epoch &&
     runningRecovery(observation.cluster) === null
   );
+}
+
+/** A restore starts the next incarnation in the same way (B3), but from a cluster that serves. */
+function restoreOrderOf(observation: Observation, clusterId: string): ClusterRecovery | null {
+  const cutover = cutoverOf(observation, clusterId);
+  if (cutover === null) return null;
+  const { id, member, epoch, action } = cutover;
+  return { id, member, epoch, restore: action };
 }
 
 /** The recovery that runs, and is still asked for. */

@@ -25,6 +25,8 @@ import { claimName } from './resources/volume-claim.ts';
 export interface Kept extends KeptDecisions {
   /** Series that the data was last run with; null: it has not been run. */
   readonly version: string | null;
+  /** `spec.bootstrap.restore` has not produced its data yet. */
+  readonly isRestoring?: boolean;
 }
 
 /**
@@ -35,6 +37,24 @@ export interface Kept extends KeptDecisions {
  * @param spec what is asked for; null when it cannot be read
  */
 export function keptDecisions(
+  observation: Observation,
+  spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers' | 'bootstrap'> | null,
+): Kept | null {
+  const kept = recordedDecisions(observation, spec);
+  if (kept === null || spec?.bootstrap === undefined) return kept;
+  const isRestoring = !hasOpened(observation) && kept.recovery === undefined;
+  const source = observation.bootstrapSource;
+  const volume = source !== undefined && 'store' in source ? source.store.volume : undefined;
+  // Members of a restored cluster must never initialize an empty one.
+  return {
+    ...kept,
+    bootstrap: false,
+    isRestoring,
+    ...(isRestoring && volume && { sourceClaim: volume.claimName }),
+  };
+}
+
+function recordedDecisions(
   observation: Observation,
   spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers'> | null,
 ): Kept | null {

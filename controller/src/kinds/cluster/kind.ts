@@ -1,4 +1,5 @@
 import { CLUSTER_LABEL } from '@radondb/api';
+import type { Restore } from '@radondb/api/v1/restore';
 import { changedBeyondStatus, keysFrom } from '../../runtime/keys-from.ts';
 import { type KubeObject, keyOf, type Resource } from '../../runtime/kube-object.ts';
 import * as resources from '../../runtime/resources.ts';
@@ -33,6 +34,11 @@ export const mysqlClusterKind: Kind = {
       keysOf: (object) => [keyOf(object.metadata)],
       isRelevant: changedBeyondStatus,
     }),
+    keysFrom({
+      source: caches.of(resources.RESTORES),
+      keysOf: (restore) => [clusterKeyOf(restore)],
+      isDependent: true,
+    }),
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
@@ -50,6 +56,10 @@ export const mysqlClusterKind: Kind = {
         ...context,
         backups: caches.of(resources.BACKUPS).store,
       }),
+      restoresOf: ({ metadata }) =>
+        caches
+          .of(resources.RESTORES)
+          .store.byIndex('cluster', keyOf(metadata)) as unknown as Restore[],
       clusters: () => caches.of(resources.MYSQL_CLUSTERS).store.size,
     }),
 };

@@ -2,8 +2,10 @@
 
 import type { MemberReport } from '@radondb/api';
 import { isRecord } from '@radondb/api/record';
+import type { Restore } from '@radondb/api/v1/restore';
 import type { SecretTexts } from '../../certificates/certificates.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { ResolvedSource, SourceError } from '../restore/source.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 
 export interface Observation {
@@ -17,6 +19,10 @@ export interface Observation {
   /** What the members say; null: asked, and no answer. Only of pods that exist. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
+  /** The in-place Restores of this cluster. */
+  readonly restores?: readonly Restore[];
+  /** Only while `spec.bootstrap.restore` has not been carried out. */
+  readonly bootstrapSource?: ResolvedSource | SourceError;
 }
 
 export function objectKey(kind: string, name: string): string {

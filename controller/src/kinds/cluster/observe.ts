@@ -1,4 +1,5 @@
 /** Looks at one cluster: its objects from the caches, its members by asking them. */
+
 import {
   anyServiceName,
   configMapName,
@@ -15,13 +16,16 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import { linkServiceName } from '@radondb/api/sites';
+import type { Restore } from '@radondb/api/v1/restore';
 import type {
   MemberClient,
   MemberTarget,
   OperatorIdentity,
 } from '../../agent-client/member-client.ts';
 import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
+import type { KubeReader } from '../../runtime/ports.ts';
 import * as resources from '../../runtime/resources.ts';
+import { observeBootstrap } from '../restore/observe-bootstrap.ts';
 import { agentImageFor } from './agent-image.ts';
 import { type Observation, objectKey, recordOf, secretTexts } from './observation.ts';
 import { backupPolicyName } from './resources/backup-network-policy.ts';
@@ -38,6 +42,8 @@ export interface ObserveDeps {
   readonly read: ReadObject;
   readonly members: Pick<MemberClient, 'status'>;
   readonly operator: OperatorSettings;
+  readonly client?: Pick<KubeReader, 'get'>;
+  readonly restoresOf?: (cluster: KubeObject) => readonly Restore[];
   /** Unix milliseconds. */
   readonly now: () => number;
 }
@@ -55,6 +61,8 @@ export async function observe(
     ...{ nowMs, now: new Date(nowMs).toISOString(), cluster, objects },
     reports: new Map(),
     operator: { ...deps.operator, agentImage },
+    restores: deps.restoresOf?.(cluster) ?? [],
+    ...(await observeBootstrap(deps, cluster, signal)),
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
   const reports = await Promise.all(

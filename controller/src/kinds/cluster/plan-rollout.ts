@@ -26,7 +26,7 @@ export function planRollout(options: {
       ? ({ kind: 'done' } as const)
       : nextReaderStep({ ...objects.readers, members: readers, pods: podsOf(readers), view });
   if (reader.kind === 'delete') return reader;
-  const isNew = kept.bootstrap;
+  const isNew = kept.bootstrap || kept.isRestoring === true;
   const voter = nextRolloutStep({
     ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
   });

@@ -1,4 +1,5 @@
 /** From what was seen to what is done next. Pure: the same observation gives the same plan, and a plan that was carried out gives an empty one. */
+
 import {
   applyDefaults,
   type CompleteMysqlCluster,
@@ -15,6 +16,7 @@ import { type Observation, recordOf } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
+import { planBootstrap } from './plan-bootstrap.ts';
 import { planClaims, planObjects } from './plan-objects.ts';
 import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
@@ -23,6 +25,7 @@ import { planVoters } from './plan-voters.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
 import { modelOf } from './resources/model-of.ts';
+import { fencedForRestore } from './restores.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
@@ -69,7 +72,11 @@ export function planMysqlCluster(observation: Observation): Plan {
   };
   const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
   const operations = planOperations(seen, quorumLoss?.recovery);
+  const bootstrap = planBootstrap(observation, cluster, kept);
+  // Only members that run the current spec restore.
+  const restoring = work.rollout?.kind === 'done' ? bootstrap.actions : [];
   const status = computeClusterStatus({
+    restore: bootstrap.status,
     ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
     rollout: work.rollout,
     pods: work.pods,
@@ -87,7 +94,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const changesPrimary = order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
   const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
-  const steps = [...others, ...asked, ...calls];
+  const steps = [...others, ...asked, ...calls, ...restoring];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
   const actions = [...steps, ...events, ...work.claims];
   const isBusy =
@@ -168,7 +175,11 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
     (pod) => !isReaderName(model.name, pod.name) && !isCurrent(pod, objects),
   );
   const voters = planVoters(observation, cluster, kept, isUpgrading);
-  const fences = planFences(observation, members);
+  const fences = planFences(
+    observation,
+    members,
+    fencedForRestore(observation, namesOf(kept).voters),
+  );
   const restarts = rolloutActions(rollout, asked);
   return {
     actions: [...actions, ...voters, ...settings, ...fences, ...restarts],
@@ -195,8 +206,9 @@ function isUnset({ reports }: Observation, member: string, revision: string): bo
 function planFences(
   { cluster, reports }: Observation,
   members: readonly string[],
+  forRestore: readonly string[],
 ): readonly Action[] {
-  const wanted = readFencedMembers(cluster.metadata.annotations);
+  const wanted = [...readFencedMembers(cluster.metadata.annotations), ...forRestore];
   return members.flatMap((member): readonly Action[] => {
     const is = reports.get(member)?.fencedByHand;
     const fenced = wanted.includes(member);

@@ -4,7 +4,10 @@ import type { Cutover } from '@radondb/api/v1/restore-status';
 import type { Observation } from './observation.ts';
 
 /** The cutover that ends this timeline. One that ended an earlier timeline is never repeated (B9). */
-export function cutoverOf({ cluster, restores = [] }: Observation, clusterId: string): Cutover | null {
+export function cutoverOf(
+  { cluster, restores = [] }: Observation,
+  clusterId: string,
+): Cutover | null {
   const bootstrap = (cluster['status'] as MysqlClusterStatus | undefined)?.restore;
   const all = [bootstrap?.cutover, ...restores.map(({ status }) => status?.cutover)];
   return all.find((cutover) => cutover?.from === clusterId) ?? null;

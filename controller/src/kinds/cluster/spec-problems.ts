@@ -1,4 +1,5 @@
 /** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
+
 import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
 import { readQuantity } from '@radondb/api/quantity';
 import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
@@ -7,6 +8,7 @@ import { type Observation, objectKey, recordOf, staying } from './observation.ts
 import { checkKeptSites } from './plan-sites.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { checkUndoCopies } from './restores.ts';
 
 export function keptProblems(
   observation: Observation,
@@ -19,6 +21,7 @@ export function keptProblems(
     ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
     ...checkSize(observation, spec.storage.size, kept),
     ...checkPasswords(observation),
+    ...checkUndoCopies(observation, spec.replicas),
     ...checkAuthority(observation, spec.replicas),
     ...checkKeptSites(observation, cluster),
   ];

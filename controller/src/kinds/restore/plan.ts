@@ -92,7 +92,8 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
     return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
   const replica = able.find((it) => it.state === 'following' && !it.fenced && !it.amnesiac);
   // A Restore of the same name and spec may have left its failure, and this one starts afresh.
-  if (known !== undefined) return { ...restoring(known.member, 'Starting.'), call: { do: 'discard' } };
+  if (known !== undefined)
+    return { ...restoring(known.member, 'Starting.'), call: { do: 'discard' } };
   return restoring(replica?.member ?? primary, 'Starting.');
 }
 
@@ -154,7 +155,10 @@ function cutOver(situation: Situation, action: 'apply' | 'undo'): RestoreStep {
   const primary = openPrimary(cluster);
   if (primary === null) return say('Waiting for a primary.');
   if (primary.member !== member)
-    return { ...say(`Switching over to ${member}.`), call: { do: 'switchover', from: primary.member } };
+    return {
+      ...say(`Switching over to ${member}.`),
+      call: { do: 'switchover', from: primary.member },
+    };
   const isFenced = (name: string) => name === member || cluster.reports.get(name)?.fencedByHand;
   if (situation.fields.fencing !== true || !cluster.voters.every(isFenced))
     return say('Fencing the other voters.', { fencing: true });
@@ -188,7 +192,8 @@ function afterRestore(situation: Situation): RestoreStep {
     verdict: { state: 'ready', reason: phase, message },
   });
   if (outcome === 'Pending') {
-    const copy = own === null ? `${member} has lost the undo copy` : `${member} keeps the previous data`;
+    const copy =
+      own === null ? `${member} has lost the undo copy` : `${member} keeps the previous data`;
     const advice = 'Set spec.outcome to Confirm or Undo';
     return done('Restored', `${describeRestored(restored)} ${copy}. ${advice}.`);
   }
@@ -205,7 +210,10 @@ function afterRestore(situation: Situation): RestoreStep {
       ? done('Confirmed', `${describeRestored(restored)} The previous data is deleted.`)
       : { ...say('Deleting the previous data.'), call: { do: 'discard' } };
   if (own?.hasUndo === true) return cutOver(situation, 'undo');
-  return failed('UndoCopyLost', `${member} has lost the undo copy. The restored data stays in use.`);
+  return failed(
+    'UndoCopyLost',
+    `${member} has lost the undo copy. The restored data stays in use.`,
+  );
 }
 
 function restoring(member: string, message: string): RestoreStep {

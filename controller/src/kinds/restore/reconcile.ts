@@ -48,7 +48,9 @@ export function createRestoreReconcile(context: KindContext): Reconcile {
     const found = await observeCluster(context, name, namespace, { signal, mustBeSure: isDeleted });
     const isOver = isFinished(restore.status);
     const holdsData = !isOver && restore.status?.member !== undefined;
-    const isNeeded = isDeleted ? holdsData && found.object !== null && !found.isBeingDeleted : !isOver;
+    const isNeeded = isDeleted
+      ? holdsData && found.object !== null && !found.isBeingDeleted
+      : !isOver;
     if (isNeeded !== finalizers.includes(RESTORE_FINALIZER) && !(isDeleted && isNeeded)) {
       await setFinalizer(context, restore, isNeeded, signal);
       return { outcome: 'finalizer changed' };
@@ -62,14 +64,20 @@ export function createRestoreReconcile(context: KindContext): Reconcile {
         ? failed('InvalidSpec', invalidSpec(problems).message)
         : planRestore(restore, observation && seenCluster(context, restore, observation));
     const step =
-      observation === null ? planned : await call(context, { restore, observation }, planned, signal);
+      observation === null
+        ? planned
+        : await call(context, { restore, observation }, planned, signal);
     await store(context, restore, step, signal);
     const { state, reason } = step.verdict;
     return { outcome: reason, requeueAfterMs: state === 'waiting' ? BUSY_MS : IDLE_MS };
   };
 }
 
-function seenCluster(context: KindContext, restore: Restore, seen: Observation): SeenCluster | null {
+function seenCluster(
+  context: KindContext,
+  restore: Restore,
+  seen: Observation,
+): SeenCluster | null {
   const config = readConfig(seen);
   if (config === null) return null;
   const object = seen.cluster as unknown as MysqlCluster;

@@ -16,6 +16,9 @@ export async function sendStage(
   order: StageOrder,
   signal: AbortSignal,
 ): Promise<void> {
-  const source = await withSecrets(order.source, deps.client, { namespace: order.namespace, signal });
+  const source = await withSecrets(order.source, deps.client, {
+    namespace: order.namespace,
+    signal,
+  });
   await deps.members.stageRestore(target, { ...order, source }, { signal, timeoutMs: ANSWER_MS });
 }

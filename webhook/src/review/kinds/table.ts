@@ -5,6 +5,7 @@ import type { KindRules } from './kind-rules.ts';
 import { mysqlClusterRules } from './mysql-cluster.ts';
 import { mysqlDatabaseRules } from './mysql-database.ts';
 import { mysqlUserRules } from './mysql-user.ts';
+import { restoreRules } from './restore.ts';
 
 /** Every kind that is reviewed. */
 export const KINDS: readonly KindRules[] = [
@@ -13,6 +14,7 @@ export const KINDS: readonly KindRules[] = [
   mysqlDatabaseRules,
   backupRules,
   backupScheduleRules,
+  restoreRules,
 ];
 
 const [GROUP = '', VERSION = ''] = API_VERSION.split('/');

@@ -45,6 +45,8 @@ function refusal(member: string, { view, members }: OperationsInput): string | n
     return `${member} does not answer: its agent must be running (kubectl describe pod ${member}), ${again}.`;
   if (report.rebuild === undefined)
     return `The agent of ${member} is an earlier version that does not support this request: restart the member first (kubectl radondb restart), ${again}.`;
+  if (report.restore?.hasUndo === true)
+    return `${member} holds the undo copy of a restore: confirm or undo the Restore first, ${again}.`;
   if (!log.voters.includes(member)) return null;
   const others = log.voters.filter((name) => name !== member && name !== log.primary);
   const away = others.filter((name) => !view.receivingVoters.includes(name));

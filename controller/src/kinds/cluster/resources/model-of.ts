@@ -29,6 +29,8 @@ export interface KeptDecisions {
   readonly defaultsVersion: number;
   /** What this incarnation of the cluster began with. */
   readonly recovery?: ClusterRecovery;
+  /** The volume store that a new cluster restores from. */
+  readonly sourceClaim?: string;
   /** No member may run now. */
   readonly isHalted?: boolean;
   /** The members report a standby. */

@@ -73,6 +73,8 @@ export interface ClusterModel {
   /** The members report a standby, whatever `sites` asks for. */
   readonly isStandby?: boolean;
   readonly backup?: ClusterBackupSpec;
+  /** The volume store that a new cluster restores from. The cutover's restart unmounts it. */
+  readonly sourceClaim?: string;
   /** Absent: the pods have no sidecar. */
   readonly exporter?: ExporterSpec;
   readonly pod: CompleteMysqlClusterSpec['pod'];

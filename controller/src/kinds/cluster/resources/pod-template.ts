@@ -88,6 +88,7 @@ function templateOf(model: ClusterModel, part: Part) {
     // Workload identity is injected only when a pod is created.
     ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
     ...(model.exporter && { exporter: model.exporter }),
+    ...(model.sourceClaim && { sourceClaim: model.sourceClaim }),
     ...(model.sites && { link: model.sites.secretName }),
   });
   return {
@@ -150,6 +151,7 @@ const MALLOC = [
 function mysql(model: ClusterModel, resources: ContainerResources) {
   const link = linkPodParts(model);
   const store = storeAccess(model.backup?.store);
+  const source = sourceAccess(model);
   return {
     name: MYSQL_CONTAINER,
     image: model.mysql.image,
@@ -173,6 +175,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       ...MALLOC,
       ...link.env,
       ...store.env,
+      ...source.env,
     ],
     ports: Object.entries({ ...MEMBER_PORTS, ...link.ports })
       .filter(([name]) => name !== 'admin')
@@ -190,6 +193,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       { name: 'credentials', mountPath: MOUNTED.RADONDB_CREDENTIALS_DIR, readOnly: true },
       ...link.volumeMounts,
       ...store.volumeMounts,
+      ...source.volumeMounts,
     ],
   };
 }
@@ -255,7 +259,14 @@ function volumes(model: ClusterModel) {
     secret('credentials', credentialsSecretName(model.name)),
     ...linkPodParts(model).volumes,
     ...storeAccess(model.backup?.store).volumes,
+    ...sourceAccess(model).volumes,
   ];
+}
+
+/** A pod cannot mount one claim twice, so the cluster's own store is not mounted again. */
+function sourceAccess({ sourceClaim: claimName, backup }: ClusterModel) {
+  const isMounted = claimName === undefined || claimName === backup?.store.volume?.claimName;
+  return storeAccess(isMounted ? undefined : { volume: { claimName } }, 'source-store');
 }
 
 function spread(model: ClusterModel, labelSelector: Part['selector']) {

@@ -19,6 +19,7 @@ import { describeRejections } from '@radondb/api/status/rejected-settings';
 import type { Kept } from '../kept.ts';
 import { type Observation, objectKey, recordOf } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
+import { bootstrapConditions } from '../plan-bootstrap.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
 import type { RolloutStep } from '../rollout.ts';
@@ -32,6 +33,7 @@ export interface ClusterStatusInput {
   readonly kept: Kept | null;
   readonly problems: readonly FieldProblem[];
   readonly isPaused: boolean;
+  readonly restore?: MysqlClusterStatus['restore'];
   readonly quorumLoss: QuorumLoss | null;
   /** Null: it has not come to restarts. */
   readonly rollout: RolloutStep | null;
@@ -75,6 +77,8 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   return {
     ...status,
     ...archive.fields,
+    ...(input.kept && { clusterId: input.kept.clusterId }),
+    ...(input.restore && { restore: input.restore }),
     ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
     selector: [
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
@@ -113,6 +117,7 @@ function conditions(
     ...unlabelled(input, computed),
     ...withoutMajority(input, drafts),
     ...changedOf(input, drafts),
+    ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
     ...ownOf(input),
     ...notApplied(input),
     ...more,
