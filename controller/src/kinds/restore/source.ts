@@ -8,7 +8,7 @@ import { isNotFound } from '../../runtime/kube/api-error.ts';
 import type { KubeObject, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader } from '../../runtime/ports.ts';
 import { BACKUPS, MYSQL_CLUSTERS, SECRETS } from '../../runtime/resources.ts';
-import { recordOf } from '../cluster/observation.ts';
+
 
 /** It names Secrets and has none of their contents. */
 export type ResolvedSource = Omit<RestoreSource, 'credentials' | 'ca' | 'identity'> & {
@@ -85,7 +85,7 @@ export async function withSecrets(
     const secret = await client.get(SECRETS, { namespace, name }, { signal }).catch((error) => {
       throw isNotFound(error) ? new SourceError(`Secret ${name} does not exist`) : error;
     });
-    const entries = Object.entries(recordOf(secret['data']));
+    const entries = Object.entries((secret['data'] ?? {}) as Record<string, string>);
     return Object.fromEntries(entries.map(([key, value]) => [key, decode(String(value))]));
   };
   const { credentialsSecret, caSecret } = source.store.s3 ?? {};
