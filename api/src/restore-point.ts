@@ -1,3 +1,4 @@
+// biome-ignore-all lint/style/noRestrictedGlobals: Date only converts here; the clock is not read.
 /** The point that a restore stops at. */
 import { type GtidSet, parseGtidSet } from './gtid.ts';
 import { type RestoreTo, TIME_PATTERN } from './v1/restore-source.ts';

@@ -10,6 +10,7 @@ import { readPlan, readTimeline } from '@radondb/agent/restore/source';
 import { stageData } from '@radondb/agent/restore/stage';
 import { subtractGtids } from '@radondb/api/gtid';
 import { restorePointOf } from '@radondb/api/restore-point';
+// biome-ignore lint/correctness/noUndeclaredDependencies: the agent's library makes the test's keys
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { openBackedUpServer } from '../support/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';

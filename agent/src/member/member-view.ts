@@ -27,7 +27,7 @@ export function memberView(context: MemberContext): MemberView {
     amnesiaSinceEpoch: record.amnesiaSinceEpoch,
     refused: memory.refused?.epoch ?? null,
     leaseValid: lease.valid,
-    reseed: memory.reseed,
+    reseed: memory.reseed ?? (record.outdated === true ? 'the cluster was restored' : null),
     unsound: memory.unsoundLikePrimary === cluster.state.epoch ? null : (record.unsound ?? null),
     mayRewind: memory.mayRewind,
     phaseForMs: cluster.phaseForMs,

@@ -30,15 +30,18 @@ export async function findStatements(
   const found = new Map<string, FoundStatement>();
   const isRecent = ({ lastCommitMs }: { lastCommitMs: number }) =>
     (lastCommitMs + 1) * 1_000 > sinceUs;
+  const searchSpan = async (segments: Span['segments']): Promise<void> => {
+    for await (const opened of openSegments(store, segments.filter(isRecent), options)) {
+      for (const it of await searchSegment(opened, query.match))
+        if (it.time >= since && it.time <= until) found.set(it.gtid, it);
+      if (opened.segment.lastCommitMs * 1_000 > untilUs) break;
+    }
+  };
   const newestFirst = (a: Span, b: Span): number => b.lastCommitMs - a.lastCommitMs;
   for (const { segments } of archive.spans.toSorted(newestFirst)) {
     if (found.size > limit) break;
     try {
-      for await (const segment of openSegments(store, segments.filter(isRecent), options)) {
-        for (const it of await searchSegment(segment, query.match))
-          if (it.time >= since && it.time <= until) found.set(it.gtid, it);
-        if (segment.segment.lastCommitMs * 1_000 > untilUs) break;
-      }
+      await searchSpan(segments);
     } catch (error) {
       if (!DAMAGE.includes(codeOf(error))) throw error;
       problems.push(messageOf(error));

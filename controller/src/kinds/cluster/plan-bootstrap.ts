@@ -3,6 +3,7 @@
  * restores, and a cutover then founds the cluster on its data. Pure.
  */
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
+import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
 import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
 import type { BootstrapStatus } from '@radondb/api/v1/bootstrap';
 import { contentDigest } from '../../content-digest.ts';
@@ -45,26 +46,9 @@ export function planBootstrap(
   if (before?.cutover?.from === kept.clusterId || kept.isRestoring !== true) return only(before);
   if (first === null || !reports.every(isEmpty))
     return only({ phase: 'Restoring', message: 'Waiting for all members to start without data.' });
-  if (own?.state === 'staged' && own.restored !== undefined) {
-    const { member } = first;
-    return only({
-      phase: 'CuttingOver',
-      message: 'Starting the cluster on the restored data.',
-      restored: own.restored,
-      cutover: { id, action: 'apply', member, from: kept.clusterId, epoch: RESTORED_EPOCH },
-    });
-  }
-  if (own?.state === 'running') {
-    const { progress } = own;
-    const message = `${describeRestoreProgress(progress)}.`;
-    return only({ phase: 'Restoring', message, ...(progress && { progress }) });
-  }
-  if (own?.failure !== undefined) {
-    const { reason, message, mayPass } = own.failure;
-    const retryAt = before?.retryAt ?? new Date(observation.nowMs + RETRY_MS).toISOString();
-    if (!mayPass || observation.nowMs < Date.parse(retryAt))
-      return only({ phase: 'Failed', reason, message, ...(mayPass && { retryAt }) });
-  }
+  const reported =
+    own && statusOf(own, { first, retryAt: before?.retryAt, nowMs: observation.nowMs });
+  if (reported !== null) return only(reported);
   const { bootstrapSource: source = new SourceError('The source is not known') } = observation;
   if (source instanceof SourceError)
     return only({ phase: 'Failed', reason: source.code, message: source.message });
@@ -81,6 +65,32 @@ export function planBootstrap(
   };
   const status = { phase: 'Restoring', message: 'Starting.' } as const;
   return { status, actions: [{ do: 'stage-restore', member: first.member, order }] };
+}
+
+/** Null when the restore is to be started again. */
+function statusOf(
+  { id, state, restored, progress, failure }: RestoreReport,
+  seen: {
+    readonly first: MemberReport;
+    readonly retryAt: string | undefined;
+    readonly nowMs: number;
+  },
+): BootstrapStatus | null {
+  if (state === 'staged' && restored !== undefined) {
+    const { member, clusterId: from } = seen.first;
+    const cutover = { id, action: 'apply', member, from, epoch: RESTORED_EPOCH } as const;
+    const message = 'Starting the cluster on the restored data.';
+    return { phase: 'CuttingOver', message, restored, cutover };
+  }
+  if (state === 'running') {
+    const message = `${describeRestoreProgress(progress)}.`;
+    return { phase: 'Restoring', message, ...(progress && { progress }) };
+  }
+  if (failure === undefined) return null;
+  const { reason, message, mayPass } = failure;
+  if (!mayPass) return { phase: 'Failed', reason, message };
+  const { nowMs, retryAt = new Date(nowMs + RETRY_MS).toISOString() } = seen;
+  return nowMs < Date.parse(retryAt) ? { phase: 'Failed', reason, message, retryAt } : null;
 }
 
 function isEmpty(report: MemberReport | null): boolean {

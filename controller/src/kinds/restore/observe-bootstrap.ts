@@ -1,12 +1,17 @@
 import type { MysqlCluster } from '@radondb/api';
-import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
+import type { KubeReader } from '../../runtime/ports.ts';
 import type { Observation } from '../cluster/observation.ts';
-import type { ObserveDeps } from '../cluster/observe.ts';
 import { resolveSource, SourceError, withSecrets } from './source.ts';
+
+interface Readers {
+  readonly read: (resource: Resource, name: ObjectName) => KubeObject | undefined;
+  readonly client?: Pick<KubeReader, 'get'>;
+}
 
 /** The source of a new cluster's restore. Its Secrets are looked up only when one is due. */
 export async function observeBootstrap(
-  { read, client }: Pick<ObserveDeps, 'read' | 'client'>,
+  { read, client }: Readers,
   object: KubeObject,
   signal: AbortSignal,
 ): Promise<Pick<Observation, 'bootstrapSource'>> {

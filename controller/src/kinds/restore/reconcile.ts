@@ -57,20 +57,25 @@ export function createRestoreReconcile(context: KindContext): Reconcile {
     }
     if (isOver && !isDeleted) await store(context, restore, null, signal);
     if (!isNeeded) return { outcome: 'finished' };
-    const observation = found.object && (await observe(context, found.object, signal));
-    const { problems } = validateRestore(restore);
-    const planned =
-      problems.length > 0
-        ? failed('InvalidSpec', invalidSpec(problems).message)
-        : planRestore(restore, observation && seenCluster(context, restore, observation));
-    const step =
-      observation === null
-        ? planned
-        : await call(context, { restore, observation }, planned, signal);
+    const step = await advance(context, restore, found.object, signal);
     await store(context, restore, step, signal);
     const { state, reason } = step.verdict;
     return { outcome: reason, requeueAfterMs: state === 'waiting' ? BUSY_MS : IDLE_MS };
   };
+}
+
+async function advance(
+  context: KindContext,
+  restore: Restore,
+  cluster: KubeObject | null,
+  signal: AbortSignal,
+): Promise<RestoreStep> {
+  const { problems } = validateRestore(restore);
+  if (problems.length > 0) return failed('InvalidSpec', invalidSpec(problems).message);
+  if (cluster === null) return planRestore(restore, null);
+  const observation = await observe(context, cluster, signal);
+  const planned = planRestore(restore, seenCluster(context, restore, observation));
+  return await call(context, { restore, observation }, planned, signal);
 }
 
 function seenCluster(

@@ -9,7 +9,6 @@ import type { KubeObject, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader } from '../../runtime/ports.ts';
 import { BACKUPS, MYSQL_CLUSTERS, SECRETS } from '../../runtime/resources.ts';
 
-
 /** It names Secrets and has none of their contents. */
 export type ResolvedSource = Omit<RestoreSource, 'credentials' | 'ca' | 'identity'> & {
   readonly identitySecret?: string;
