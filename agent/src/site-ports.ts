@@ -43,6 +43,8 @@ export interface SiteLink {
    * @returns whether it applied anything
    */
   applyArchive?(writer: SiteWriter, signal: AbortSignal): Promise<boolean>;
+  /** A later primary of the active site that the last `applyArchive(after)` found in the archive. */
+  archivedWriter?(after: SiteWriter): SiteWriter | null;
 }
 
 /** Where a tunnel from the other site ends. */

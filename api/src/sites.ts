@@ -11,6 +11,9 @@ export const LINK_FILES = Object.freeze({
   sharedKey: 'shared.key',
 });
 
+/** An optional key of the link Secret: the age private key of an encrypted archive. */
+export const ARCHIVE_KEY_FILE = 'archive.key';
+
 /** The Service that the other site connects to. */
 export function linkServiceName(cluster: string): string {
   return `${cluster}-link`;

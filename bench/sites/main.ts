@@ -1,7 +1,6 @@
 /** Lag, throughput and isolation of the link between sites. See README.md. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { ReplicationSource } from '@radondb/agent/ports';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { linkedSites, serveTunnels } from '../../test/support/linked-sites.ts';
 import {
@@ -12,6 +11,8 @@ import {
   type SandboxMember,
 } from '../../test/support/mysqld-sandbox.ts';
 import { WideArea } from './wide-area.ts';
+
+type ReplicationSource = SandboxMember['source'];
 
 const { values } = parseArgs({
   options: { seconds: { type: 'string', default: '4' }, pairs: { type: 'string', default: '5' } },
@@ -76,7 +77,9 @@ class Bench {
       return count < total;
     });
     for (let from = first; seen.size < total; await sleep(10)) {
-      const [rows] = await reader.query<RowDataPacket[]>(`SELECT id FROM shop.t WHERE id >= ${from}`);
+      const [rows] = await reader.query<RowDataPacket[]>(
+        `SELECT id FROM shop.t WHERE id >= ${from}`,
+      );
       for (const { id } of rows) if (!seen.has(id)) seen.set(id, performance.now());
       while (seen.has(from)) from += 1;
     }
@@ -139,7 +142,9 @@ try {
 
   const ratios = await bench.throughputRatios(gate);
   const ratio = percentile(ratios, 0.5);
-  print(`gate / direct: median ${ratio.toFixed(2)} (${ratios.map((it) => it.toFixed(2)).join(' ')})`);
+  print(
+    `gate / direct: median ${ratio.toFixed(2)} (${ratios.map((it) => it.toFixed(2)).join(' ')})`,
+  );
 
   await bench.stop();
   west.config.sites.peer.address = `127.0.0.1:${await network.open(east.port)}`;

@@ -23,6 +23,7 @@ import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenarios/operator.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
+import { SITE_SCENARIOS } from './scenarios/sites.ts';
 
 const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--seed N] [--list] [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
@@ -33,6 +34,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...CHANGE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,
+  ...SITE_SCENARIOS,
   ...MAJORITY_SCENARIOS,
 ];
 const NODES = 3;

@@ -15,6 +15,7 @@ import {
   type SiteAnswer,
   type SiteRequest,
   type SiteToken,
+  type SiteWriter,
 } from '@radondb/api/agent-protocol/sites';
 import { splitAddress } from '@radondb/api/sites';
 import type { AddressBook } from '../cluster/address-book.ts';
@@ -25,6 +26,7 @@ import { Sessions } from '../mysqld/sessions.ts';
 import type { Clock, Logger, ReplicationSource } from '../ports.ts';
 import { linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
 import type { MemberView } from '../tasks/task.ts';
+import { ArchiveFallback } from './archive-fallback.ts';
 import { LinkClient } from './client.ts';
 import { runGate } from './gate.ts';
 import { KeyRing } from './key-ring.ts';
@@ -56,6 +58,7 @@ export class Link implements SiteLink {
   readonly #resolver: Resolver;
   readonly #tunnel: Tunnel;
   readonly #sessions: Sessions;
+  readonly #archive: ArchiveFallback;
   readonly #meter = new LagMeter();
   #client: { readonly for: string; readonly client: LinkClient } | null = null;
   #server: { readonly for: string; readonly server: LinkServer } | null = null;
@@ -67,6 +70,7 @@ export class Link implements SiteLink {
     const { config, credentials } = parts;
     this.#parts = parts;
     this.#ring = new KeyRing(config);
+    this.#archive = new ArchiveFallback(parts);
     this.#resolver = new Resolver(config.link?.hostsFile);
     this.#sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
     this.#tunnel = new Tunnel(config.listen.admin.host, async (writer, signal) => {
@@ -80,6 +84,7 @@ export class Link implements SiteLink {
       while (!signal.aborted) {
         await this.#ring.refresh();
         await this.#listen();
+        if (this.#parts.config.link !== undefined) await this.#archive.tidy();
         this.#logChange(this.report());
         // A pod without the Secret's volume never gets one.
         const pauseMs = this.#parts.config.link === undefined ? 60_000 : TICK_MS;
@@ -104,6 +109,7 @@ export class Link implements SiteLink {
       const parsed = parseSiteAnswer(answer);
       this.#heard = { facts, atMs: this.#parts.clock.monotonicMs() };
       this.#failure = null;
+      void this.#archive.remember(facts.archive);
       return parsed;
     } catch (error) {
       if (!signal.aborted)
@@ -123,6 +129,14 @@ export class Link implements SiteLink {
 
   closeTunnel(): void {
     this.#tunnel.close();
+  }
+
+  async applyArchive(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
+    return await this.#archive.apply(writer, signal);
+  }
+
+  archivedWriter(after: SiteWriter): SiteWriter | null {
+    return this.#archive.newerWriter(after);
   }
 
   password(): string | null {
@@ -150,13 +164,21 @@ export class Link implements SiteLink {
           reason: LINK_REASONS.unreachable,
           message: `Waiting for an answer from ${config.sites.peer.name}.`,
         };
-      return { problem: { reason, message }, peer: null, lag: null, credentialsDiffer: false };
+      const problem = { reason, message };
+      return {
+        problem,
+        peer: null,
+        lag: null,
+        credentialsDiffer: false,
+        ...this.#archive.report(),
+      };
     }
     return {
       problem: null,
       peer: { role: status.role, term: status.term },
       lag: status.role === 'standby' ? facts.lag : this.#lag(),
       credentialsDiffer: facts.credentials !== this.#credentialsDigest(keys),
+      ...this.#archive.report(),
     };
   }
 

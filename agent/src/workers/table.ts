@@ -6,4 +6,5 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['backup-job', () => import('../backup/job/main.ts')],
   ['query-logs', () => import('../logs/query-logs-worker.ts')],
   ['restore', () => import('../restore/worker.ts')],
+  ['site-catch-up', () => import('../links/archive-worker.ts')],
 ]);

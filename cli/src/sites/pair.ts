@@ -102,9 +102,8 @@ async function newStandby(access: KubeAccess, active: Site, options: PairOptions
     term,
     ...(service?.type && { service: { type: options.serviceType ?? service.type } }),
   };
-  const copied = Object.entries(spec).filter(
-    ([field]) => !['backup', 'bootstrap', 'paused'].includes(field),
-  );
+  const dropped = ['bootstrap', 'paused', ...(isBeside ? [] : ['backup'])];
+  const copied = Object.entries(spec).filter(([field]) => !dropped.includes(field));
   const cluster = {
     apiVersion,
     kind,

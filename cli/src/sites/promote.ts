@@ -42,7 +42,7 @@ export async function promoteSite(site: Site, request: Request): Promise<readonl
   return [
     `${self} is the active site (term ${term}) and accepts writes`,
     ...lossLines(cluster.status?.sites),
-    `Set spec.sites.active: ${self} and spec.sites.term: ${term} in the manifests of both sites.`,
+    `In spec.sites of both sites, set active: ${self}, term: ${term} and force: {term: ${term}}. Without GitOps, run site switch --to ${self} when ${peer.name} is reachable again.`,
   ];
 }
 

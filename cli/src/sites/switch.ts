@@ -35,7 +35,9 @@ export async function switchSites(
   if (behind.length === 0 && acceptsWrites(target.cluster, term))
     return `${to} is already the active site (term ${term})`;
   for (const site of both) requireReconciled(site);
-  for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term });
+  // A site that was left behind by a forced promotion must stop at once, without a handover.
+  const force = target.sites.force?.term === term ? { term } : null;
+  for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term, force });
   const carryToken = tokenCarrier(source, target, term);
   await awaitSite(target, {
     ...wait,

@@ -33,7 +33,10 @@ export const SITE_SCENARIOS: readonly Scenario[] = [
         250_000,
       );
       await whole();
-      await standby.kubectl(['wait', 'pods', '--all', '--for=condition=Ready', '--timeout=120s'], 130_000);
+      await standby.kubectl(
+        ['wait', 'pods', '--all', '--for=condition=Ready', '--timeout=120s'],
+        130_000,
+      );
       const login = { ...(await standby.credentials()), host: (await standby.services()).primary };
       await assert.rejects(mysql2.createConnection(login), /the active site, east/);
       await site('switch', mysql.name, '--to', 'west');

@@ -32,6 +32,7 @@ export class SiteKeeper implements SiteHost {
   #hasAsked = false;
   #obstacle: string | null = null;
   #retry = { term: 0, delayMs: 0, atMs: 0 };
+  /** Only answers postpone it: the other site's own requests do not show that a tunnel works. */
   #archiveAtMs = 0;
 
   constructor(context: MemberContext, member: Pick<Member, 'inTurn' | 'withoutClients'>) {
@@ -89,11 +90,12 @@ export class SiteKeeper implements SiteHost {
   }
 
   async #keepAsking(signal: AbortSignal): Promise<void> {
-    const { config, cluster, log } = this.#context;
+    const { config, cluster, clock, log } = this.#context;
     while (!signal.aborted) {
       if (config.sites !== undefined && cluster.caughtUp) {
-        await askPeer(this.#context, signal).catch((error: unknown) =>
-          log.debug({ error: String(error) }, 'the other site does not answer'),
+        await askPeer(this.#context, signal).then(
+          () => (this.#archiveAtMs = clock.monotonicMs() + ARCHIVE_EVERY_MS),
+          (error: unknown) => log.debug({ error: String(error) }, 'the other site does not answer'),
         );
         this.#hasAsked = true;
         this.#look.ring();
@@ -224,8 +226,7 @@ export class SiteKeeper implements SiteHost {
 
   async #useArchive(signal: AbortSignal): Promise<void> {
     const { clock } = this.#context;
-    if (!this.#hasAsked || isLinkUp(this.#context) || clock.monotonicMs() < this.#archiveAtMs)
-      return;
+    if (!this.#hasAsked || clock.monotonicMs() < this.#archiveAtMs) return;
     await this.#applyArchive(signal).finally(() => {
       this.#archiveAtMs = clock.monotonicMs() + ARCHIVE_EVERY_MS;
     });

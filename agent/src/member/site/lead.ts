@@ -5,6 +5,7 @@ import { upstreamOf } from '../../core/site.ts';
 import type { ReplicationSource } from '../../ports.ts';
 import { isLeading, type MemberContext, sourceOf } from '../context.ts';
 import { admitMembers } from '../replica-account.ts';
+import { proposeChange } from './change.ts';
 
 const SLICE_MS = 1_000;
 const RECEIVER_DEADLINE_MS = 2_500;
@@ -55,11 +56,18 @@ export async function stopReceiving({ server, memory }: MemberContext): Promise<
 /** In the member's turn. @returns whether the archive had anything that the lead lacked */
 export async function applyArchive(context: MemberContext, signal: AbortSignal): Promise<boolean> {
   const { link } = context.memory.site;
+  const { epoch } = context.cluster.state;
   const writer = upstreamOf(context.cluster.state);
   if (link?.applyArchive === undefined || writer === null || !isLeading(context)) return false;
   await stopReceiving(context);
   try {
-    return await link.applyArchive(writer, signal);
+    const hasApplied = await link.applyArchive(writer, signal);
+    const later = link.archivedWriter?.(writer) ?? null;
+    if (later === null) return hasApplied;
+    // The next epoch's lead applies the rest, once the log names its writer (D3).
+    const cause = `the archive continues with epoch ${later.epoch} of term ${later.term}`;
+    const change = { kind: 'follow', writer: later } as const;
+    return (await proposeChange(context, { epoch, change, cause })) || hasApplied;
   } catch (error) {
     signal.throwIfAborted();
     context.log.warn({ error: String(error) }, 'cannot apply the binlog archive');

@@ -1,0 +1,146 @@
+/**
+ * Lets a lead catch up from the active site's binlog archive. It reads the store of this site's
+ * own `spec.backup`, so both sites must use the same bucket and prefix.
+ */
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { LinkFacts, LinkReport } from '@radondb/api/agent-protocol/link';
+import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { clusterFolder } from '@radondb/api/backup/layout';
+import { ARCHIVE_KEY_FILE } from '@radondb/api/sites';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { exists, writeFileDurably } from '../mysqld/durable-files.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import { Sessions } from '../mysqld/sessions.ts';
+import type { Clock, Logger } from '../ports.ts';
+import { RELAY_FILE_PREFIX, removeReplayChannel } from '../restore/applier.ts';
+import { startWorker } from '../workers/start-worker.ts';
+import type { CatchUpInput, CatchUpResult } from './archive-worker.ts';
+import { messageOf } from './protocol.ts';
+import { replayServer } from './replay-server.ts';
+
+/** How long the outcome of an attempt is reported. */
+const REPORT_MS = 30_000;
+
+export interface FallbackParts {
+  readonly config: AgentConfig;
+  readonly credentials: AgentCredentials;
+  readonly clock: Clock;
+  readonly log: Logger;
+}
+
+export class ArchiveFallback {
+  readonly #parts: FallbackParts;
+  /** Holds the other cluster's folder in the store, which is needed when the link is down. */
+  readonly #file: string;
+  #written: string | null = null;
+  #turn: Promise<unknown> = Promise.resolve();
+  #isApplying = false;
+  #appliedAtMs = Number.NEGATIVE_INFINITY;
+  #failure: { readonly error: string; readonly atMs: number } | null = null;
+  #newer: { readonly writer: SiteWriter; readonly than: SiteWriter } | null = null;
+
+  constructor(parts: FallbackParts) {
+    this.#parts = parts;
+    this.#file = join(parts.config.directory, 'agent', 'peer-archive');
+  }
+
+  async remember(archive: LinkFacts['archive']): Promise<void> {
+    const folder = archive === null ? '' : clusterFolder(archive);
+    if (folder === this.#written) return;
+    this.#written = folder;
+    await writeFileDurably(this.#file, folder).catch(() => {
+      this.#written = null;
+    });
+  }
+
+  /** A later primary of the active site that the last attempt for `writer` found in the archive. */
+  newerWriter({ clusterId, term, epoch }: SiteWriter): SiteWriter | null {
+    const than = this.#newer?.than;
+    const isFor = than?.clusterId === clusterId && than.term === term && than.epoch === epoch;
+    return isFor ? (this.#newer?.writer ?? null) : null;
+  }
+
+  report(): Pick<LinkReport, 'archive'> {
+    const sinceMs = this.#parts.clock.monotonicMs() - REPORT_MS;
+    const applied = this.#appliedAtMs > sinceMs;
+    const failure = this.#failure;
+    if (failure !== null && failure.atMs > sinceMs)
+      return { archive: { applied, error: failure.error } };
+    return applied ? { archive: { applied } } : {};
+  }
+
+  /** A failure of the store or of the replay is reported, not thrown. */
+  async apply(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
+    this.#isApplying = true;
+    try {
+      await this.#turn;
+      return await this.#apply(writer, signal);
+    } finally {
+      this.#isApplying = false;
+    }
+  }
+
+  /** Removes a channel that a crash has left, with which mysqld refuses to change its source. */
+  async tidy(): Promise<void> {
+    if (this.#isApplying || this.#parts.config.backup === undefined) return;
+    const index = join(
+      mysqldLayout(this.#parts.config.directory).data,
+      `${RELAY_FILE_PREFIX}.index`,
+    );
+    // mysqld may be down, so a failure is left to the next call.
+    this.#turn = exists(index)
+      .then(async (isLeft) => (isLeft ? await this.#removeChannel() : undefined))
+      .catch(() => {});
+    await this.#turn;
+  }
+
+  async #apply(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
+    const { config, credentials, clock, log } = this.#parts;
+    const folder = await readFile(this.#file, 'utf8').catch(() => '');
+    if (config.backup === undefined || config.link === undefined || folder === '') return false;
+    const input: CatchUpInput = {
+      store: config.backup.store,
+      timeline: `${folder}${writer.clusterId}/`,
+      writer,
+      mysqld: { ...config.listen.admin, ...credentials.agent },
+      dataFolder: mysqldLayout(config.directory).data,
+      keyFile: join(config.link.folder, ARCHIVE_KEY_FILE),
+    };
+    const before = this.#appliedAtMs;
+    const onMessage = (): void => {
+      this.#appliedAtMs = Number.POSITIVE_INFINITY;
+    };
+    try {
+      const worker = startWorker<CatchUpResult>('site-catch-up', input, { signal, onMessage });
+      const { transactions, newerWriter, error } = await worker.done;
+      this.#appliedAtMs = transactions > 0 ? clock.monotonicMs() : before;
+      this.#newer = newerWriter && { writer: newerWriter, than: writer };
+      this.#note(error);
+      if (transactions > 0) log.info({ transactions }, 'applied the archive of the active site');
+      return transactions > 0;
+    } catch (error) {
+      this.#appliedAtMs = before;
+      if (!signal.aborted) this.#note(messageOf(error));
+      await this.#removeChannel();
+      return false;
+    }
+  }
+
+  async #removeChannel(): Promise<void> {
+    const { config, credentials } = this.#parts;
+    const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+    try {
+      await removeReplayChannel(replayServer(sessions, mysqldLayout(config.directory).data));
+    } finally {
+      sessions.close();
+    }
+  }
+
+  #note(error: string | null): void {
+    const { clock, log } = this.#parts;
+    if (error !== null && error !== this.#failure?.error)
+      log.warn({ error }, 'cannot apply the archive of the active site');
+    this.#failure = error === null ? null : { error, atMs: clock.monotonicMs() };
+  }
+}

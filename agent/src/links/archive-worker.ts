@@ -1,0 +1,54 @@
+/** The process in which a lead applies the active site's binlog archive. */
+import { readFile } from 'node:fs/promises';
+import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { type StoreSettings, storeMounts } from '@radondb/api/backup/store';
+import { isEmptyGtids } from '@radondb/api/gtid';
+import { readArchive } from '../archiver/catalog.ts';
+import { parseIdentities } from '../backup/encryption.ts';
+import { openStore } from '../backup/store/open-store.ts';
+import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
+import { executedGtids } from '../restore/applier.ts';
+import { replaySpans } from '../restore/replay.ts';
+import type { WorkerMain } from '../workers/worker-side.ts';
+import { planCatchUp } from './archive-plan.ts';
+import { replayServer } from './replay-server.ts';
+
+export interface CatchUpInput {
+  readonly store: StoreSettings;
+  /** From `timelineFolder`. */
+  readonly timeline: string;
+  readonly writer: SiteWriter;
+  readonly mysqld: SessionTarget;
+  readonly dataFolder: string;
+  /** Holds the private key if the archive is encrypted. */
+  readonly keyFile: string;
+}
+
+export interface CatchUpResult {
+  readonly transactions: number;
+  readonly newerWriter: SiteWriter | null;
+  /** Why the standby cannot reach the end of the archive. */
+  readonly error: string | null;
+}
+
+export const main: WorkerMain<CatchUpInput> = async (input, { signal, send }) => {
+  const { timeline, writer } = input;
+  const store = await openStore(input.store, storeMounts(process.env));
+  const archive = await readArchive(store, timeline, { signal });
+  if (archive.spans.length === 0 && archive.marker === null)
+    throw new Error(`The store in spec.backup of this site has no archive at ${timeline}`);
+  const key = await readFile(input.keyFile, 'utf8').catch(() => null);
+  const identities = key === null ? [] : await parseIdentities(key);
+  const sessions = new Sessions(input.mysqld);
+  try {
+    const server = replayServer(sessions, input.dataFolder);
+    const plan = planCatchUp(archive, await executedGtids(server), writer);
+    const { spans, newerWriter, missing } = plan;
+    if (spans.length > 0) send('applying');
+    const { transactions } = await replaySpans(server, store, { spans, identities, signal });
+    const error = isEmptyGtids(missing) ? null : `The archive lacks ${missing}`;
+    return { transactions, newerWriter, error } satisfies CatchUpResult;
+  } finally {
+    sessions.close();
+  }
+};

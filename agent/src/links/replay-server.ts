@@ -1,0 +1,11 @@
+import type { Sessions } from '../mysqld/sessions.ts';
+import type { ReplayServer } from '../restore/applier.ts';
+
+/** STOP REPLICA waits for the transaction that is being applied. */
+const STATEMENT_MS = 120_000;
+
+/** The member's own mysqld as the target of a replay. */
+export function replayServer(sessions: Pick<Sessions, 'use'>, dataFolder: string): ReplayServer {
+  const use = { what: 'apply the archive', deadlineMs: STATEMENT_MS };
+  return { dataFolder, rows: (sql) => sessions.use(use, (session) => session.rows(sql)) };
+}

@@ -1,0 +1,78 @@
+/** What `site switch`, `promote` and `discard` write, against API servers that act at once. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { discardSite, promoteSite } from '../src/sites/promote.ts';
+import { switchSites } from '../src/sites/switch.ts';
+import { silentTerminal } from './run-cli.ts';
+
+const WAIT = { terminal: silentTerminal(), waitMs: 1_000 };
+
+function aSite(self, spec = {}, status = {}) {
+  const peer = { name: self === 'east' ? 'west' : 'east' };
+  const sites = { self, peer, active: 'east', term: 4, ...spec };
+  const statusOf = ({ active, term }, more) => ({
+    ...(active === self && { primary: 'shop-0' }),
+    sites: {
+      role: active === self ? 'Active' : 'Standby',
+      active,
+      term,
+      link: 'Up',
+      via: 'link',
+      ...more,
+    },
+  });
+  const cluster = {
+    metadata: { name: 'shop' },
+    spec: { sites },
+    status: statusOf({ active: 'east', term: 4, ...status }, status),
+  };
+  const patches = [];
+  const client = {
+    patch: async (_resource, _name, { value }) => void patches.push(value.spec.sites),
+    get: async () => ({ ...cluster, status: statusOf({ ...sites, ...patches.at(-1) }) }),
+  };
+  return { access: { client, namespace: 'shop', call: {} }, cluster, sites, patches };
+}
+
+const change = (fields) => ({ token: null, force: null, discard: null, ...fields });
+
+test('a switch gives both sites the next term and removes earlier requests', async () => {
+  const both = [aSite('east'), aSite('west')];
+  await switchSites(both, { to: 'west', ...WAIT });
+  for (const { patches } of both) assert.deepEqual(patches, [change({ active: 'west', term: 5 })]);
+});
+
+test('a switch that only one site has received is completed in its term', async () => {
+  const [east, west] = [aSite('east'), aSite('west', { active: 'west', term: 5 })];
+  await switchSites([east, west], { to: 'west', ...WAIT });
+  assert.deepEqual([east.patches, west.patches], [[change({ active: 'west', term: 5 })], []]);
+});
+
+test('a switch to the active site, to an unknown one or over a broken link changes nothing', async () => {
+  const both = [aSite('east'), aSite('west', {}, { link: 'Down' })];
+  assert.match(await switchSites(both, { to: 'east', ...WAIT }), /already the active site/);
+  await assert.rejects(switchSites(both, { to: 'north', ...WAIT }), /must be east or west/);
+  await assert.rejects(switchSites(both, { to: 'west', ...WAIT }), /its link is down/);
+  assert.deepEqual(
+    both.flatMap(({ patches }) => patches),
+    [],
+  );
+});
+
+test('a promotion needs consent, and exceeds every term that it has heard of', async () => {
+  const west = aSite('west', {}, { peer: { role: 'Active', term: 6 } });
+  await assert.rejects(
+    promoteSite(west, { ...WAIT, acceptDataLoss: false }),
+    /east keeps accepting/,
+  );
+  await promoteSite(west, { ...WAIT, acceptDataLoss: true });
+  assert.deepEqual(west.patches, [change({ active: 'west', term: 7, force: { term: 7 } })]);
+});
+
+test('only a diverged site is discarded, in the term of the promotion', async () => {
+  const consent = { ...WAIT, acceptDataLoss: true };
+  await assert.rejects(discardSite(aSite('west'), consent), /has not diverged/);
+  const east = aSite('east', {}, { active: 'west', term: 5, diverged: { transactions: 2 } });
+  await discardSite(east, consent);
+  assert.deepEqual(east.patches, [change({ active: 'west', term: 5, discard: { term: 5 } })]);
+});

@@ -1,0 +1,153 @@
+/** The gate (D2) and the archive fallback on real servers: a primary, its voter and a standby. */
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { archiveGtids } from '@radondb/agent/archiver/fill';
+import { openStore } from '@radondb/agent/backup/store/open-store';
+import { containsGtids, EMPTY_GTIDS } from '@radondb/api';
+import type { Connection } from 'mysql2/promise';
+import { linkedSites, serveTunnels, WRITER } from '../support/linked-sites.ts';
+import {
+  DEADLINE_MS,
+  eventually,
+  findRealMysqld,
+  type MysqldSandbox,
+  NEVER,
+  openMysqldSandbox,
+  type SandboxMember,
+} from '../support/mysqld-sandbox.ts';
+
+const found = await findRealMysqld();
+
+describe('a standby behind the gate', { skip: 'reason' in found && found.reason }, () => {
+  let sandbox: MysqldSandbox;
+  let primary: SandboxMember;
+  let voter: SandboxMember;
+  let standby: SandboxMember;
+  let sites: Awaited<ReturnType<typeof linkedSites>>;
+  let source: SandboxMember['source'];
+  let client: Connection;
+  let admin: Connection;
+  let volumeDir: string;
+  const seen = (member) => member.server.sql.observe();
+  const caughtUp = async () => {
+    const { executed } = await seen(primary);
+    const limits = { deadlineMs: DEADLINE_MS, signal: NEVER };
+    assert.ok(
+      await standby.server.sql.waitExecuted(executed, limits),
+      (await seen(standby)).receiverError,
+    );
+  };
+  const commitWaits = () =>
+    eventually('a commit waits', async () => (await seen(primary)).semiSync.waitSessions > 0);
+  const gateWaits = () =>
+    eventually('the gate waits', async () => {
+      const sql = `SELECT 1 FROM performance_schema.processlist WHERE INFO LIKE 'SELECT WAIT_FOR%'`;
+      return (await admin.query(sql))[0].length > 0;
+    });
+
+  before(async () => {
+    sandbox = await openMysqldSandbox(found.installation);
+    const { credentials, directory } = sandbox;
+    [[primary, voter], standby] = await Promise.all([
+      sandbox.cluster(['primary', 'voter']),
+      sandbox.running('standby'),
+    ]);
+    volumeDir = join(directory, 'store');
+    await mkdir(volumeDir);
+    process.env.RADONDB_STORE_VOLUME_DIR = volumeDir;
+    const backup = { namespace: 'shop', store: { volume: {} }, archive: { enabled: true } };
+    const of = ({ config }) => ({ config: { ...config, backup }, credentials });
+    sites = await linkedSites(directory, { east: of(primary), west: of(standby) });
+    ({ source } = await serveTunnels(sites.east, sites.west, primary, credentials));
+    await standby.server.sql.follow(source, { acknowledge: false });
+    admin = await primary.client(credentials.agent.user, credentials.agent.password);
+    client = await primary.client(credentials.application.user, credentials.application.password);
+    await client.query('USE shop');
+    await client.query('CREATE TABLE t (id INT PRIMARY KEY, pad LONGBLOB)');
+    await caughtUp();
+  });
+  after(async () => {
+    await sites?.close();
+    await sandbox?.close();
+  });
+
+  it('receives a transaction only after a voter has acknowledged it', async () => {
+    for (const sql of [
+      'INSERT INTO t VALUES (1, NULL)',
+      `INSERT INTO t VALUES (2, REPEAT('x', 5000000))`,
+      'CREATE TABLE u (id INT PRIMARY KEY)',
+    ]) {
+      await voter.server.sql.stopReceiver(DEADLINE_MS);
+      const commit = client.query(sql);
+      await commitWaits();
+      await gateWaits();
+      assert.ok(containsGtids((await seen(primary)).executed, (await seen(standby)).retrieved));
+      await voter.server.sql.follow(primary.source, { acknowledge: true });
+      await commit;
+      await caughtUp();
+    }
+  });
+
+  it('is not held up for ever by a GTID that is released without a commit', async () => {
+    await admin.query(`SET gtid_next = 'aaaaaaaa-0000-0000-0000-000000000000:drill:1'`);
+    await client.query('INSERT INTO t VALUES (3, NULL)');
+    await gateWaits();
+    await admin.query('ROLLBACK');
+    await admin.query(`SET gtid_next = 'AUTOMATIC'`);
+    await caughtUp();
+  });
+
+  it('holds up no commit while it is frozen, and is not buffered for', async () => {
+    standby.server.hold();
+    for (let id = 100; id < 140; id += 1)
+      await client.query(`INSERT INTO t VALUES (${id}, REPEAT('x', 2000000))`);
+    // The source still has most of the 80 MB to send.
+    const [dumps] = await admin.query(
+      'SELECT STATE AS state FROM performance_schema.processlist WHERE USER = ?',
+      [source.user],
+    );
+    assert.doesNotMatch(dumps[0].state, /has sent all binlog/);
+    standby.server.letGoOn();
+    await caughtUp();
+  });
+
+  it('catches up from the archive while the link is down, and then streams again', async () => {
+    const { link } = sites.west;
+    link.closeTunnel();
+    await standby.server.sql.stopReceiver(DEADLINE_MS);
+    for (let id = 200; id < 220; id += 1) await client.query(`INSERT INTO t VALUES (${id}, NULL)`);
+    const { executed, serverUuid } = await seen(primary);
+    const writer = { ...WRITER, uuid: serverUuid, base: '' };
+    assert.equal(await link.applyArchive(writer, NEVER), false);
+    assert.match(link.report().archive.error, /no archive at shop\/sandbox\/east-id\//);
+    const target = {
+      store: await openStore({ volume: {} }, { volumeDir }),
+      timeline: 'shop/sandbox/east-id/',
+      recipients: [],
+      writer,
+      member: 'primary',
+      dataFolder: join(primary.directory, 'mysql'),
+      signal: NEVER,
+    };
+    await archiveGtids(target, { wanted: executed, purged: EMPTY_GTIDS });
+    assert.equal(await link.applyArchive(writer, NEVER), true, link.report().archive?.error);
+    assert.deepEqual(link.report().archive, { applied: true });
+    assert.equal(String((await seen(standby)).executed), String(executed));
+    await standby.server.sql.follow(await link.openTunnel(WRITER), { acknowledge: false });
+    await client.query('INSERT INTO t VALUES (220, NULL)');
+    await caughtUp();
+  });
+
+  it('never receives a commit that returned without an acknowledgement', async () => {
+    const { executed } = await seen(primary);
+    await voter.server.sql.stopReceiver(DEADLINE_MS);
+    const commit = client.query('INSERT INTO t VALUES (300, NULL)');
+    await gateWaits();
+    await admin.query('SET GLOBAL rpl_semi_sync_source_enabled = OFF');
+    await commit;
+    await eventually('the tunnel closes', async () => (await seen(standby)).receiver !== 'ON');
+    assert.ok(containsGtids(executed, (await seen(standby)).retrieved));
+  });
+});
