@@ -114,7 +114,8 @@ const NOT_REASONS = new Set(
   LoadBalancer Lt MySQL MysqlCluster MysqlDatabase MysqlUser NoExecute NoSchedule NodePort Normal
   NotIn Orphan PersistentVolumeClaim Pod PreferNoSchedule Privileges Recreate Renew Resize
   Restrictions Retain Rotate Same ScheduleAnyway Secret Selector Sleep StatefulSet TempTable True
-  Unfence User Validate Warning`.split(/\s+/),
+  Unfence User Validate Warning Background FallbackToLogsOnError GiB InnoDB JobProgress JobRequest
+  JobResult MiB Never PodScheduled ReadWriteOnce`.split(/\s+/),
 );
 
 /**
