@@ -48,14 +48,13 @@ async function backUp(stage: Stage, minio: Minio, ca: string): Promise<void> {
   const s3 = { ...minio.settings.s3, prefix: 'e2e/', credentialsSecret: 's3', caSecret: 's3-ca' };
   const encryption = { recipients: [RECIPIENT], identitySecret: 'age' };
   await mysql.patch({ backup: { store: { s3 }, encryption } });
-  await stage.whole();
-  say('the members have restarted with the store');
+  say('spec.backup is set; the first backup follows the rolling restart');
   const status = async () => (await get(mysql, 'mybk')).items[0]?.status;
   const hasEnded = async () => {
     const { failure, verification } = (await status()) ?? {};
     return (failure ?? verification) !== undefined;
   };
-  await untilTrue('the automatic backup has ended', signal, hasEnded, WITHIN_MS);
+  await untilTrue('the automatic backup has ended', signal, hasEnded, 1.5 * WITHIN_MS);
   const { verification, encrypted, ...rest } = await status();
   assert.deepEqual([verification?.outcome, encrypted], ['Verified', true], JSON.stringify(rest));
   say(`the backup is verified: ${verification.message}`);
