@@ -41,7 +41,8 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
   it('reports an unknown lag and refuses a switch while its link is down', async () => {
     const options = { data: demo.data, requestTimeout: 10_000 };
     await withAccess({ env: process.env }, options, async (access) => {
-      await patchSites(await getSite(access, 'west'), { peer: { address: '127.0.0.1:1' } });
+      for (const name of ['demo', 'west'])
+        await patchSites(await getSite(access, name), { peer: { address: '127.0.0.1:1' } });
     });
     await demo.eventually('the link is down', async () => (await sitesOf('west')).link === 'Down');
     assert.match(await ok('site', 'status', 'west'), /standby lag unknown\n.*PeerUnreachable/);
