@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mysqlClusterSchema, mysqlDatabaseSchema, mysqlUserSchema } from '@radondb/api';
+import { backupScheduleSchema } from '@radondb/api/v1/backup-schedule';
 import { parseAdmissionReview } from '../src/review/admission-review.ts';
 import { NO_FACTS } from '../src/review/facts.ts';
 import { reviewValidate } from '../src/review.ts';
@@ -31,6 +32,7 @@ const NASTY = [
 const DATA: readonly string[] = [
   'MysqlCluster.routing.service.annotations.*',
   'MysqlCluster.pod.annotations.*',
+  'MysqlCluster.backup.serviceAccountAnnotations.*',
   // Namespaces of other pods, which only the scheduler compares.
   ...['pod', 'podAnti'].flatMap((name) =>
     ['required', 'preferred'].map((when) => {
@@ -111,6 +113,7 @@ describe('SQL and shell metacharacters', () => {
     ['MysqlCluster', mysqlClusterSchema],
     ['MysqlUser', mysqlUserSchema],
     ['MysqlDatabase', mysqlDatabaseSchema],
+    ['BackupSchedule', backupScheduleSchema],
   ] as const;
   for (const [kind, schema] of kinds) {
     it(`are refused in every text of a ${kind} that is not known to be data`, () => {
