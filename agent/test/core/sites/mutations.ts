@@ -33,25 +33,24 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     rule: 'D2',
     what: 'a transaction leaves the site before it is committed',
     noticed: /diverged by/,
-    pinned: 1,
+    pinned: 18,
     world: { rules: { onlyCommittedLeave: false } },
   },
   {
     rule: 'D3',
     what: 'a tunnel outlives the epoch that it names',
     noticed: /a writer that is not in its log/,
-    pinned: 1,
+    pinned: 2,
     world: { rules: { aTunnelEndsWithItsEpoch: false } },
   },
   {
     rule: 'D4',
-    what: 'a promoted site elects without the floor',
+    what: 'the final set is neither awaited nor required of the elected',
     noticed: /lacks acknowledged/,
     pinned: 1,
     world: {
-      forces: true,
-      destroys: true,
       rules: {
+        aHandOverAwaitsTheStandby: false,
         choosePrimary: (state, ...rest) =>
           choosePrimary({ ...state, site: { ...state.site!, floor: '' } }, ...rest),
       },
@@ -61,15 +60,16 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     rule: 'D5',
     what: 'a hand-over is taken back after it was proposed',
     noticed: /is void without a discard/,
-    pinned: 1,
+    pinned: 7,
     world: { rules: { aProposedHandOverIsFinal: false } },
   },
   {
     rule: 'D5',
     what: 'a token of an earlier term is accepted',
     noticed: /both sites accept writes|lacks acknowledged|diverged by/,
-    pinned: 1,
+    pinned: 132,
     world: {
+      voters: 1,
       rules: {
         nextSiteStep: (view) =>
           nextSiteStep({ ...view, token: view.token && { ...view.token, term: view.wanted.term } }),
@@ -80,7 +80,7 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     rule: 'D6',
     what: 'a diverged site follows the new writer',
     noticed: /void without a discard/,
-    pinned: 1,
+    pinned: 3,
     world: {
       forces: true,
       rules: {

@@ -27,6 +27,7 @@ export interface SiteRules extends Rules {
   readonly onlyCommittedLeave: boolean;
   readonly aTunnelEndsWithItsEpoch: boolean;
   readonly aProposedHandOverIsFinal: boolean;
+  readonly aHandOverAwaitsTheStandby: boolean;
 }
 
 export const SOUND_SITES: SiteRules = {
@@ -36,6 +37,7 @@ export const SOUND_SITES: SiteRules = {
   onlyCommittedLeave: true,
   aTunnelEndsWithItsEpoch: true,
   aProposedHandOverIsFinal: true,
+  aHandOverAwaitsTheStandby: true,
 };
 
 export interface Wanted extends SiteSettings {
@@ -178,6 +180,7 @@ export class SiteWorld extends World {
   }
 
   #standbyHolds(all: ReadonlySet<Tx>): boolean {
+    if (!this.rules.aHandOverAwaitsTheStandby) return true;
     const { nodes } = this.other;
     const holders = nodes.filter(
       ({ mysql }) => mysql.up && [...all].every((tx) => mysql.committed.has(tx)),

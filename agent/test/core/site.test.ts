@@ -1,0 +1,133 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseGtidSet } from '@radondb/api';
+import { choosePrimary } from '../../src/core/choose.ts';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
+import { decodeState, encodeEntry, encodeState } from '../../src/core/entry-codec.ts';
+import { upstreamOf } from '../../src/core/site.ts';
+import { siteFinding } from '../../src/core/site-findings.ts';
+import { foundingSite, nextSiteStep } from '../../src/core/site-step.ts';
+
+const [U, V] = ['a', 'b'].map((it) => `${it.repeat(8)}-0000-4000-8000-000000000000`);
+const WEST = { self: 'west', peer: 'east', role: 'standby', term: 0, dataTerm: 0, sinceMs: 5 };
+const WRITER = { clusterId: 'east-id', term: 4, epoch: 1, uuid: U, base: `${U}:1` };
+const FOUND = { kind: 'found', clusterId: 'west-id', voters: ['a', 'b', 'c'] };
+const TOKEN = { term: 5, to: 'west-id', gtids: `${U}:1-9` };
+
+function apply(state, entry) {
+  const result = applyEntry(state, entry);
+  assert.ok(result.applied, result.reason);
+  return result.state;
+}
+
+const revoke = (state, site) => ({ kind: 'revoke', epoch: state.epoch + 1, planned: null, site });
+
+function opened(before, change, base) {
+  const { epoch } = revoke(before, change);
+  const elect = { kind: 'elect', epoch, primary: 'a', uuid: V, base };
+  const open = { kind: 'open', epoch, barrier: '', steps: [] };
+  return [revoke(before, change), elect, open].reduce(apply, before);
+}
+
+const unseeded = apply(EMPTY_CLUSTER, { ...FOUND, site: WEST });
+const standby = opened(unseeded, { kind: 'follow', writer: WRITER }, '');
+const wanted = (more) => ({ self: 'west', peer: { name: 'east' }, active: 'east', term: 4, ...more });
+const east = (more) => ({ name: 'east', role: 'active', term: 4, sinceMs: 1, writer: null, ...more });
+
+function decide(state, spec, { peer = null, token = null } = {}) {
+  const view = { state, wanted: wanted(spec), peer, token, isLinkUp: peer !== null };
+  const step = nextSiteStep(view);
+  return [step.change?.kind ?? step.note?.kind ?? step.do, siteFinding(view)?.reason];
+}
+
+test('only entries and snapshots with a site have format 2', () => {
+  const version = (bytes) => JSON.parse(Buffer.from(bytes).toString()).v;
+  assert.equal(version(encodeEntry(FOUND)), 1);
+  assert.equal(version(encodeEntry({ ...FOUND, site: WEST })), 2);
+  const plain = opened(apply(EMPTY_CLUSTER, FOUND), undefined, '');
+  assert.equal(version(encodeState(plain)), 1);
+  assert.doesNotMatch(Buffer.from(encodeState(plain)).toString(), /site|writer/);
+  assert.equal(version(encodeState(standby)), 2);
+  assert.deepEqual(decodeState(encodeState(standby)).site, standby.site);
+});
+
+test('D4: a promoted site waits for a member that holds the floor', () => {
+  const state = apply(standby, revoke(standby, { kind: 'take-over', token: TOKEN }));
+  const choose = (...lengths) =>
+    choosePrimary(
+      state,
+      lengths.map((length, index) => {
+        const content = parseGtidSet(`${U}:1-${length}`);
+        const able = { uuid: V, whole: false, candidate: true, live: true, priority: 0 };
+        return { member: 'abc'[index], content, executed: content, purged: content, ...able };
+      }),
+    );
+  assert.equal(choose(8, 7).reason, 'NoDataQuorum');
+  assert.equal(choose(8, 7, 9).member, 'c');
+});
+
+test('D5: a token for another cluster or an earlier term promotes nobody', () => {
+  const spec = { active: 'west', term: 5, token: 'text' };
+  assert.equal(decide(standby, spec, { token: TOKEN })[0], 'take-over');
+  for (const token of [null, { ...TOKEN, to: 'other' }, { ...TOKEN, term: 4 }]) {
+    assert.deepEqual(decide(standby, spec, { token }), ['rest', 'InvalidToken']);
+    if (token) assert.ok(!applyEntry(standby, revoke(standby, { kind: 'take-over', token })).applied);
+  }
+  assert.equal(decide(standby, spec, { token: TOKEN, peer: east({ term: 6 }) })[0], 'rest');
+});
+
+test('a spec alone promotes nobody, and force needs data and its own term', () => {
+  const spec = { active: 'west', term: 5 };
+  assert.deepEqual(decide(standby, spec), ['rest', 'WaitingForActiveSite']);
+  assert.deepEqual(decide(standby, { ...spec, forceTerm: 4 }), ['rest', 'WaitingForActiveSite']);
+  assert.deepEqual(decide(unseeded, { ...spec, forceTerm: 5 }), ['rest', 'NotSeeded']);
+  assert.equal(decide(standby, { ...spec, forceTerm: 5 })[0], 'force');
+});
+
+test('a reverted commit changes no role', () => {
+  const active = opened(standby, { kind: 'take-over', token: TOKEN }, TOKEN.gtids);
+  assert.deepEqual(decide(active, {}), ['rest', 'StaleTerm']);
+});
+
+test('D6: a source that is created anew is not followed, even with a leftover discard', () => {
+  const empty = { ...WRITER, clusterId: 'new', uuid: V, base: `${V}:1` };
+  const diverged = opened(standby, { kind: 'follow', writer: empty }, `${U}:1-9`);
+  assert.equal(diverged.site.diverged, `${U}:1-9`);
+  assert.equal(upstreamOf(diverged), null);
+  assert.deepEqual(decide(diverged, { discardTerm: 4 }), ['rest', 'Diverged']);
+  const raised = opened(diverged, { kind: 'follow', writer: { ...empty, term: 5 } }, `${U}:1-3`);
+  assert.equal(raised.site.diverged, `${U}:1-9`);
+  assert.equal(decide(raised, { term: 5, discardTerm: 5 })[0], 'discard');
+});
+
+test('D7: of two sites that are active in one term, the later one fences itself', () => {
+  const active = apply(EMPTY_CLUSTER, { ...FOUND, site: { ...WEST, role: 'active', term: 4 } });
+  const spec = { active: 'west' };
+  assert.deepEqual(decide(active, spec, { peer: east() }), ['fence', 'BothActive']);
+  assert.deepEqual(decide(active, spec, { peer: east({ sinceMs: 9 }) }), ['rest', 'BothActive']);
+  assert.deepEqual(decide(active, spec, { peer: east({ name: 'north' }) }), ['rest', 'WrongPeer']);
+});
+
+test('a running cluster becomes the active site, but never a standby', () => {
+  const running = apply(EMPTY_CLUSTER, FOUND);
+  assert.deepEqual(decide(running, { active: 'west' }), ['pair', undefined]);
+  assert.deepEqual(decide(running, {}), ['rest', 'NotAStandby']);
+});
+
+test('neither a new cluster nor a recovery takes the active role from the other site', () => {
+  const role = (spec, peer, recovered = null) => {
+    const site = foundingSite({ wanted: spec && wanted(spec), peer, recovered, nowMs: 1 });
+    return site.role ?? site;
+  };
+  const spec = { active: 'west' };
+  assert.equal(role(spec, east()), 'standby');
+  assert.equal(role(spec, east({ role: 'standby', hasData: true })), 'standby');
+  assert.equal(role(spec, east({ role: 'standby', hasData: false })), 'active');
+  assert.equal(role(spec, null), 'wait');
+  assert.equal(role({ ...spec, term: 1 }, null), 'active');
+  const disk = (saved) => ({ site: { ...WEST, term: 4, role: saved } });
+  assert.equal(role(spec, null, disk('standby')), 'standby');
+  assert.equal(role(null, null, disk('standby')), 'standby');
+  assert.equal(role(spec, null, disk('active')), 'active');
+  assert.equal(role({ term: 5 }, null, disk('active')), 'standby');
+});
