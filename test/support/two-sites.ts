@@ -1,7 +1,7 @@
 /** Two local sites, east and west, whose link runs through relays that a test can cut. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { cpSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -11,7 +11,6 @@ import type { Credentials } from '../chaos/mysql-database.ts';
 import { DemoCluster } from './radondb-command.ts';
 
 type SiteName = 'east' | 'west';
-const LOGS = /\.log$|\/logs?$/;
 
 /** Stands in for a site's link Service. While it is cut, bytes vanish and nothing is reset. */
 class Relay {
@@ -133,9 +132,13 @@ export class TwoSites {
     } else {
       // East starts as an ordinary cluster. West is not Ready before it has been paired.
       const plain = { ...JSON.parse(manifest('east', 'west')), spec: { replicas } };
+      await up(east, JSON.stringify(plain));
+      const isThere = async () => (await west.box.run('status', 'west')).out.includes('west-0');
       await Promise.all([
         up(west, manifest('west', 'east')),
-        up(east, JSON.stringify(plain)).then(() => pair('--site', 'east', '--peer-site', 'west')),
+        west.box
+          .eventually('west is declared', isThere)
+          .then(() => pair('--site', 'east', '--peer-site', 'west')),
       ]);
     }
     for (const site of [east, west]) {
@@ -186,8 +189,8 @@ export class TwoSites {
     const kept = process.env['SITES_LOGS'];
     for (const { relay } of [this.active, this.standby]) relay.close();
     for (const [index, box] of this.#boxes.entries()) {
-      const filter = (path: string) => LOGS.test(path) || !/\/mysql(\.|$)|\.sock$/.test(path);
-      if (kept) cpSync(box.data, join(kept, String(index)), { recursive: true, filter });
+      for (const log of kept ? globSync('**/*.log', { cwd: box.data }) : [])
+        cpSync(join(box.data, log), join(kept!, String(index), log));
       await box.close();
     }
   }

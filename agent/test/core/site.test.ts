@@ -31,8 +31,21 @@ function opened(before, change, base) {
 
 const unseeded = apply(EMPTY_CLUSTER, { ...FOUND, site: WEST });
 const standby = opened(unseeded, { kind: 'follow', writer: WRITER }, '');
-const wanted = (more) => ({ self: 'west', peer: { name: 'east' }, active: 'east', term: 4, ...more });
-const east = (more) => ({ name: 'east', role: 'active', term: 4, sinceMs: 1, writer: null, ...more });
+const wanted = (more) => ({
+  self: 'west',
+  peer: { name: 'east' },
+  active: 'east',
+  term: 4,
+  ...more,
+});
+const east = (more) => ({
+  name: 'east',
+  role: 'active',
+  term: 4,
+  sinceMs: 1,
+  writer: null,
+  ...more,
+});
 
 function decide(state, spec, { peer = null, token = null } = {}) {
   const view = { state, wanted: wanted(spec), peer, token, isLinkUp: peer !== null };
@@ -71,7 +84,8 @@ test('D5: a token for another cluster or an earlier term promotes nobody', () =>
   assert.equal(decide(standby, spec, { token: TOKEN })[0], 'take-over');
   for (const token of [null, { ...TOKEN, to: 'other' }, { ...TOKEN, term: 4 }]) {
     assert.deepEqual(decide(standby, spec, { token }), ['rest', 'InvalidToken']);
-    if (token) assert.ok(!applyEntry(standby, revoke(standby, { kind: 'take-over', token })).applied);
+    if (token)
+      assert.ok(!applyEntry(standby, revoke(standby, { kind: 'take-over', token })).applied);
   }
   assert.equal(decide(standby, spec, { token: TOKEN, peer: east({ term: 6 }) })[0], 'rest');
 });

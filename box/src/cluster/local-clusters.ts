@@ -1,5 +1,7 @@
 /** Follows the MysqlClusters of the API and keeps a LocalCluster for each. */
+
 import { mkdir } from 'node:fs/promises';
+import { Turn } from '@radondb/agent/runtime/turn';
 import {
   CLUSTER_LABEL,
   configMapName,
@@ -49,6 +51,8 @@ export class LocalClusters {
   readonly #open = new Map<string, LocalCluster>();
   /** One step of a cluster after the other. */
   readonly #turns = new Map<string, Promise<void>>();
+  /** Two clusters that pick ports at the same time would pick the same ones. */
+  readonly #picking = new Turn();
 
   constructor(options: LocalClustersOptions) {
     this.#options = options;
@@ -134,7 +138,7 @@ export class LocalClusters {
     const { layout, log, agent, addressOf } = this.#options;
     const { namespace = 'default' } = object.metadata;
     const files = clusterLayout(layout, name);
-    const state = await this.#keepState(files, found.members);
+    const state = await this.#picking.take(() => this.#keepState(files, found.members));
     const tls = await keepClusterSecrets(files, found.secrets, state.ports.primary);
     const members = found.members.map((it) => ({
       name: it,

@@ -45,7 +45,8 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
 
   const kill = (pid: number | undefined) => void process.kill(pid!, 'SIGKILL');
   const faults: Record<string, () => Promise<void>> = {
-    "the primary's mysqld is killed": async () => kill((await target(sites.active, true)).mysqldPid),
+    "the primary's mysqld is killed": async () =>
+      kill((await target(sites.active, true)).mysqldPid),
     "the lead's mysqld is killed": async () => kill((await target(sites.standby, true)).mysqldPid),
     'the link is cut': () => cutLink(),
     "the primary's agent is killed": async () => kill((await target(sites.active, true)).agentPid),
@@ -84,7 +85,7 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
     await assertNothingLost(sites, workload);
   });
 
-  it("reports the same loss as the checker after a forced promotion", async (t) => {
+  it('reports the same loss as the checker after a forced promotion', async (t) => {
     t.diagnostic(await promoteAndRejoin(sites));
   });
 });

@@ -4,6 +4,8 @@ import type { Store } from '../store/store.ts';
 
 const FIRST = 10;
 const LAST = 254;
+/** A Service is stored later than it gets its address, so the search continues behind the last one. */
+const lastGiven = new WeakMap<Store, number>();
 
 /**
  * Gives a Service its address: one of loopback's, so that something on this machine can listen there.
@@ -22,8 +24,10 @@ export function allocateClusterIp(
     const used = new Set(
       (store.list('/services/') ?? []).map(([, one]) => valueAt(one, ['spec', 'clusterIP'])),
     );
-    let next = FIRST;
-    while (next <= LAST && used.has(address(next))) next += 1;
+    const all = Array.from({ length: LAST - FIRST + 1 }, (_, index) => FIRST + index);
+    const free = all.filter((index) => !used.has(address(index)));
+    const next = free.find((index) => index > (lastGiven.get(store) ?? 0)) ?? free[0] ?? LAST + 1;
+    lastGiven.set(store, next);
     setAt(service, ['spec', 'clusterIP'], address(next));
   }
   setAt(service, ['spec', 'clusterIPs'], [valueAt(service, ['spec', 'clusterIP'])]);
