@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { equalGtids, type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { LINK_PORT } from '@radondb/api/sites';
+import { runCli } from '../../cli/test/run-cli.ts';
 import type { Credentials } from '../chaos/mysql-database.ts';
 import { DemoCluster } from './radondb-command.ts';
 
@@ -62,12 +63,22 @@ export class Site {
     this.box = box;
   }
 
+  /** In this process: a command of its own for each look would load the machine. */
+  async #ask(command: string, ...args: string[]): Promise<string> {
+    const { out, err } = await runCli(
+      [command, this.name, ...args, '--data', this.box.data],
+      process.env,
+    );
+    assert.notEqual(out, '', err);
+    return out;
+  }
+
   async status(): Promise<NonNullable<MysqlCluster['status']>> {
-    return JSON.parse(await this.box.ok('status', this.name, '-o', 'json')).status;
+    return JSON.parse(await this.#ask('status', '-o', 'json')).status;
   }
 
   async credentials(): Promise<Credentials> {
-    return JSON.parse(await this.box.ok('credentials', this.name, '--format', 'json'));
+    return JSON.parse(await this.#ask('credentials', '--format', 'json'));
   }
 
   async until(what: string, holds: (status: Awaited<ReturnType<Site['status']>>) => unknown) {
@@ -102,7 +113,7 @@ export class TwoSites {
     this.standby = new Site('west', this.#boxes.at(-1)!);
   }
 
-  async start(replicas: number): Promise<void> {
+  async start(replicas: Readonly<Record<SiteName, number>>): Promise<void> {
     const { active: east, standby: west } = this;
     const manifest = (self: SiteName, peer: SiteName, address?: string) =>
       JSON.stringify({
@@ -110,7 +121,7 @@ export class TwoSites {
         kind: 'MysqlCluster',
         metadata: { name: self },
         spec: {
-          replicas,
+          replicas: replicas[self],
           sites: {
             self,
             peer: { name: peer, address },
@@ -130,15 +141,14 @@ export class TwoSites {
       const west7443 = manifest('west', 'east', `east-link:${LINK_PORT}`);
       await up(east, manifest('east', 'west', `west-link:${LINK_PORT}`), west7443);
     } else {
-      // East starts as an ordinary cluster. West is not Ready before it has been paired.
-      const plain = { ...JSON.parse(manifest('east', 'west')), spec: { replicas } };
-      await up(east, JSON.stringify(plain));
+      // West is not Ready before it has been paired.
+      await up(east, manifest('east', 'west'));
       const isThere = async () => (await west.box.run('status', 'west')).out.includes('west-0');
       await Promise.all([
         up(west, manifest('west', 'east')),
         west.box
           .eventually('west is declared', isThere)
-          .then(() => pair('--site', 'east', '--peer-site', 'west')),
+          .then(() => pair()),
       ]);
     }
     for (const site of [east, west]) {

@@ -11,7 +11,7 @@ describe('a standby site', { skip: 'reason' in found && found.reason }, () => {
   let sites: TwoSites;
   before(async () => {
     sites = new TwoSites(false);
-    await sites.start(1);
+    await sites.start({ east: 1, west: 1 });
   });
   after(() => sites.close());
 

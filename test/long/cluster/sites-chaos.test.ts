@@ -1,6 +1,7 @@
 /**
  * Two sites with a control plane each, under faults and the history checker.
- * SITES_FAULTS, SITES_SWITCHES and SITES_REPLICAS make the run smaller; SITES_SEED varies it.
+ * SITES_FAULTS, SITES_SWITCHES, and the sizes SITES_EAST and SITES_WEST make the run smaller.
+ * SITES_SEED changes the first fault.
  */
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -16,7 +17,7 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
   let sites: TwoSites;
   before(async () => {
     sites = new TwoSites(true);
-    await sites.start(setting('REPLICAS', 3));
+    await sites.start({ east: setting('EAST', 3), west: setting('WEST', 3) });
   });
   after(() => sites.close());
 
