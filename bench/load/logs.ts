@@ -28,17 +28,18 @@ async function auditCost(login, kubectl) {
   const pairs = WORKLOADS.map((workload) => ({ workload, off: [], on: [] }));
   for (let round = 0; round < Number(values.pairs); round += 1)
     for (const state of round % 2 === 0 ? ['off', 'on'] : ['on', 'off']) {
-      await applySpec({ kubectl }, { logs: { audit: { enabled: state === 'on' } } });
+      await applySpec({ kubectl }, { logs: { slow: null, audit: { enabled: state === 'on' } } });
       for (const it of pairs) {
         const transactions = await run(login, { ...LOAD, workload: it.workload });
         it[state].push(Math.round(transactions / LOAD.seconds));
+        print(`${it.workload}, audit ${state}: ${it[state].at(-1)} transactions/s`);
       }
     }
   return pairs;
 }
 
 async function flood(login, kubectl) {
-  await applySpec({ kubectl }, { logs: { audit: null, slow: { enabled: true, threshold: '0s' } } });
+  await applySpec({ kubectl }, { logs: { slow: { enabled: true, threshold: '0s' } } });
   const before = await demo.status();
   const { local } = await demo.member(before.primary);
   const seconds = Number(values['flood-seconds']);
@@ -94,10 +95,14 @@ try {
   await prepare(login, LOAD.tableSize);
   await run(login, { ...LOAD, workload: WORKLOADS[0] });
   const kubectl = await kubectlOf(demo);
-  save({ audit: await auditCost(login, kubectl) });
   const flooded = await flood(login, kubectl);
   save({ flood: flooded });
   assert.deepEqual(flooded.to, flooded.from, 'the flood caused a failover');
+  save({ audit: await auditCost(login, kubectl) });
+} catch (error) {
+  print((await demo.run('explain', 'demo')).out);
+  print((await demo.run('logs', 'demo', '--type', 'agent')).out);
+  throw error;
 } finally {
   await demo.close();
 }

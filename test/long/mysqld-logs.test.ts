@@ -146,10 +146,16 @@ describe('query logs of a real server', { skip: found.reason ?? false }, () => {
     const intruder = 'x"\n] @ y [\u001b';
     for (const user of ['app', 'gone', intruder])
       await assert.rejects(primary.client(user, 'hunter2'));
+    // MySQL picks a random plugin for an unknown user, and logs each refusal differently.
+    const unknown = Array.from({ length: 12 }, (_, i) => `unknown${i}`);
+    for (const user of unknown) await assert.rejects(primary.client(user, 'hunter2'));
     const idle = await asApp();
     await find('the idle login', (it) => it.event === 'login' && it.connectionId === idle.threadId);
     const failed = await find('the failed logins', (it) => it.event === 'login-failed');
-    assert.deepEqual(failed.map(({ user }) => user).sort(), ['app', 'gone', intruder]);
+    assert.deepEqual(
+      failed.map(({ user }) => user).sort(),
+      ['app', 'gone', intruder, ...unknown].sort(),
+    );
     const logins = await find('the logins', (it) => it.event === 'login');
     assert.deepEqual([...new Set(logins.map(({ user }) => user))].sort(), ['app', 'dba']);
   });

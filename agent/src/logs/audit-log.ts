@@ -16,7 +16,10 @@ const MAX_REASON_BYTES = 512;
 /** Connection IDs are used again after a restart of mysqld. */
 const SAME_LOGIN_MS = 2_000;
 const ATTEMPT = / using (?:TCP\/IP|SSL\/TLS|Socket)$/;
-const LOCKED = /^Access denied for user .*'\. Account is (?:locked\.|blocked for [^']*)$/s;
+const DENIED = /^Access denied for user /;
+/** The code of the note that gives the error with which a connection ended. */
+const CONNECTION_ERROR = 'MY-010914';
+const DISCONNECTED = /^(?:Aborted connection|Got (?:an error|timeout)) /;
 const MESSAGES = {
   login: 'login',
   'login-failed': 'login failed',
@@ -47,12 +50,12 @@ export class AuditLog {
     const attempt = this.#attempts.get(connectionId);
     const isLogin = command === 'Connect' || command === 'Change user';
     if (isLogin && ATTEMPT.test(text)) {
-      if (attempt !== undefined) this.#settle(attempt);
+      if (attempt !== undefined) this.#accept(attempt);
       const timeMs = timeOf(row, writtenAtMs);
       this.#attempts.set(connectionId, { row, timeMs, readAtMs: monotonicMs });
       return;
     }
-    const isRefusedSchema = command === 'Init DB' && text.startsWith('Access denied for user ');
+    const isRefusedSchema = command === 'Init DB' && DENIED.test(text);
     if (command === 'Connect' || (isRefusedSchema && attempt !== undefined)) {
       this.#attempts.delete(connectionId);
       // Replication threads log their own `Connect` rows, without a client.
@@ -62,13 +65,14 @@ export class AuditLog {
         }));
       return;
     }
-    if (attempt !== undefined) this.#settle(attempt);
+    if (attempt !== undefined) this.#accept(attempt);
     if (command === 'Query' || command === 'Execute') this.#addStatement(row, writtenAtMs);
   }
 
-  /** The refusal of a locked account appears only in the error log. */
+  /** Some refusals, such as that of a locked account, appear only in the error log. */
   addErrorEntry({ header, message }: ErrorEntry): void {
-    if (header === undefined || !LOCKED.test(message)) return;
+    if (header === undefined || DISCONNECTED.test(message)) return;
+    if (header.code !== CONNECTION_ERROR && !DENIED.test(message)) return;
     this.#refusals.delete(header.connectionId);
     this.#refusals.set(header.connectionId, {
       timeMs: header.timeMs,
@@ -84,12 +88,20 @@ export class AuditLog {
       if (monotonicMs - attempt.readAtMs >= OUTCOME_MS) this.#settle(attempt);
   }
 
-  #settle({ row, timeMs }: Attempt): void {
-    this.#attempts.delete(row.connectionId);
+  #settle(attempt: Attempt): void {
+    const { row, timeMs } = attempt;
     const refusal = this.#refusals.get(row.connectionId);
-    if (refusal !== undefined && Math.abs(refusal.timeMs - timeMs) < SAME_LOGIN_MS)
-      this.#record('login-failed', row, timeMs, () => ({ reason: refusal.reason }));
-    else if (!isAgent(row)) this.#record('login', row, timeMs, () => ({}));
+    if (refusal === undefined || Math.abs(refusal.timeMs - timeMs) >= SAME_LOGIN_MS) {
+      this.#accept(attempt);
+      return;
+    }
+    this.#attempts.delete(row.connectionId);
+    this.#record('login-failed', row, timeMs, () => ({ reason: refusal.reason }));
+  }
+
+  #accept({ row, timeMs }: Attempt): void {
+    this.#attempts.delete(row.connectionId);
+    if (!isAgent(row)) this.#record('login', row, timeMs, () => ({}));
   }
 
   #addStatement(row: GeneralRow, writtenAtMs: number): void {

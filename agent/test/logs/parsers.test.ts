@@ -154,6 +154,23 @@ test('a login is recorded once, with its outcome', () => {
   );
 });
 
+test('a refusal that only the error log has is a failed login, and a dropped connection is not', () => {
+  const note = (id, message) =>
+    `2026-03-01T10:00:00.251000Z ${id} [Note] [MY-010914] [Server] ${message}\n`;
+  const connect = (id) => generalRow(id, 'Connect', 'u@h on  using TCP/IP', '[u] @  [10.0.0.7]');
+  const records = audited(
+    [...[1, 2, 3, 4].map(connect), generalRow(4, 'Query', 'USE mysql')],
+    note(1, "Plugin 'mysql_native_password' is not loaded") +
+      note(2, "Aborted connection 2 to db: 'unconnected' user: 'u' host: 'h' (Got an error).") +
+      note(3, 'Got an error reading communication packets') +
+      note(4, "Access denied for user 'u'@'%' to database 'mysql'"),
+  );
+  assert.deepEqual(
+    records.map(({ connectionId, event }) => `${connectionId} ${event}`),
+    ['4 login', '1 login-failed', '2 login', '3 login'],
+  );
+});
+
 test('no statement or user name forges or hides an audit record', () => {
   fc.assert(
     fc.property(hostile, (text) => {

@@ -3,14 +3,16 @@ import { test } from 'node:test';
 import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
 import { describeMissingLogs } from '../../src/kinds/cluster/status/logs.ts';
 import { CONFIG_MAPS } from '../../src/runtime/resources.ts';
-import { aRunningCluster, restarts } from './a-running-cluster.ts';
+import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';
 import { at } from './world.ts';
 
 test('switching logs reaches the agents and restarts nothing', async () => {
   const world = await aRunningCluster();
   world.spec({ logs: { slow: { enabled: true, threshold: '1s' }, audit: { enabled: true } } });
-  await converge(world);
+  const { status } = await converge(world);
+  // The simulated agents report no capabilities, like those of the first release.
+  assert.equal(condition(status, 'ConfigApplied'), 'False LogsNeedRestart');
   const config = JSON.parse(at(world.get(CONFIG_MAPS, 'demo-config'), 'data', 'cluster.json'));
   assert.deepEqual([config.logs.audit, config.mysql.config.long_query_time], [true, 1]);
   assert.deepEqual(restarts(world), []);

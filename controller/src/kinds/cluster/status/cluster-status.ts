@@ -23,6 +23,7 @@ import { bootstrapConditions } from '../plan-bootstrap.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
 import type { RolloutStep } from '../rollout.ts';
+import { describeMissingLogs } from './logs.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './reasons.ts';
 
 export interface ClusterStatusInput {
@@ -119,6 +120,7 @@ function conditions(
     ...changedOf(input, drafts),
     ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
     ...ownOf(input),
+    ...withoutLogs(input),
     ...notApplied(input),
     ...more,
   ];
@@ -222,6 +224,12 @@ function ownOf(input: ClusterStatusInput): readonly Draft[] {
     ];
   }
   return [paused, ...restarts(rollout, input.unset)];
+}
+
+function withoutLogs({ cluster, observation, rollout }: ClusterStatusInput): readonly Draft[] {
+  const message = describeMissingLogs(cluster, observation.reports);
+  if (message === null || rollout?.kind !== 'done') return [];
+  return [{ type: T.configApplied, status: 'False', reason: R.logsNeedRestart, message }];
 }
 
 function notApplied({ observation }: ClusterStatusInput): readonly Draft[] {
