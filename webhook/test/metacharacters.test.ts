@@ -33,6 +33,9 @@ const DATA: readonly string[] = [
   'MysqlCluster.routing.service.annotations.*',
   'MysqlCluster.pod.annotations.*',
   'MysqlCluster.backup.serviceAccountAnnotations.*',
+  'MysqlCluster.sites.service.annotations.*',
+  // The agent only checks its signature, and ignores it otherwise.
+  'MysqlCluster.sites.token',
   // Namespaces of other pods, which only the scheduler compares.
   ...['pod', 'podAnti'].flatMap((name) =>
     ['required', 'preferred'].map((when) => {
