@@ -146,9 +146,7 @@ export class TwoSites {
       const isThere = async () => (await west.box.run('status', 'west')).out.includes('west-0');
       await Promise.all([
         up(west, manifest('west', 'east')),
-        west.box
-          .eventually('west is declared', isThere)
-          .then(() => pair()),
+        west.box.eventually('west is declared', isThere).then(() => pair()),
       ]);
     }
     for (const site of [east, west]) {

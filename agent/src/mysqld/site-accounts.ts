@@ -2,11 +2,11 @@
 import type { WriteSession } from '../accounts/observe.ts';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { MysqlStatementError } from './errors.ts';
+import { AGENT_HOSTS } from './init-sql.ts';
 import { quote, quoteAccount } from './quote.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
 import { OWN_DEFAULTS } from './sessions.ts';
 
-const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];
 const OPTION_PREVENTS_STATEMENT = 1290;
 
 function isReadOnlyError(error: unknown): boolean {
