@@ -19,7 +19,8 @@ const ATTEMPT = / using (?:TCP\/IP|SSL\/TLS|Socket)$/;
 const DENIED = /^Access denied for user /;
 /** The code of the note that gives the error with which a connection ended. */
 const CONNECTION_ERROR = 'MY-010914';
-const DISCONNECTED = /^(?:Aborted connection|Got (?:an error|timeout)) /;
+/** Only an authenticated session ends with this. An abandoned handshake has the bare error. */
+const DISCONNECTED = /^Aborted connection /;
 const MESSAGES = {
   login: 'login',
   'login-failed': 'login failed',

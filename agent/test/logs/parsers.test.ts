@@ -154,7 +154,7 @@ test('a login is recorded once, with its outcome', () => {
   );
 });
 
-test('a refusal that only the error log has is a failed login, and a dropped connection is not', () => {
+test('a refusal that only the error log has is a failed login, and a disconnect after a login is not', () => {
   const note = (id, message) =>
     `2026-03-01T10:00:00.251000Z ${id} [Note] [MY-010914] [Server] ${message}\n`;
   const connect = (id) => generalRow(id, 'Connect', 'u@h on  using TCP/IP', '[u] @  [10.0.0.7]');
@@ -167,7 +167,7 @@ test('a refusal that only the error log has is a failed login, and a dropped con
   );
   assert.deepEqual(
     records.map(({ connectionId, event }) => `${connectionId} ${event}`),
-    ['4 login', '1 login-failed', '2 login', '3 login'],
+    ['4 login', '1 login-failed', '2 login', '3 login-failed'],
   );
 });
 
