@@ -47,7 +47,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
     assert.equal(code, 0, out + err);
     await demo.whole();
     assert.equal(await demo.sql(`${IDS}; SHOW TABLES`), '1,2\nt');
-    assert.equal(await demo.sql(IDS, '--replicas'), '1,2');
+    assert.equal(await demo.sql(IDS, '--replica'), '1,2');
     assert.equal(await timeline(), `${first}.1`);
     assert.ok(await hasUndoCopy(status.member));
   });
@@ -56,7 +56,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
     const second = await timeline();
     assert.match(await demo.ok('restore', 'demo', '--undo', '--yes'), /from before the restore/);
     await demo.whole();
-    assert.equal(await demo.sql('SELECT id FROM later; SHOW TABLES', '--replicas'), '7\nlater');
+    assert.equal(await demo.sql('SELECT id FROM later; SHOW TABLES', '--replica'), '7\nlater');
     assert.equal(await timeline(), second.replace(/1$/, '2'));
     assert.equal(await hasUndoCopy((await restores())[0].status.member), false);
   });

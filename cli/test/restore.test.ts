@@ -1,0 +1,36 @@
+import assert from 'node:assert/strict';
+import { it } from 'node:test';
+import { formatTimeUs, parseTimeUs } from '@radondb/api/restore-point';
+import fc from 'fast-check';
+import { specOf } from '../src/restore/into.ts';
+import { parseGtid, parseTime } from '../src/restore/options.ts';
+
+it('reads a time as MySQL, date and RFC 3339 write it', () => {
+  for (const text of [
+    '2026-03-14T09:30:00Z',
+    ' 2026-03-14 09:30:00 UTC',
+    '2026-03-14 10:30:00+01:00',
+    '2026-03-14 10:30:00 +0100',
+    '2026-03-14t04:30:00,000000999-05:00',
+  ])
+    assert.equal(parseTimeUs(parseTime(text)), Date.UTC(2026, 2, 14, 9, 30) * 1_000, text);
+});
+
+it('refuses a time without a zone, one that does not exist, and a set of GTIDs', () => {
+  for (const text of ['2026-03-14 09:30:00', '2026-03-14', '2026-02-30T00:00:00Z', '2026-13-01T25:00:00Z', ''])
+    assert.throws(() => parseTime(text), /with a time zone/, text);
+  assert.throws(() => parseGtid('3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5'), /single GTID/);
+});
+
+it('reads back every commit time to the microsecond', () => {
+  const roundTrip = (unixUs) => parseTimeUs(parseTime(formatTimeUs(unixUs))) === unixUs;
+  fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 52 }), roundTrip), { seed: 1 });
+});
+
+it('does not make the copy a site, or give it the addresses of the original', () => {
+  const spec = { replicas: 0, storage: { size: '1Ti' }, sites: {}, routing: {}, paused: true };
+  assert.deepEqual(specOf({ cluster: { spec } }, { restore: 'R' }), {
+    storage: { size: '1Ti' },
+    bootstrap: { restore: 'R' },
+  });
+});

@@ -1,0 +1,122 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { incarnationNow } from '../src/kinds/cluster/incarnation.ts';
+import { planBootstrap } from '../src/kinds/cluster/plan-bootstrap.ts';
+import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restores.ts';
+import { planRestore, restoreIdOf } from '../src/kinds/restore/plan.ts';
+import { resolveSource } from '../src/kinds/restore/source.ts';
+
+const VOTERS = ['demo-0', 'demo-1', 'demo-2'];
+const metadata = { name: 'demo', namespace: 'shop' };
+const source = { store: { volume: { claimName: 'nfs' } }, namespace: 'shop', name: 'demo' };
+const aRestore = (status = {}, spec = {}) => ({
+  metadata: { name: 'r', namespace: 'shop' },
+  spec: { clusterRef: { name: 'demo' }, clusterId: 'c', ...spec },
+  status,
+});
+const id = restoreIdOf(aRestore());
+
+function aCluster({ clusterId = 'c', primary = 'demo-0', own = null, fenced = [], away = [] } = {}) {
+  const reportOf = (member) => ({
+    member,
+    clusterId,
+    state: member === primary ? 'primary' : 'following',
+    log: { phase: 'open', epoch: 3, primary },
+    fencedByHand: fenced.includes(member),
+    restore: member === 'demo-1' && own !== null ? { id, ...own } : null,
+  });
+  const reports = new Map(VOTERS.map((it) => [it, away.includes(it) ? null : reportOf(it)]));
+  return { object: { metadata, spec: {} }, clusterId, voters: VOTERS, reports, source };
+}
+
+describe('an in-place Restore', () => {
+  const restoring = { phase: 'Restoring', member: 'demo-1' };
+  const staged = { state: 'staged' };
+
+  it('runs on a replica, and starts again when that has forgotten it', () => {
+    assert.deepEqual(planRestore(aRestore(), aCluster()).fields, restoring);
+    assert.equal(planRestore(aRestore(restoring), aCluster()).call.do, 'stage');
+  });
+
+  it('does not start or cut over on another timeline (B9)', () => {
+    for (const [status, own] of [[{}, null], [restoring, staged]]) {
+      const { fields, verdict } = planRestore(aRestore(status), aCluster({ clusterId: 'c.1', own }));
+      assert.deepEqual([fields.phase, verdict.reason], ['Failed', 'TimelineChanged']);
+    }
+  });
+
+  it('cuts over only when no other member can acknowledge a write as the primary', () => {
+    const step = (cluster) =>
+      planRestore(aRestore({ ...restoring, fencing: true }), aCluster({ own: staged, ...cluster }));
+    const ready = { primary: 'demo-1', fenced: ['demo-0', 'demo-2'] };
+    assert.equal(step({}).call.do, 'switchover');
+    for (const unsafe of [{ primary: 'demo-0' }, { fenced: ['demo-0'] }, { away: ['demo-2'] }])
+      assert.equal(step({ ...ready, ...unsafe }).fields.cutover, undefined);
+    const { fields, call } = step(ready);
+    assert.deepEqual(fields.cutover, { id, action: 'apply', member: 'demo-1', from: 'c', epoch: 3 });
+    assert.equal(call.do, 'drain');
+    const observation = { restores: [aRestore(fields)], reports: aCluster().reports };
+    assert.deepEqual(fencedForRestore(observation, VOTERS), ready.fenced);
+    const restarted = { ...observation, reports: aCluster({ clusterId: 'c.1' }).reports };
+    assert.deepEqual(fencedForRestore(restarted, VOTERS), []);
+  });
+
+  it('starts exactly one new timeline, whenever the controller restarts (B3, B9)', () => {
+    const cutover = { id, action: 'apply', member: 'demo-1', from: 'c', epoch: 3 };
+    const seen = { cluster: { metadata }, objects: new Map(), reports: new Map() };
+    const observation = { ...seen, restores: [aRestore({ ...restoring, cutover })] };
+    const next = incarnationNow(observation, { clusterId: 'c' });
+    assert.deepEqual([next.clusterId, next.recovery.restore], ['c.1', 'apply']);
+    assert.deepEqual(incarnationNow(observation, next), { ...next, isHalted: false });
+    const running = { ...observation, objects: new Map([['Pod/demo-2', {}]]) };
+    assert.deepEqual(incarnationNow(running, { clusterId: 'c' }), { clusterId: 'c', isHalted: true });
+  });
+
+  it('keeps the undo copy and its member until the outcome is chosen', () => {
+    const restored = { phase: 'Restored', member: 'demo-1' };
+    const step = (outcome, own = { state: 'applied', hasUndo: true }) =>
+      planRestore(aRestore(restored, { outcome }), aCluster({ clusterId: 'c.1', own }));
+    assert.deepEqual([step('Pending').call, step('Pending').verdict.state], [undefined, 'ready']);
+    assert.equal(step('Confirm').call.do, 'discard');
+    assert.equal(step('Confirm', null).fields.phase, 'Confirmed');
+    assert.equal(step('Undo').fields.phase, 'Undoing');
+    assert.equal(step('Undo', null).verdict.reason, 'UndoCopyLost');
+    const problems = (replicas) => checkUndoCopies({ restores: [aRestore(restored)] }, replicas);
+    assert.deepEqual([0, 1, 2].map((replicas) => problems(replicas).length), [0, 1, 0]);
+  });
+});
+
+describe('spec.bootstrap.restore', () => {
+  const spec = { mysql: { version: '9.7' }, bootstrap: { restore: { from: { cluster: metadata } } } };
+  const kept = { clusterId: 'c', members: VOTERS.map((name) => ({ name })), isRestoring: true };
+  const plan = ({ first = {}, last = {}, status = {}, nowMs = 0 }) => {
+    const empty = { clusterId: 'c', state: 'down', disk: { hasData: false }, log: { phase: 'none' } };
+    const reports = new Map(
+      [first, {}, last].map((it, i) => [VOTERS[i], { member: VOTERS[i], ...empty, ...it }]),
+    );
+    const observation = { cluster: { status }, reports, nowMs, bootstrapSource: source };
+    return planBootstrap(observation, { metadata, spec }, kept);
+  };
+
+  it('restores only while no voter has data (B9)', () => {
+    assert.equal(plan({}).actions[0].member, 'demo-0');
+    assert.deepEqual(plan({ last: { disk: { hasData: true } } }).actions, []);
+    const open = { state: 'primary', log: { phase: 'open', epoch: 7 } };
+    assert.equal(plan({ last: open }).status.phase, 'Skipped');
+  });
+
+  it('retries after a pause, unless the failure is permanent', () => {
+    const failing = (mayPass) => ({
+      restore: { id: plan({}).actions[0].order.id, state: 'failed', failure: { mayPass } },
+    });
+    const status = { restore: plan({ first: failing(true) }).status };
+    const retries = (mayPass, nowMs) => plan({ first: failing(mayPass), status, nowMs }).actions.length;
+    assert.deepEqual([retries(true, 1), retries(true, 30_000), retries(false, 30_000)], [0, 1, 0]);
+  });
+
+  it('reads no object of another namespace', () => {
+    const from = { cluster: { namespace: 'other', name: 'demo' } };
+    const resolved = resolveSource(from, { metadata, spec: {} }, () => assert.fail('looked up'));
+    assert.match(resolved.message, /set from.store/);
+  });
+});

@@ -1,0 +1,61 @@
+import type { Kind, RuleCase, Spec } from './case.ts';
+
+const FROM = { cluster: { name: 'demo' } };
+const TIME = '2026-03-14T09:30:00Z';
+const RESTORE = { clusterRef: { name: 'demo' }, clusterId: 'c.1' };
+const BUCKET = { bucket: 'abc', kmsKeyId: 'k' };
+
+/** `spec.bootstrap.restore` and the spec of a Restore have the same `from` and `to`. */
+function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec): RuleCase[] {
+  return [
+    ['to.time', { to: { time: '2026-03-14T09:30:00' } }, 'with a time zone'],
+    ['to.beforeGtid', { to: { beforeGtid: '1-5' } }, 'must be a single GTID'],
+    ['to', { to: { time: TIME, end: 'archive' } }, 'at most one of'],
+    ['from', { from: { timeline: 'c' } }, 'exactly one of cluster and backupRef'],
+    ['from.backupRef', { from: { backupRef: { name: 'b' }, timeline: 'c' } }, 'cannot be combined'],
+    ['from.store', { from: { ...FROM, store: {} } }, 'exactly one of s3 and volume'],
+    [
+      'from.store.s3.kmsKeyId',
+      { from: { ...FROM, store: { s3: { ...BUCKET, serverSideEncryption: 'AES256' } } } },
+      'requires serverSideEncryption',
+    ],
+  ].map(([path, bad, message]) => ({
+    kind,
+    name: `a restore with an invalid ${path}`,
+    good: specOf({ from: { ...FROM, store: { s3: BUCKET } }, to: { time: TIME } }),
+    bad: specOf({ from: FROM, ...bad }),
+    refused: [{ field: `${field}.${path}`, message }],
+  }));
+}
+
+export const RESTORE_CASES: readonly RuleCase[] = [
+  ...sharedCases('MysqlCluster', 'spec.bootstrap.restore', (restore) => ({ bootstrap: { restore } })),
+  ...sharedCases('Restore', 'spec', (fields) => ({ ...RESTORE, ...fields })),
+  {
+    kind: 'MysqlCluster',
+    name: 'a bootstrap for an existing cluster',
+    before: {},
+    good: { replicas: 5 },
+    bad: { bootstrap: { restore: { from: FROM } } },
+    refused: [{ field: 'spec.bootstrap', message: 'only when the cluster is created' }],
+  },
+  {
+    kind: 'Restore',
+    name: 'a change of the cluster, the timeline or the target',
+    before: { ...RESTORE, to: { time: TIME } },
+    good: { ...RESTORE, to: { time: TIME }, outcome: 'Undo' },
+    bad: { clusterRef: { name: 'other' }, clusterId: 'c.2', to: { end: 'archive' } },
+    refused: ['spec.clusterRef', 'spec.clusterId', 'spec.to'].map((field) => ({
+      field,
+      message: 'cannot be changed',
+    })),
+  },
+  {
+    kind: 'Restore',
+    name: 'an undo after a confirmation',
+    before: { ...RESTORE, outcome: 'Confirm' },
+    good: { ...RESTORE, outcome: 'Confirm' },
+    bad: { ...RESTORE, outcome: 'Undo' },
+    refused: [{ field: 'spec.outcome', message: 'after Confirm or Undo' }],
+  },
+];
