@@ -13,10 +13,12 @@ import {
   validateMysqlUserUpdate,
 } from '@radondb/api';
 import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
+import { validateRestore } from '@radondb/api/validate/restore';
 import { ACCOUNT_CASES } from './integration/crd/account-cases.ts';
 import { BACKUP_CASES } from './integration/crd/backup-cases.ts';
 import { goodObject, type Kind, named, objectOf } from './integration/crd/case.ts';
 import { CLUSTER_CASES } from './integration/crd/cluster-cases.ts';
+import { RESTORE_CASES } from './integration/crd/restore-cases.ts';
 
 type Result = { readonly problems: readonly FieldProblem[] };
 
@@ -25,12 +27,14 @@ const CREATE: Readonly<Record<Kind, (value: unknown) => Result>> = {
   MysqlUser: validateMysqlUser,
   MysqlDatabase: validateMysqlDatabase,
   Backup: validateBackup,
+  Restore: validateRestore,
   BackupSchedule: validateBackupSchedule,
 };
 const UPDATE: Readonly<Record<Kind, (before: unknown, value: unknown) => Result>> = {
   MysqlCluster: (before, value) => validateMysqlClusterUpdate(before as MysqlCluster, value),
   MysqlUser: (before, value) => validateMysqlUserUpdate(before as MysqlUser, value),
   MysqlDatabase: (before, value) => validateMysqlDatabaseUpdate(before as MysqlDatabase, value),
+  Restore: (before, value) => validateRestore(value, before),
   Backup: (before, value) => validateBackup(value, before),
   BackupSchedule: (before, value) => validateBackupSchedule(value, before),
 };
@@ -42,7 +46,12 @@ const isAbout = (a: string, b: string): boolean => {
 };
 
 describe('our own checks say what the API server says', () => {
-  for (const rule of named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES])) {
+  for (const rule of named([
+    ...CLUSTER_CASES,
+    ...ACCOUNT_CASES,
+    ...BACKUP_CASES,
+    ...RESTORE_CASES,
+  ])) {
     const { name, kind, objectName, before, bad, refused } = rule;
     const check = (value: unknown): Result =>
       before === undefined

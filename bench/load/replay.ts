@@ -26,16 +26,19 @@ try {
      END WHILE`,
   );
   await source.backUp('bench');
-  await source.write('FLUSH NO_WRITE_TO_BINLOG BINARY LOGS', `CALL shop.load_rows(${TRANSACTIONS})`);
+  await source.write(
+    'FLUSH NO_WRITE_TO_BINLOG BINARY LOGS',
+    `CALL shop.load_rows(${TRANSACTIONS})`,
+  );
   await source.archive();
   const ratios: number[] = [];
   for (let pair = 0; pair < PAIRS; pair += 1) {
     const [ours, baseline] = [await replaySeconds('engine'), await replaySeconds('pipe')];
     ratios.push(baseline / ours);
-    console.log(`restore ${ours.toFixed(2)} s, mysqlbinlog | mysql ${baseline.toFixed(2)} s`);
+    process.stdout.write(`restore ${ours.toFixed(2)} s, mysqlbinlog | mysql ${baseline.toFixed(2)} s\n`);
   }
   const sorted = ratios.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2));
-  console.log(`${TRANSACTIONS} transactions; times as fast: ${sorted.join(', ')}`);
+  process.stdout.write(`${TRANSACTIONS} transactions; times as fast: ${sorted.join(', ')}\n`);
 } finally {
   await source.sandbox.close();
 }
@@ -67,7 +70,11 @@ async function pipe(socket: string): Promise<void> {
   const { mysqlbinlog, mysql } = installation;
   if (!mysqlbinlog || !mysql) throw new Error('mysqlbinlog or mysql is not installed');
   const files = await readLogIndex(join(source.member.directory, 'mysql'), 'binlog.index');
-  const reader = spawn(mysqlbinlog.file, [...mysqlbinlog.args, '--no-defaults', ...files.slice(-1)]);
+  const reader = spawn(mysqlbinlog.file, [
+    ...mysqlbinlog.args,
+    '--no-defaults',
+    ...files.slice(-1),
+  ]);
   const login = ['--no-defaults', '--binary-mode', '--user=bench', `--socket=${socket}`];
   const client = spawn(mysql.file, [...mysql.args, ...login], {
     stdio: [reader.stdout, 'ignore', 'inherit'],

@@ -17,7 +17,13 @@ it('reads a time as MySQL, date and RFC 3339 write it', () => {
 });
 
 it('refuses a time without a zone, one that does not exist, and a set of GTIDs', () => {
-  for (const text of ['2026-03-14 09:30:00', '2026-03-14', '2026-02-30T00:00:00Z', '2026-13-01T25:00:00Z', ''])
+  for (const text of [
+    '2026-03-14 09:30:00',
+    '2026-03-14',
+    '2026-02-30T00:00:00Z',
+    '2026-13-01T25:00:00Z',
+    '',
+  ])
     assert.throws(() => parseTime(text), /with a time zone/, text);
   assert.throws(() => parseGtid('3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5'), /single GTID/);
 });

@@ -16,7 +16,13 @@ const aRestore = (status = {}, spec = {}) => ({
 });
 const id = restoreIdOf(aRestore());
 
-function aCluster({ clusterId = 'c', primary = 'demo-0', own = null, fenced = [], away = [] } = {}) {
+function aCluster({
+  clusterId = 'c',
+  primary = 'demo-0',
+  own = null,
+  fenced = [],
+  away = [],
+} = {}) {
   const reportOf = (member) => ({
     member,
     clusterId,
@@ -39,8 +45,14 @@ describe('an in-place Restore', () => {
   });
 
   it('does not start or cut over on another timeline (B9)', () => {
-    for (const [status, own] of [[{}, null], [restoring, staged]]) {
-      const { fields, verdict } = planRestore(aRestore(status), aCluster({ clusterId: 'c.1', own }));
+    for (const [status, own] of [
+      [{}, null],
+      [restoring, staged],
+    ]) {
+      const { fields, verdict } = planRestore(
+        aRestore(status),
+        aCluster({ clusterId: 'c.1', own }),
+      );
       assert.deepEqual([fields.phase, verdict.reason], ['Failed', 'TimelineChanged']);
     }
   });
@@ -53,7 +65,13 @@ describe('an in-place Restore', () => {
     for (const unsafe of [{ primary: 'demo-0' }, { fenced: ['demo-0'] }, { away: ['demo-2'] }])
       assert.equal(step({ ...ready, ...unsafe }).fields.cutover, undefined);
     const { fields, call } = step(ready);
-    assert.deepEqual(fields.cutover, { id, action: 'apply', member: 'demo-1', from: 'c', epoch: 3 });
+    assert.deepEqual(fields.cutover, {
+      id,
+      action: 'apply',
+      member: 'demo-1',
+      from: 'c',
+      epoch: 3,
+    });
     assert.equal(call.do, 'drain');
     const observation = { restores: [aRestore(fields)], reports: aCluster().reports };
     assert.deepEqual(fencedForRestore(observation, VOTERS), ready.fenced);
@@ -69,7 +87,10 @@ describe('an in-place Restore', () => {
     assert.deepEqual([next.clusterId, next.recovery.restore], ['c.1', 'apply']);
     assert.deepEqual(incarnationNow(observation, next), { ...next, isHalted: false });
     const running = { ...observation, objects: new Map([['Pod/demo-2', {}]]) };
-    assert.deepEqual(incarnationNow(running, { clusterId: 'c' }), { clusterId: 'c', isHalted: true });
+    assert.deepEqual(incarnationNow(running, { clusterId: 'c' }), {
+      clusterId: 'c',
+      isHalted: true,
+    });
   });
 
   it('keeps the undo copy and its member until the outcome is chosen', () => {
@@ -82,15 +103,26 @@ describe('an in-place Restore', () => {
     assert.equal(step('Undo').fields.phase, 'Undoing');
     assert.equal(step('Undo', null).verdict.reason, 'UndoCopyLost');
     const problems = (replicas) => checkUndoCopies({ restores: [aRestore(restored)] }, replicas);
-    assert.deepEqual([0, 1, 2].map((replicas) => problems(replicas).length), [0, 1, 0]);
+    assert.deepEqual(
+      [0, 1, 2].map((replicas) => problems(replicas).length),
+      [0, 1, 0],
+    );
   });
 });
 
 describe('spec.bootstrap.restore', () => {
-  const spec = { mysql: { version: '9.7' }, bootstrap: { restore: { from: { cluster: metadata } } } };
+  const spec = {
+    mysql: { version: '9.7' },
+    bootstrap: { restore: { from: { cluster: metadata } } },
+  };
   const kept = { clusterId: 'c', members: VOTERS.map((name) => ({ name })), isRestoring: true };
   const plan = ({ first = {}, last = {}, status = {}, nowMs = 0 }) => {
-    const empty = { clusterId: 'c', state: 'down', disk: { hasData: false }, log: { phase: 'none' } };
+    const empty = {
+      clusterId: 'c',
+      state: 'down',
+      disk: { hasData: false },
+      log: { phase: 'none' },
+    };
     const reports = new Map(
       [first, {}, last].map((it, i) => [VOTERS[i], { member: VOTERS[i], ...empty, ...it }]),
     );
@@ -110,7 +142,8 @@ describe('spec.bootstrap.restore', () => {
       restore: { id: plan({}).actions[0].order.id, state: 'failed', failure: { mayPass } },
     });
     const status = { restore: plan({ first: failing(true) }).status };
-    const retries = (mayPass, nowMs) => plan({ first: failing(mayPass), status, nowMs }).actions.length;
+    const retries = (mayPass, nowMs) =>
+      plan({ first: failing(mayPass), status, nowMs }).actions.length;
     assert.deepEqual([retries(true, 1), retries(true, 30_000), retries(false, 30_000)], [0, 1, 0]);
   });
 

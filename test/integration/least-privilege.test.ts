@@ -33,6 +33,8 @@ const ALLOWED: readonly {
       'get,list,patch,watch backups.radondb.com',
       'create,delete backups.radondb.com',
       'get,list,watch backupschedules.radondb.com',
+      'get,list,patch,watch restores.radondb.com',
+      'patch restores/status.radondb.com',
       'patch backups/status.radondb.com',
       'patch backupschedules/status.radondb.com',
       'create,delete,get,list,watch jobs.batch',

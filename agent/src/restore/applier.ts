@@ -99,7 +99,7 @@ async function waitUntilApplied(
       throw new RestoreError('VolumeTooSmall', 'The volume became full during the replay');
     const [status] = await server.rows(`SHOW REPLICA STATUS ${FOR_CHANNEL}`);
     const workers = await server.rows(WORKERS);
-    if (status?.['Replica_SQL_Running'] !== 'Yes')
+    if (!/^yes$/i.test(String(status?.['Replica_SQL_Running'])))
       throw stoppedError(workers, String(status?.['Last_SQL_Error']));
     const isBusy = workers.some(({ state }) => !/^Waiting for (an event|prec)/.test(String(state)));
     if (isBusy || String(executed) !== before) activeAtMs = performance.now();

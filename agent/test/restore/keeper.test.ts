@@ -9,7 +9,15 @@ import { RestoreKeeper } from '../../src/restore/keeper.ts';
 import { aFolder } from '../archiver/an-archive.ts';
 
 const log = { info: () => {}, warn: () => {}, error: () => {} };
-const RESTORED = { timeline: 'c', backup: 'b', gtids: '', time: '', transactions: 0, preparedXa: [], events: [] };
+const RESTORED = {
+  timeline: 'c',
+  backup: 'b',
+  gtids: '',
+  time: '',
+  transactions: 0,
+  preparedXa: [],
+  events: [],
+};
 const REQUEST = { id: 'r1', clusterId: 'c' };
 
 /** A member whose data says "old", and whose worker writes "new" and then ends as `end` says. */
@@ -27,8 +35,10 @@ function aMember(t, end = async () => RESTORED) {
     fill(layout.staged, 'new');
     return { done: end() };
   };
-  const keeper = () => new RestoreKeeper({ config: { directory, clusterId: 'c' }, log, startWorker });
-  const rowsOf = (folder) => (existsSync(folder) ? readFileSync(join(folder, 'rows'), 'utf8') : null);
+  const keeper = () =>
+    new RestoreKeeper({ config: { directory, clusterId: 'c' }, log, startWorker });
+  const rowsOf = (folder) =>
+    existsSync(folder) ? readFileSync(join(folder, 'rows'), 'utf8') : null;
   return {
     directory,
     layout,

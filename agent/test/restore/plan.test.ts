@@ -9,7 +9,15 @@ import { planRestore } from '../../src/restore/plan.ts';
 import { writeRelayFile } from '../../src/restore/relay-file.ts';
 import { withRestoredData } from '../../src/restore/restore-data.ts';
 import { chooseTimeline, requireNoLaterTimeline } from '../../src/restore/timelines.ts';
-import { aFolder, aMember, aStore, aTransaction, commitMsOf, FOLDER, gtids } from '../archiver/an-archive.ts';
+import {
+  aFolder,
+  aMember,
+  aStore,
+  aTransaction,
+  commitMsOf,
+  FOLDER,
+  gtids,
+} from '../archiver/an-archive.ts';
 
 const timeOf = (number) => new Date(commitMsOf(number)).toISOString();
 const END = restorePointOf({});

@@ -29,7 +29,9 @@ function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec):
 }
 
 export const RESTORE_CASES: readonly RuleCase[] = [
-  ...sharedCases('MysqlCluster', 'spec.bootstrap.restore', (restore) => ({ bootstrap: { restore } })),
+  ...sharedCases('MysqlCluster', 'spec.bootstrap.restore', (restore) => ({
+    bootstrap: { restore },
+  })),
   ...sharedCases('Restore', 'spec', (fields) => ({ ...RESTORE, ...fields })),
   {
     kind: 'MysqlCluster',

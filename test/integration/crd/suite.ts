@@ -2,6 +2,7 @@
  * The kinds as an API server serves them, asked through kubectl. The same for every API server that
  * claims to be one.
  */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -13,12 +14,13 @@ import { type Answers, answerTo, applyBad, applyBefore, applyGood, run } from '.
 import { BACKUP_CASES } from './backup-cases.ts';
 import { named } from './case.ts';
 import { CLUSTER_CASES } from './cluster-cases.ts';
+import { RESTORE_CASES } from './restore-cases.ts';
 import { describeSamples } from './samples.ts';
 import { describeShape } from './shape.ts';
 
 const CRDS = fileURLToPath(new URL('../../../manifests/crds/', import.meta.url));
 const NAMESPACE = 'crd-rules';
-const CASES = named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES]);
+const CASES = named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES, ...RESTORE_CASES]);
 
 /** An API server that the suite may fill and that is stopped after it. */
 export interface Server extends KubectlTarget {
