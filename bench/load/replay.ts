@@ -35,7 +35,9 @@ try {
   for (let pair = 0; pair < PAIRS; pair += 1) {
     const [ours, baseline] = [await replaySeconds('engine'), await replaySeconds('pipe')];
     ratios.push(baseline / ours);
-    process.stdout.write(`restore ${ours.toFixed(2)} s, mysqlbinlog | mysql ${baseline.toFixed(2)} s\n`);
+    process.stdout.write(
+      `restore ${ours.toFixed(2)} s, mysqlbinlog | mysql ${baseline.toFixed(2)} s\n`,
+    );
   }
   const sorted = ratios.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2));
   process.stdout.write(`${TRANSACTIONS} transactions; times as fast: ${sorted.join(', ')}\n`);
