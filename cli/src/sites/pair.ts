@@ -1,6 +1,6 @@
 /** Gives a cluster a standby. Each step keeps what already exists, so the command can be repeated. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { MysqlCluster } from '@radondb/api';
+import { type MysqlCluster, validateMysqlCluster } from '@radondb/api';
 import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
 import type { Sites } from '@radondb/api/v1/sites';
 import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites/pair-secrets';
@@ -40,13 +40,7 @@ export async function pairSites(
   const existing = await findPeer(there, { name, self, peer: peer.name }, options.peerCluster);
   const standby = existing ?? (await newStandby(there, active, options));
   const isNew = active.cluster.spec.sites === undefined;
-  const create = async (dryRun: boolean): Promise<void> => {
-    const write = { ...there.call, fieldManager: FIELD_MANAGER, dryRun };
-    if (existing === null)
-      await there.client.create(MYSQL_CLUSTERS, standby.cluster as ObjectToWrite, write);
-  };
-  // The API server refuses bad names before anything is written.
-  if (options.secretsOnly !== true) await create(true);
+  if (existing === null) requireValid(standby.cluster);
   const hasNewKeys = await pairLinkSecrets(secretsOf(active), secretsOf(standby), options.renew);
   await copyCredentials(secretsOf(active), secretsOf(standby));
   const secrets = `${hasNewKeys ? 'wrote' : 'kept'} the link Secret ${active.sites.secretName} at ${self} and ${standby.sites.secretName} at ${peer.name}, and copied the application password`;
@@ -56,7 +50,10 @@ export async function pairSites(
     await patchSites(active, active.sites);
     terminal.err(`${name}: members restart one at a time to mount the link Secret\n`);
   }
-  await create(false);
+  if (existing === null) {
+    const write = { ...there.call, fieldManager: FIELD_MANAGER };
+    await there.client.create(MYSQL_CLUSTERS, standby.cluster as ObjectToWrite, write);
+  }
   await tellAddress({ of: active, to: standby, given: options.address }, options);
   await tellAddress({ of: standby, to: active, given: options.peerAddress }, options);
   await awaitSite(standby, {
@@ -65,6 +62,14 @@ export async function pairSites(
     isDone: (cluster) => conditionOf(cluster, 'StandbyCurrent')?.status === 'True',
   });
   return `${peer.name} is the standby of ${self}`;
+}
+
+/** Refuses bad names before anything is written. */
+function requireValid(standby: MysqlCluster): void {
+  const { problems } = validateMysqlCluster(standby, standby.spec.mysql?.config);
+  if (problems.length === 0) return;
+  const list = problems.map(({ field, message }) => `${field} ${message}`).join('; ');
+  throw new UsageError(`The standby would be invalid: ${list}`);
 }
 
 function activeSite(access: KubeAccess, cluster: MysqlCluster, options: PairOptions): Site {
