@@ -175,7 +175,7 @@ describe('GitOps on a real kube-apiserver', { skip: await whyNoControlPlane() },
           nodes.push(node);
         }
         for (const by of APPLIED_BY) {
-          for (const object of objectsIn(SAMPLES))
+          for (const object of objectsIn(SAMPLES).filter(canBeReady))
             await until(`${by}: ${object.kind} ${object.metadata.name} is Ready`, async () => {
               const { status, metadata } = await liveOf(plane, by, object);
               const ready = status?.conditions?.find((it: Json) => it.type === 'Ready');
@@ -187,7 +187,7 @@ describe('GitOps on a real kube-apiserver', { skip: await whyNoControlPlane() },
 
       it('in Argo CD every one is Healthy', async () => {
         for (const by of APPLIED_BY) {
-          for (const object of objectsIn(SAMPLES)) {
+          for (const object of objectsIn(SAMPLES).filter(canBeReady)) {
             const { health } = readCustomization(object.kind);
             const live = await liveOf(plane, by, object);
             const found = (await runLua(health, { object: live, now: 0 })) as { status: string };
@@ -240,6 +240,11 @@ describe('GitOps on a real kube-apiserver', { skip: await whyNoControlPlane() },
     });
   });
 });
+
+/** A standby needs a link, which the simulated agents do not have. */
+function canBeReady({ spec }: Json): boolean {
+  return spec?.sites?.active === spec?.sites?.self;
+}
 
 function describeNoDrift(plane: () => ControlPlane): void {
   for (const file of SAMPLES) {
