@@ -12,7 +12,7 @@ import { DemoCluster } from '../../test/support/radondb-command.ts';
 const TARGET_RATIO = 1.3;
 const TARGET_MIB = 200;
 const SMALL_MB = 200;
-const USAGE = ['--import', join(import.meta.dirname, '../import/usage.ts')];
+const USAGE = ['--import', join(import.meta.dirname, 'peak-memory.ts')];
 
 const { values } = parseArgs({
   options: {

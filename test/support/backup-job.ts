@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { openClusterSource } from '@radondb/agent/backup/job/cluster-source';
 import { podPlace } from '@radondb/agent/config/pod-settings';
 import {
+  JOB_NODE_ARGS,
   JOB_PROGRESS_PATH,
   JOB_PROGRESS_PORT,
   parseJobProgress,
@@ -31,7 +32,7 @@ export async function backupJobsOf(demo: DemoCluster) {
     const folder = await mkdtemp(join(demo.folder, 'job-'));
     const host = `127.254.${randomInt(1, 255)}.${randomInt(1, 255)}`;
     const program = join(demo.data, 'programs/worker.mjs');
-    const child = spawn(process.execPath, [...nodeArgs, program, 'backup-job'], {
+    const child = spawn(process.execPath, [...JOB_NODE_ARGS, ...nodeArgs, program, 'backup-job'], {
       env: {
         PATH: process.env['PATH'],
         AWS_EC2_METADATA_DISABLED: 'true',

@@ -26,6 +26,8 @@ export const JOB_VARIABLES = Object.freeze({
   resultFile: 'RADONDB_RESULT_FILE',
   clusterConfig: 'RADONDB_CLUSTER_CONFIG',
 });
+/** A small young generation makes Node free the buffers of a transfer sooner. */
+export const JOB_NODE_ARGS = ['--max-semi-space-size=1'] as const;
 export const JOB_PROGRESS_PORT = MEMBER_PORTS.metrics;
 export const JOB_PROGRESS_PATH = '/progress';
 /** After `failed` another attempt may succeed. After `permanent` the user must change something. */

@@ -1,7 +1,12 @@
 /** The Job that runs one task of a Backup. Pure. */
 import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
 import { configMapName, statefulSetName, tlsSecretName } from '@radondb/api';
-import { JOB_PROGRESS_PORT, JOB_VARIABLES, type JobRequest } from '@radondb/api/backup/job';
+import {
+  JOB_NODE_ARGS,
+  JOB_PROGRESS_PORT,
+  JOB_VARIABLES,
+  type JobRequest,
+} from '@radondb/api/backup/job';
 import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
 import type { ObjectToWrite } from '../../runtime/kube-object.ts';
@@ -79,7 +84,7 @@ function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
     image: server
       ? (server.spec.mysql.image ?? operator.mysqlImages[server.spec.mysql.version])
       : operator.agentImage,
-    command: [`${PAYLOAD}/node`, `${PAYLOAD}/worker.mjs`, 'backup-job'],
+    command: [`${PAYLOAD}/node`, ...JOB_NODE_ARGS, `${PAYLOAD}/worker.mjs`, 'backup-job'],
     env: [
       { name: JOB_VARIABLES.request, value: JSON.stringify(request) },
       { name: JOB_VARIABLES.resultFile, value: RESULT_FILE },
