@@ -59,10 +59,10 @@ export interface DecodeOptions {
 export async function* decodeObject(stored: Chunks, options: DecodeOptions): Chunks {
   const { name, identities = [], expected } = options;
   const source = (expected ? checked(stored, expected, name) : stored)[Symbol.asyncIterator]();
-  let sourceError: unknown = null;
+  let sourceError = null as Error | null;
   const next = (): Promise<IteratorResult<Uint8Array>> =>
     source.next().catch((error: unknown) => {
-      sourceError = error;
+      sourceError = error as Error;
       throw error;
     });
   try {

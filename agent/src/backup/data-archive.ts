@@ -80,12 +80,12 @@ export async function* packData(folder: string, entries: readonly DataEntry[]): 
  */
 export async function unpackData(tar: Chunks, folder: string): Promise<void> {
   const archive = extract();
-  let sourceError: unknown = null;
+  let sourceError = null as Error | null;
   async function* source(): Chunks {
     try {
       yield* tar;
     } catch (error) {
-      sourceError = error;
+      sourceError = error as Error;
       throw error;
     }
   }
@@ -113,7 +113,7 @@ export async function unpackData(tar: Chunks, folder: string): Promise<void> {
 
 /** Node's `pipeline` does not work with the streams of tar-stream. */
 async function feed(source: Chunks, sink: ReturnType<Pack['entry']>): Promise<void> {
-  let failure: Error | null = null;
+  let failure = null as Error | null;
   let wake = (): void => {};
   sink.on('error', (error) => (failure = error));
   sink.on('drain', () => wake());
