@@ -76,9 +76,8 @@ export async function startNodeCluster(options: {
       }),
     );
     await makeVolumes(plane.kubectl, nodes);
-    const names = nodes.map(({ place }) => `node/${place.name}`);
     await untilTrue('every node is Ready', signal, async () => {
-      const { stdout } = await kubectl(['get', ...names, '-o', READY]);
+      const { stdout } = await kubectl(['get', 'nodes', '-o', READY]);
       return stdout === nodes.map(() => 'True').join(' ');
     });
     onStep(`${nodes.length} nodes are Ready`);
