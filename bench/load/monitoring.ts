@@ -96,8 +96,10 @@ async function benchmark(demo: DemoCluster): Promise<object> {
 
 const machine = { cores: availableParallelism(), cpu: cpus()[0]?.model, loadBefore: loadavg()[0] };
 const demo = new DemoCluster();
-const results = await benchmark(demo).finally(async () => await demo.close());
-await writeFile(
-  join(REPOSITORY, 'bench/results/load/monitoring.json'),
-  `${JSON.stringify({ machine, load: LOAD, ...results }, null, 2)}\n`,
-);
+try {
+  const results = { machine, load: LOAD, ...(await benchmark(demo)) };
+  const file = join(REPOSITORY, 'bench/results/load/monitoring.json');
+  await writeFile(file, `${JSON.stringify(results, null, 2)}\n`);
+} finally {
+  await demo.close();
+}

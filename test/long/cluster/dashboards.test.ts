@@ -77,7 +77,7 @@ test('every backup and site panel has data', { skip }, async (t) => {
   const stack = await startMonitoring(local.folder, targets);
   cleanUps.push(stack.close);
   await local.ok('mysql', 'east', '--', '-e', 'CREATE TABLE t (id INT PRIMARY KEY)');
-  await local.ok('backup', 'create', 'east');
+  await local.ok('backup', 'create', 'east', '--no-verify');
 
   const queries = panelQueries('east').filter(isOptional);
   assert.ok(queries.length > 10);
