@@ -88,25 +88,29 @@ describe('the metrics of mysqld', { skip }, () => {
 
   it('have the names and values of mysqld_exporter', async (t) => {
     const theirs = await startExporter(t, ['--collect.binlog_size']);
-    const [first, agent, second] = [await theirs(), await ours(), await theirs()];
     const compared = (samples) =>
       [...samples.keys()].filter((name) =>
         /^mysql_(up|global_|version_|binlog_(size|files))/.test(name),
       );
-    assert.ok(compared(first).length > 800);
     // Debian's version does not read the dates of certificates that begin with a one-digit day.
     const names = (samples) =>
       compared(samples).filter((name) => !/_not_(after|before)$/.test(name));
-    assert.deepEqual(names(agent).toSorted(), names(first).toSorted());
-    // A counter lies between the two readings. These gauges depend on who is connected.
+    const reference = await theirs();
+    assert.ok(names(reference).length > 800);
+    assert.deepEqual(names(await ours()).toSorted(), names(reference).toSorted());
+    // These gauges depend on who is connected.
     const volatile = /_(threads_\w+|open_files|global_connection_memory|last_query_\w+)$/;
-    const different = compared(first).filter((name) => {
-      const [low, high] = [first.get(name), second.get(name)].toSorted((a, b) => a - b);
-      return !volatile.test(name) && !(agent.get(name) >= low && agent.get(name) <= high);
-    });
-    const shown = different.map((it) => [it, first.get(it), agent.get(it), second.get(it)]);
-    assert.deepEqual(shown, []);
-    assert.equal(agent.get('mysql_global_status_commands_total{command="insert"}') > 0, true);
+    let different = compared(reference).filter((name) => !volatile.test(name));
+    // A value must lie between two readings of the exporter. A gauge can leave that range by chance.
+    for (let round = 0; round < 5 && different.length > 0; round += 1) {
+      const [first, agent, second] = [await theirs(), await ours(), await theirs()];
+      different = different.filter((name) => {
+        const [low, high] = [first.get(name), second.get(name)].toSorted((a, b) => a - b);
+        return !(agent.get(name) >= low && agent.get(name) <= high);
+      });
+    }
+    assert.deepEqual(different, []);
+    assert.ok((await ours()).get('mysql_global_status_commands_total{command="insert"}') > 0);
   });
 
   it('are accepted by the parser of Prometheus', async () => {

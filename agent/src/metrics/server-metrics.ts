@@ -57,7 +57,9 @@ export class ServerMetrics {
     const signal = AbortSignal.timeout(DEADLINE_MS);
     const show = async (what: string): Promise<Variables> => {
       const rows = await sql.rows('metrics', `SHOW GLOBAL ${what}`, { signal });
-      return new Map(rows.map(({ Variable_name, Value }) => [String(Variable_name), String(Value)]));
+      return new Map(
+        rows.map(({ Variable_name, Value }) => [String(Variable_name), String(Value)]),
+      );
     };
     const samples: Sample[] = [];
     try {
