@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BACKUP_SCHEDULES } from '../../src/runtime/resources.ts';
+import { BACKUP_SCHEDULES, MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import { conditionsOf } from '../accounts/world.ts';
 import { Crash, forEachCrashPoint } from '../support/crashing-client.ts';
-import { BackupWorld, named } from './world.ts';
+import { BackupWorld, named, STORE } from './world.ts';
 
 const NIGHTLY = { schedule: '0 2 * * *', verify: false };
 const scheduleOf = (world) => world.read(BACKUP_SCHEDULES, named('nightly'));
@@ -89,6 +89,16 @@ describe('retention', () => {
     });
     await world.delete(BACKUP_SCHEDULES, named('nightly'));
     assert.ok((await retentionAfter(world, 'c')).exempt.includes(idOf(nightly)));
+  });
+
+  it('still spares a Backup after the same bucket gets another endpoint', async () => {
+    await using world = await BackupWorld.start();
+    await retentionAfter(world, 'a');
+    const store = { s3: { ...STORE.s3, endpoint: 'https://s3.example.com' } };
+    await world.put(MYSQL_CLUSTERS, named('demo'), { spec: { backup: { store } } });
+    await world.setCluster({ Available: 'True', Ready: 'True' });
+    assert.deepEqual((await retentionAfter(world, 'b')).exempt, [world.backup('a').status.id]);
+    assert.deepEqual(world.backup('b').status.store, store);
   });
 
   it('does not run while a schedule is invalid', async () => {

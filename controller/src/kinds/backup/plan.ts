@@ -162,7 +162,8 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
   const settings = cluster?.spec.backup;
   if (settings === undefined) return null;
   const bandwidth = readQuantity(settings.job?.maxBandwidth ?? '');
-  const here = backups.filter(({ status }) => isSamePlace(status, backup.status));
+  // The store is not compared, because another endpoint or claim can lead to the same objects.
+  const here = backups.filter(({ status }) => status?.timeline === backup.status?.timeline);
   const retention = retentionOf(here, schedules);
   return {
     kind: task,
