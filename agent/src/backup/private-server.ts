@@ -21,6 +21,17 @@ export const DATA_SETTINGS = [
   'character_set_filesystem',
 ] as const;
 
+/** A replay must create tables and fill full-text indexes as the cluster did. */
+export const REPLAY_SETTINGS = [
+  'disabled_storage_engines',
+  'innodb_default_row_format',
+  'innodb_strict_mode',
+  'innodb_ft_min_token_size',
+  'innodb_ft_max_token_size',
+  'innodb_ft_enable_stopword',
+  'ngram_token_size',
+] as const;
+
 export interface Workplace extends MysqldProgram {
   /** What this installation of mysqld needs at every start. */
   readonly serverArgs: readonly string[];

@@ -3,7 +3,12 @@ import { mkdir } from 'node:fs/promises';
 import type { BackupManifest } from '@radondb/api/backup/manifest';
 import { equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { BackupError, formatBytes } from '../backup/errors.ts';
-import { UNLIMITED_MS, type Workplace, withPrivateServer } from '../backup/private-server.ts';
+import {
+  REPLAY_SETTINGS,
+  UNLIMITED_MS,
+  type Workplace,
+  withPrivateServer,
+} from '../backup/private-server.ts';
 import type { Store } from '../backup/store/store.ts';
 import { unpackBackup } from '../backup/unpack-backup.ts';
 import { spaceOf } from '../disk/disk-space.ts';
@@ -15,7 +20,6 @@ import { type Replayed, replaySpans } from './replay.ts';
 
 /** The redo log, the temporary files of the server and two relay log files. */
 const WORKING_BYTES = 256 * 1024 ** 2;
-const REPLAY_SETTINGS = ['disabled_storage_engines', 'innodb_default_row_format'];
 /** After a crash the restore starts again, so nothing has to be durable before the end. */
 const REPLAY_ARGS = [
   '--skip-log-bin',
@@ -92,7 +96,12 @@ export async function withRestoredData<T>(
     requireExactly(replayed.gtids, await executedGtids(server));
     return result;
   };
-  const start = { folder, settings: backup.mysql.settings, args: argsOf(backup, options), signal };
+  const start = {
+    folder,
+    settings: backup.mysql.settings,
+    args: replayArgs(backup, options),
+    signal,
+  };
   return await withPrivateServer(place, start, async ({ sql, stop }) => {
     const result = await sql.use({ what: 'restore', deadlineMs: UNLIMITED_MS, signal }, restore);
     await stop();
@@ -117,7 +126,10 @@ async function requireRoom({ id, data }: BackupManifest, folder: string): Promis
   );
 }
 
-function argsOf({ mysql: { settings } }: BackupManifest, options: RestoreOptions): string[] {
+export function replayArgs(
+  { mysql: { settings } }: BackupManifest,
+  options: RestoreOptions,
+): string[] {
   const { ignoreConflicts, bufferPoolBytes } = options;
   return [
     ...REPLAY_ARGS,

@@ -10,14 +10,13 @@ import {
   DATA_SETTINGS,
   initializeServer,
   type PrivateServer,
+  REPLAY_SETTINGS,
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
 } from '../private-server.ts';
 import type { BackupSource, Donor, Job } from './job.ts';
 
-/** A replay must create tables as the cluster did. */
-const REPLAY_SETTINGS = ['disabled_storage_engines', 'innodb_default_row_format'];
 /** A recipient needs every plugin that is active on the donor. */
 const PLUGINS = '--plugin-load=semisync_source.so;semisync_replica.so;mysql_clone.so';
 /** The empty server is thrown away, so nothing of it has to be durable. */
