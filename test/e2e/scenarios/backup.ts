@@ -84,12 +84,15 @@ async function dropTableAfterNewKeys(stage: Stage, minio: Minio): Promise<string
   return time;
 }
 
-async function restore({ nodes, mysql, say }: Stage, time: string): Promise<void> {
+async function restore({ nodes, mysql, say, signal }: Stage, time: string): Promise<void> {
   const restored = new DeployedCluster(nodes, mysql.namespace, 'restored');
   const from = { cluster: { name: mysql.name } };
   await restored.create({ replicas: 1, bootstrap: { restore: { from, to: { time } } } });
   const ready = ['wait', 'myc/restored', '--for=condition=Ready', `--timeout=${WITHIN_MS}ms`];
   await restored.kubectl(ready, WITHIN_MS + 10_000);
+  // The Service gets its endpoint a little later, after the pod's next readiness probe.
+  const answers = async () => (await sql(restored, 'SELECT 1').catch(() => null)) !== null;
+  await untilTrue('the restored cluster answers', signal, answers);
   const rows = await sql(restored, 'SELECT id FROM app.kept ORDER BY id');
   assert.deepEqual(
     rows.map(({ id }) => id),

@@ -35,6 +35,30 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.replicas', message: '7' }],
   },
   {
+    name: 'a binlog age in days',
+    good: { binlog: { maxAge: '168h' } },
+    bad: { binlog: { maxAge: '7d' } },
+    refused: [{ field: 'spec.binlog.maxAge', message: 'must be a duration in hours or minutes' }],
+  },
+  {
+    name: 'a binlog age of seconds',
+    good: { binlog: { maxAge: '1m' } },
+    bad: { binlog: { maxAge: '59s' } },
+    refused: [{ field: 'spec.binlog.maxAge', message: 'must be at least 1m' }],
+  },
+  {
+    name: 'a slow query threshold without a unit',
+    good: { logs: { slow: { threshold: '500ms' } } },
+    bad: { logs: { slow: { threshold: '0.5' } } },
+    refused: [{ field: 'spec.logs.slow.threshold', message: 'must be a duration' }],
+  },
+  {
+    name: 'an exporter image with a blank',
+    good: { monitoring: { exporter: { image: 'prom/mysqld-exporter:v0.18.0' } } },
+    bad: { monitoring: { exporter: { image: 'prom/mysqld exporter' } } },
+    refused: [{ field: 'spec.monitoring.exporter.image', message: 'must be the name of an image' }],
+  },
+  {
     name: 'less than no members',
     good: { replicas: 0 },
     bad: { replicas: -1 },
