@@ -1,6 +1,7 @@
 /** Runs every pod of the API as processes of this machine, and writes what becomes of them into their status. */
 import { rm, rmdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   isNotFound,
   type KubeClient,
@@ -49,6 +50,8 @@ export class Kubelet {
   /** Of a name that is taken again: the next pod begins when nothing of the one before runs. */
   readonly #turns = new Map<string, Promise<void>>();
   readonly #written = new Map<string, string>();
+  /** The last status write of each pod. An older write must not overtake a newer one. */
+  readonly #writing = new Map<string, Promise<void>>();
   readonly #dirty = new Set<string>();
   readonly #end = new AbortController();
   #stopping = false;
@@ -163,6 +166,7 @@ export class Kubelet {
         // A Job never uses the name again.
         this.#options.addresses.release(key);
         this.#written.delete(key);
+        this.#writing.delete(key);
         await rmdir(dirname(runner.folder)).catch(() => {});
       }
       then();
@@ -207,10 +211,12 @@ export class Kubelet {
   #changed(key: string): void {
     if (this.#dirty.has(key)) return;
     this.#dirty.add(key);
-    setImmediate(() => {
+    const write = async (): Promise<void> => {
+      await Promise.all([this.#writing.get(key), nextTurn()]);
       this.#dirty.delete(key);
-      void this.#writeStatus(key);
-    });
+      await this.#writeStatus(key);
+    };
+    this.#writing.set(key, write());
   }
 
   async #writeStatus(key: string): Promise<void> {

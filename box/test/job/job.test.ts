@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { JOBS, PODS } from '@radondb/controller/runtime/resources';
 import { pino } from 'pino';
 import { PodAddresses } from '../../src/pods/addresses.ts';
@@ -67,6 +68,22 @@ describe('a Job on this machine', () => {
       assert.deepEqual([terminated.exitCode, terminated.message], [exitCode, 'result']);
     });
   }
+
+  it('stays ended when the status write of its start is slow', async (t) => {
+    const { client, start, list, create, ends } = await aNode(t);
+    const patch = client.patch.bind(client);
+    const slow = [];
+    client.patch = (...args) => {
+      if (args[2].value.status?.phase !== 'Running') return patch(...args);
+      slow.push(sleep(500).then(() => patch(...args)));
+      return slow.at(-1);
+    };
+    start();
+    await create('sleep 0.1');
+    await ends('Complete');
+    await Promise.all(slow);
+    assert.equal((await list(PODS))[0].status.phase, 'Succeeded');
+  });
 
   it('fails when its pod is deleted', async (t) => {
     const { client, call, start, list, create, ends, runs } = await aNode(t);
