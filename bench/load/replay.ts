@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { readLogIndex } from '@radondb/agent/binlog/index';
+import type { Session } from '@radondb/agent/mysqld/sessions';
 import { replaySpans } from '@radondb/agent/restore/replay';
 import { withRestoredData } from '@radondb/agent/restore/restore-data';
 import { readPlan } from '@radondb/agent/restore/source';
@@ -28,43 +29,48 @@ try {
   await source.backUp('bench');
   await source.write(
     'FLUSH NO_WRITE_TO_BINLOG BINARY LOGS',
+    'SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 0',
     `CALL shop.load_rows(${TRANSACTIONS})`,
   );
   await source.archive();
-  const ratios: number[] = [];
-  for (let pair = 0; pair < PAIRS; pair += 1) {
-    const [ours, baseline] = [await replaySeconds('engine'), await replaySeconds('pipe')];
-    ratios.push(baseline / ours);
-    process.stdout.write(
-      `restore ${ours.toFixed(2)} s, mysqlbinlog | mysql ${baseline.toFixed(2)} s\n`,
-    );
-  }
-  const sorted = ratios.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2));
-  process.stdout.write(`${TRANSACTIONS} transactions; times as fast: ${sorted.join(', ')}\n`);
-} finally {
-  await source.sandbox.close();
-}
-
-/** Both run on a server with the same settings. Unpacking and starting it are not counted. */
-async function replaySeconds(how: 'engine' | 'pipe'): Promise<number> {
   const plan = await readPlan(source.store, source.timeline, { kind: 'archive-end' });
   const { place, job } = source;
   const options = { place, folder: await source.folder(), signal: job.signal, report: () => {} };
-  let seconds = 0;
-  // The server ends with more than the backup's transactions, so it is left by an exception.
-  const done = new Error('measured');
   await withRestoredData(source.store, { ...plan, spans: [] }, options, async ({ session }) => {
     await session.execute('CREATE USER bench@localhost');
     await session.execute('GRANT ALL ON *.* TO bench@localhost');
     const [row] = await session.rows('SELECT @@socket AS socket');
     const server = { dataFolder: options.folder, rows: (sql: string) => session.rows(sql) };
-    const startMs = performance.now();
-    if (how === 'pipe') await pipe(String(row?.['socket']));
-    else await replaySpans(server, source.store, { spans: plan.spans, signal: job.signal });
-    seconds = (performance.now() - startMs) / 1_000;
-    const [rows] = await session.rows('SELECT COUNT(*) AS n FROM shop.t');
-    throw Number(rows?.['n']) === TRANSACTIONS * 3 ? done : new Error(`${how} lost rows`);
-  }).catch((error: unknown) => (error === done ? undefined : Promise.reject(error)));
+    const secondsOf = (replay: () => Promise<unknown>) =>
+      measure(session, plan.backup.gtids, replay);
+    const ratios: number[] = [];
+    for (let pair = 0; pair < PAIRS; pair += 1) {
+      const ours = await secondsOf(() => replaySpans(server, source.store, { ...plan, ...job }));
+      const theirs = await secondsOf(() => pipe(String(row?.['socket'])));
+      ratios.push(theirs / ours);
+      process.stdout.write(`restore ${ours.toFixed(2)} s, pipe ${theirs.toFixed(2)} s\n`);
+    }
+    const sorted = ratios.toSorted((a, b) => a - b).map((ratio) => ratio.toFixed(2));
+    process.stdout.write(`${TRANSACTIONS} transactions; times as fast: ${sorted.join(', ')}\n`);
+  });
+} finally {
+  await source.sandbox.close();
+}
+
+/** Times one replay, and then returns the server to the state of the backup. */
+async function measure(
+  session: Session,
+  gtids: string,
+  replay: () => Promise<unknown>,
+): Promise<number> {
+  const startMs = performance.now();
+  await replay();
+  const seconds = (performance.now() - startMs) / 1_000;
+  const [rows] = await session.rows('SELECT COUNT(*) AS n FROM shop.t');
+  if (Number(rows?.['n']) !== TRANSACTIONS * 3) throw new Error('The replay lost rows');
+  await session.execute('TRUNCATE shop.t');
+  await session.execute('RESET BINARY LOGS AND GTIDS');
+  await session.execute(`SET GLOBAL gtid_purged = '${gtids}'`);
   return seconds;
 }
 

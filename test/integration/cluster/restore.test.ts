@@ -32,11 +32,28 @@ it('restores to just before a DROP TABLE that backup find has located', { skip }
     /Replay: .* segment/,
   );
 
-  const out = await demo.ok('restore', 'demo', '--into', 'copy', '--before-gtid', gtid);
+  const out = await demo.ok(
+    'restore',
+    'demo',
+    '--into',
+    'copy',
+    '--replicas',
+    '3',
+    '--before-gtid',
+    gtid,
+  );
   assert.match(out, /Restored backup \S+ and \d+ archived transactions/);
   const sql = 'INSERT INTO t VALUES (4); SELECT GROUP_CONCAT(id ORDER BY id) FROM t; SHOW TABLES';
   assert.equal(
     await demo.ok('mysql', 'copy', '--', '--skip-column-names', '-e', sql),
     '1,2,3,4\nt\n',
   );
+  const onReplica = [
+    '--replica',
+    '--',
+    '--skip-column-names',
+    '-e',
+    'SELECT COUNT(*) FROM t WHERE id < 4',
+  ];
+  assert.equal(await demo.ok('mysql', 'copy', ...onReplica), '3\n');
 });
