@@ -11,7 +11,7 @@ function aSite(self, spec = {}, status = {}) {
   const peer = { name: self === 'east' ? 'west' : 'east' };
   const sites = { self, peer, active: 'east', term: 4, ...spec };
   const statusOf = ({ active, term }, more) => ({
-    ...(active === self && { primary: 'shop-0' }),
+    conditions: [{ type: 'Available', status: active === self ? 'True' : 'False' }],
     sites: {
       role: active === self ? 'Active' : 'Standby',
       active,

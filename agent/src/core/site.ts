@@ -157,7 +157,7 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
     case 'follow':
       if (site.writer === null && at.hasOpened) return 'its own history is not final yet';
       if (!isNewerWriter(change.writer, site)) return 'the writer is not newer (D3)';
-      return { ...site, offered: change.writer, term: change.writer.term, token: null };
+      return offer(site, change.writer);
     case 'discard':
       return discard(site, change.term, at);
     case 'hand-over': {
@@ -189,6 +189,13 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
  */
 export function mayDiscard(site: SiteState, term: number | undefined): boolean {
   return site.diverged !== null && site.offered?.term === term && site.term > site.dataTerm;
+}
+
+/** What the log alone shows is recorded at once, because no member may be fit to lead. */
+function offer(site: SiteState, writer: SiteWriter): SiteState {
+  const offered = { ...site, offered: writer, term: writer.term, token: null };
+  const judged = afterElect(offered, '');
+  return judged.diverged === null ? offered : judged;
 }
 
 function discard(site: SiteState, term: number, { epoch }: Moment): SiteState | string {

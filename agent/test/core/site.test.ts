@@ -114,6 +114,12 @@ test('D6: a source that is created anew is not followed, even with a leftover di
   assert.equal(decide(raised, { term: 5, discardTerm: 5 })[0], 'discard');
 });
 
+test('a divergence that the log shows can be discarded although no lead can be elected', () => {
+  const writer = { ...WRITER, clusterId: 'new', term: 5, uuid: V, base: `${V}:1` };
+  const leaderless = apply(standby, revoke(standby, { kind: 'follow', writer }));
+  assert.deepEqual(decide(leaderless, { term: 5, discardTerm: 5 }), ['discard', 'Diverged']);
+});
+
 test('D7: of two sites that are active in one term, the later one fences itself', () => {
   const active = apply(EMPTY_CLUSTER, { ...FOUND, site: { ...WEST, role: 'active', term: 4 } });
   const spec = { active: 'west' };

@@ -46,8 +46,10 @@ export function requireReconciled({ cluster, sites }: Site): void {
 }
 
 export function acceptsWrites(cluster: MysqlCluster, term: number): boolean {
-  const { sites, primary } = cluster.status ?? {};
-  return sites?.role === 'Active' && sites.term >= term && primary !== undefined;
+  const { sites } = cluster.status ?? {};
+  // `status.primary` already names a member that is elected and not yet open.
+  const isOpen = conditionOf(cluster, 'Available')?.status === 'True';
+  return sites?.role === 'Active' && sites.term >= term && isOpen;
 }
 
 /**
