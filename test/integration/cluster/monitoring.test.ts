@@ -80,8 +80,9 @@ describe('a monitored cluster', { skip }, () => {
     const read = FEATURES.filter(({ feature }) => ['availability', 'server'].includes(feature))
       .flatMap((it) => it.rules)
       .flatMap(({ expr }) => expr.match(/\b(mysql|radondb)_\w+/g) ?? []);
-    // A finding exists only during a problem, and a local webhook serves no metrics.
-    const missing = read.filter((it) => !exported.includes(it) && !/_(finding|webhook_)/.test(it));
+    // This cluster has no finding and no second site, and a local webhook serves no metrics.
+    const absent = /_(finding|site_|webhook_)/;
+    const missing = read.filter((it) => !exported.includes(it) && !absent.test(it));
     assert.deepEqual(missing, []);
     assert.deepEqual(stack.received, []);
   });
