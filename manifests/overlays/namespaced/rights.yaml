@@ -17,14 +17,12 @@ rules:
     verbs: [get, list, watch, patch]
   - apiGroups: [radondb.com]
     resources:
-      [
-        mysqlclusters/status,
-        mysqlusers/status,
-        mysqldatabases/status,
-        backups/status,
-        backupschedules/status,
-        restores/status,
-      ]
+      - mysqlclusters/status
+      - mysqlusers/status
+      - mysqldatabases/status
+      - backups/status
+      - backupschedules/status
+      - restores/status
     verbs: [patch]
   - apiGroups: [radondb.com]
     resources: [mysqlclusters/finalizers]

@@ -45,9 +45,15 @@ function rules(kinds: Kinds): readonly string[] {
     .filter(({ resources }) => resources.length > 0)
     .flatMap(({ apiGroups, resources, verbs }) => [
       `- apiGroups: ${list(apiGroups)}`,
-      `  resources: ${list(resources)}`,
+      ...resourceLines(resources),
       `  verbs: ${list(verbs)}`,
     ]);
+}
+
+/** The formatter would rewrap a long line, and the file would then count as stale. */
+function resourceLines(resources: readonly string[]): readonly string[] {
+  const line = `  resources: ${list(resources)}`;
+  return line.length <= 96 ? [line] : ['  resources:', ...resources.map((it) => `    - ${it}`)];
 }
 
 function list(items: readonly string[]): string {

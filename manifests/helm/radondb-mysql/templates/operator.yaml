@@ -38,7 +38,13 @@ rules:
     resources: [mysqlusers, mysqldatabases, backups, restores]
     verbs: [get, list, watch, patch]
   - apiGroups: [radondb.com]
-    resources: [mysqlclusters/status, mysqlusers/status, mysqldatabases/status, backups/status, backupschedules/status, restores/status]
+    resources:
+      - mysqlclusters/status
+      - mysqlusers/status
+      - mysqldatabases/status
+      - backups/status
+      - backupschedules/status
+      - restores/status
     verbs: [patch]
   - apiGroups: [radondb.com]
     resources: [mysqlclusters/finalizers]
