@@ -5,7 +5,7 @@ metadata:
   namespace: shop
   generation: 2
 spec:
-  clusterRef: {name: demo}
+  clusterRef: { name: demo }
 status:
   observedGeneration: 2
   conditions:

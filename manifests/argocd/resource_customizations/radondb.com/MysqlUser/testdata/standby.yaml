@@ -5,8 +5,8 @@ metadata:
   namespace: shop
   generation: 2
 spec:
-  clusterRef: {name: demo}
-  passwordSecretRef: {name: app}
+  clusterRef: { name: demo }
+  passwordSecretRef: { name: app }
 status:
   observedGeneration: 2
   conditions:
