@@ -345,6 +345,12 @@ describe('the status of a cluster', () => {
     assert.equal(conditionsOf(statusOf({ reports }))['Redundant'], 'False/VotersMissing');
   });
 
+  it('counts the declared voters until the cluster log is founded', () => {
+    const log = { ...primary().log, epoch: 0, phase: 'none', primary: null, voters: [] };
+    const reports = reportsOf(...[0, 1, 2].map((ordinal) => replica(ordinal, { log })));
+    assert.equal(conditionsOf(statusOf({ reports }))['Redundant'], 'False/VotersMissing');
+  });
+
   it('of one member is ready but not redundant; of five it survives two losses', () => {
     const one = { ...primary().log, voters: ['demo-0'], w: 0 };
     const single = statusOf({

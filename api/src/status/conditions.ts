@@ -123,7 +123,7 @@ export function redundant(view: ClusterView): ConditionDraft {
     reason,
     message,
   });
-  const size = Math.max(voters.length, view.log === null ? view.declaredVoters.length : 0);
+  const size = voters.length || view.declaredVoters.length;
   if (size <= 2) {
     const which = size === 1 ? 'The only member cannot' : 'Neither of two members can';
     return draft(
