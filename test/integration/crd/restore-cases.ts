@@ -5,6 +5,15 @@ const TIME = '2026-03-14T09:30:00Z';
 const RESTORE = { clusterRef: { name: 'demo' }, clusterId: 'c.1' };
 const BUCKET = { bucket: 'abc', kmsKeyId: 'k' };
 
+function elsewhere(namespace: string): Spec {
+  return { from: { cluster: { name: 'demo', namespace }, store: { s3: BUCKET } } };
+}
+
+function badS3(name: string, message: string) {
+  const store = { s3: { ...BUCKET, [name]: 'a b' } };
+  return [`from.store.s3.${name}`, { from: { ...FROM, store } }, message];
+}
+
 /** `spec.bootstrap.restore` and the spec of a Restore have the same `from` and `to`. */
 function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec): RuleCase[] {
   return [
@@ -19,6 +28,16 @@ function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec):
       { from: { ...FROM, store: { s3: { ...BUCKET, serverSideEncryption: 'AES256' } } } },
       'requires serverSideEncryption',
     ],
+    ['from.cluster.name', { from: { cluster: { name: 'a/b' } } }, 'must be a DNS label'],
+    ['from.cluster.namespace', elsewhere('A'), 'must be the name of a namespace'],
+    ['from.timeline', { from: { ...FROM, timeline: '../c' } }, 'must be the ID of a timeline'],
+    ['from.backup', { from: { ...FROM, backup: 'latest' } }, 'must be a backup ID'],
+    badS3('bucket', 'must be a bucket name'),
+    badS3('prefix', 'must be a relative path'),
+    badS3('endpoint', 'must be a URL'),
+    badS3('region', 'must be a region'),
+    badS3('caSecret', 'must be lower case letters'),
+    badS3('kmsKeyId', 'must be the ID, alias or ARN'),
   ].map(([path, bad, message]) => ({
     kind,
     name: `a restore with an invalid ${path}`,
@@ -51,6 +70,13 @@ export const RESTORE_CASES: readonly RuleCase[] = [
       field,
       message: 'cannot be changed',
     })),
+  },
+  {
+    kind: 'Restore',
+    name: 'a cluster name with a namespace in it',
+    good: RESTORE,
+    bad: { ...RESTORE, clusterRef: { name: 'bank/ledger' } },
+    refused: [{ field: 'spec.clusterRef.name', message: 'must be the name of a MysqlCluster' }],
   },
   {
     kind: 'Restore',
