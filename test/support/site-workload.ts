@@ -97,7 +97,7 @@ export async function promoteAndRejoin(sites: TwoSites): Promise<string> {
   const askedAtMs = Date.now();
   await sites.promote();
   const commandMs = Date.now() - askedAtMs;
-  const first = await promoted.status();
+  const first = await promoted.until('the loss is reported', (it) => it.sites?.loss);
   assert.equal(first.sites?.loss?.exact, false);
 
   sites.mendLink();
