@@ -180,7 +180,7 @@ export class Archiver {
       this.#record(uploaded);
       if (performance.now() > untilMs) break;
     }
-    // The windows are computed anew, because a filled hole joins two of them.
+    // The windows are recomputed, because a filled hole joins two of them.
     if (!containsGtids(this.#missing(), hole.wanted)) await this.#survey();
   }
 

@@ -135,7 +135,7 @@ function offerOf({ state, peer, isLinkUp }: SiteView, site: SiteState): SiteWrit
 export interface Founding {
   readonly wanted: SiteSettings | null;
   readonly peer: SiteStatus | null;
-  /** Null unless the cluster begins anew with the data of one disk; `site` is from that disk. */
+  /** Null unless the cluster is founded on the data of one disk; `site` is from that disk. */
   readonly recovered: { readonly site: SiteIdentity | null } | null;
   readonly nowMs: number;
 }

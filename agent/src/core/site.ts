@@ -97,7 +97,7 @@ export function isFinal(writer: SiteWriter): boolean {
   return writer.uuid === '';
 }
 
-/** Epochs of different clusters cannot be compared: a cluster that is created anew counts anew. */
+/** Epochs of different clusters cannot be compared: a cluster that is re-created starts at epoch 1. */
 export function isNewerWriter(next: SiteWriter, site: SiteState): boolean {
   const last = site.offered ?? site.writer;
   if (next.term < site.term) return false;
@@ -185,7 +185,7 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
 
 /**
  * A `discard` that stays in the spec must not also drop the data when the active site is later
- * created anew in the same term, so it applies only across terms.
+ * re-created in the same term, so it applies only across terms.
  */
 export function mayDiscard(site: SiteState, term: number | undefined): boolean {
   return site.diverged !== null && site.offered?.term === term && site.term > site.dataTerm;

@@ -140,8 +140,7 @@ export class Observer {
       this.#settleIn(serving);
     } else if (isLead(this.#context) && upstreamOf(this.#context.cluster.state) === null)
       settle(this.#context, 'ReplicationHealthy');
-    else if (holdsNow(this.#context.memory.following, this.#context) !== null)
-      this.#judgeReplica();
+    else if (holdsNow(this.#context.memory.following, this.#context) !== null) this.#judgeReplica();
   }
 
   /**

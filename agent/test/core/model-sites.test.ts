@@ -16,7 +16,7 @@ for (const [name, world, expected] of [
   ['planned switches', {}, ['follow', 'hand-over', 'take-over']],
   ['sites of one member', { voters: 1, forces: true }, ['take-over', 'force', 'discard']],
   ['forced promotions', { forces: true }, ['force', 'fence', 'discard']],
-  ['sites that are created anew', { forces: true, recreates: true }, ['force', 'discard']],
+  ['sites that are re-created', { forces: true, recreates: true }, ['force', 'discard']],
   ['data folders that vanish', { forces: true, destroys: true }, ['take-over', 'force']],
 ] as const) {
   test(`${name}: no write is lost without a discard, and one site ends up active`, (t) => {

@@ -103,7 +103,7 @@ test('a reverted commit changes no role', () => {
   assert.deepEqual(decide(active, {}), ['rest', 'StaleTerm']);
 });
 
-test('D6: a source that is created anew is not followed, even with a leftover discard', () => {
+test('D6: a source that is re-created is not followed, even with a leftover discard', () => {
   const empty = { ...WRITER, clusterId: 'new', uuid: V, base: `${V}:1` };
   const diverged = opened(standby, { kind: 'follow', writer: empty }, `${U}:1-9`);
   assert.equal(diverged.site.diverged, `${U}:1-9`);

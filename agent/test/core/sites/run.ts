@@ -12,7 +12,7 @@ export interface SitesOptions {
   readonly rules?: Partial<SiteRules>;
   /** Sites are promoted by force. */
   readonly forces?: boolean;
-  /** A site is deleted and created anew, empty. */
+  /** A site is deleted and re-created, empty. */
   readonly recreates?: boolean;
   /** Data folders may vanish; the end of such a run is not judged. */
   readonly destroys?: boolean;

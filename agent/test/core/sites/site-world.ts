@@ -48,7 +48,7 @@ export interface Wanted extends SiteSettings {
 /** What the two sites share. */
 export interface Between {
   isLinkUp: boolean;
-  /** A site was forced or created anew: both may then write, and one may diverge. */
+  /** A site was forced or re-created: both may then write, and one may diverge. */
   isDisturbed: boolean;
   readonly tokens: SiteToken[];
   readonly changes: SiteChange['kind'][];
