@@ -66,6 +66,13 @@ export function plainReporter(context: Context, layout: BoxLayout): Reporter {
     }
     return changed;
   };
+  const stalls = new Map<string, string>();
+  const sayStall = ({ cluster: { metadata, status } }: ClusterView): void => {
+    const stall = status?.conditions?.find((it) => it.type === 'Stalled' && it.status === 'True');
+    if (stall === undefined || stalls.get(metadata.name) === withoutNumbers(stall.message)) return;
+    stalls.set(metadata.name, withoutNumbers(stall.message));
+    say(`${metadata.name}: ${stall.message} (${stall.reason})`);
+  };
   return {
     progress: (text) => {
       const now = performance.now();
@@ -78,6 +85,7 @@ export function plainReporter(context: Context, layout: BoxLayout): Reporter {
     },
     update: (views, page) => {
       const changed = views.map(sayMembers).some(Boolean);
+      if (!wasReady) views.forEach(sayStall);
       const isReady = areReady(views, Math.max(1, views.length));
       const show = isReady ? !wasReady || changed : wasReady && changed;
       if (show) for (const view of views) say(clusterLines(view, terminal).join('\n'));

@@ -48,6 +48,7 @@ function historyUntil(operations, atNs, gtids) {
 test('restores after a chaos run match the history', { skip: found.reason ?? false }, async (t) => {
   const scratch = await realpath(await mkdtemp(join(tmpdir(), 'radondb-archive-chaos-')));
   const manifestFile = await writeManifest(REPOSITORY, scratch, 3);
+  process.env['RADONDB_LOCAL_BACKUPS'] = 'manual';
   const restored = clusterIn(scratch, 'restored', manifestFile);
   t.after(async () => {
     await restored.stop();
@@ -88,7 +89,6 @@ test('restores after a chaos run match the history', { skip: found.reason ?? fal
     await writeFile(manifestFile, String(manifest));
     const { root } = await openDataFolder(join(scratch, 'restored'));
     await cp(store.description, join(root, 'backups'), { recursive: true });
-    process.env['RADONDB_LOCAL_BACKUPS'] = 'manual';
     await restored.start(NEVER);
     const database = new MysqlDatabase(await restored.credentials());
     const state = await database.finalState(await restored.view());
