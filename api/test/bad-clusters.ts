@@ -34,7 +34,7 @@ export const BAD: readonly BadCluster[] = [
   ['replicas as text', spec({ replicas: '3' }), ['spec.replicas']],
   ['a misspelt field', spec({ replica: 3 }), ['spec.replica']],
   ['a field with the wrong case', spec({ mySQL: {} }), ['spec.mySQL']],
-  ['a field that has no engine yet', spec({ backup: {} }), ['spec.backup']],
+  ['backups without a store', spec({ backup: {} }), ['spec.backup.store']],
   ['an unknown version', spec({ mysql: { version: '5.7' } }), ['spec.mysql.version']],
   ['the version as number', spec({ mysql: { version: 9.7 } }), ['spec.mysql.version']],
   ['an unknown field of mysql', spec({ mysql: { conf: {} } }), ['spec.mysql.conf']],
