@@ -107,7 +107,11 @@ export async function promoteAndRejoin(sites: TwoSites): Promise<string> {
   const loss = parseGtidSet(now.sites!.loss!.gtids);
   const executed = ({ members = [] }: typeof now) =>
     parseGtidSet(members.map((it) => it.gtidExecuted ?? '').join(','));
-  assert.ok(equalGtids(loss, subtractGtids(executed(old), executed(now))));
+  // The members' GTID sets in the status are refreshed less often than the loss.
+  await promoted.box.eventually(`the sites differ by ${String(loss)}`, async () => {
+    const [left, kept] = [executed(await former.status()), executed(await promoted.status())];
+    return equalGtids(loss, subtractGtids(left, kept));
+  });
   assert.ok(containsGtids(loss, parseGtidSet(first.sites!.loss!.gtids)));
 
   const { lost } = (await workload.verdict([promoted])).set;

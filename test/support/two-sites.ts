@@ -53,6 +53,14 @@ class Relay {
   }
 }
 
+function isRunning(pid: number | undefined): boolean {
+  try {
+    return pid !== undefined && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
 export class Site {
   readonly name: SiteName;
   readonly box: DemoCluster;
@@ -91,13 +99,14 @@ export class Site {
     }
   }
 
+  /** A status that still names a killed process is out of date. */
   async whole() {
-    return await this.until(
-      'all members are ready',
-      ({ members = [], replicas }) =>
-        members.filter(({ state }) => state === 'primary' || state === 'following').length ===
-        replicas,
-    );
+    return await this.until('all members are ready', ({ members = [], replicas }) => {
+      const ready = members
+        .filter(({ state }) => state === 'primary' || state === 'following')
+        .filter(({ local }) => isRunning(local?.agentPid) && isRunning(local?.mysqldPid));
+      return ready.length === replicas;
+    });
   }
 }
 

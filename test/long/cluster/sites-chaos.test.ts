@@ -24,7 +24,8 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
   /** The processes of the primary or lead, or of another member. */
   async function target(site: Site, isFirst: boolean) {
     const { members = [] } = await site.whole();
-    return (members.find(({ role }) => (role === 'primary') === isFirst) ?? members[0]!).local!;
+    const named = members.find(({ role }) => (role === 'primary') === isFirst);
+    return (named ?? members[0]!).local!;
   }
 
   async function freeze(pid: number) {
@@ -65,7 +66,9 @@ describe('two sites under faults', { skip: 'reason' in found && found.reason }, 
     t.after(() => workload.stop());
     await workload.writes();
     const kinds = Object.entries(faults);
-    const say = (text: string) => void process.stderr.write(`${text}\n`);
+    const say = (text: string) => {
+      process.stderr.write(`${Math.round(process.uptime())} s: ${text}\n`);
+    };
     let switches = 0;
     for (let done = 0; done < FAULTS; ) {
       const [name, fault] = kinds[(done + setting('SEED', 0)) % kinds.length]!;
