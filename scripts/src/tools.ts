@@ -11,6 +11,7 @@ import {
 import { describeBuild } from './kube/report.ts';
 import { userCacheDir } from './mysqld/cache.ts';
 import { findMysqld } from './mysqld/find.ts';
+import { fetchMysqlSeries, INSTALLABLE_SERIES } from './mysqld/series.ts';
 import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 import { updateLock } from './mysqld/update-lock.ts';
 import { createPrinter, createProgressPrinter } from './progress-printer.ts';
@@ -18,13 +19,15 @@ import { fetchMinio } from './tools/minio.ts';
 import { describeParts } from './tools/parts.ts';
 import { formatReport } from './tools/table.ts';
 
-const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--minio] [--json]
+const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--minio] [--mysql-SERIES] [--json]
   --fetch        fetch a missing MySQL into the user's cache
   --kube         build a missing etcd, kube-apiserver, kube-controller-manager, kubectl and helm into the user's
                  cache (Go 1.26; minutes, once)
   --nodes        the same for what npm run nodes needs
   --kube-all     the same for every program of Kubernetes in the table
   --minio        install a missing MinIO, the S3 server of the backup tests, from conda-forge (micromamba)
+  --mysql-5.7, --mysql-8.0, --mysql-8.4
+                 install a missing MySQL of that series, for migrations and upgrades, from conda-forge
   --json         print the report as JSON
   --update-lock  write scripts/mysql.lock.json anew from the mirror (for maintainers)
 `;
@@ -32,7 +35,16 @@ const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--min
 /** For the tests and for `npm start -- --kube`. */
 const KUBE = [...new Set<KubePartName>([...CONTROL_PLANE, ...LOCAL_CONTROL_PLANE, 'helm'])];
 
-const FLAGS = ['--fetch', '--kube', '--nodes', '--kube-all', '--minio', '--json', '--update-lock'];
+const FLAGS = [
+  '--fetch',
+  '--kube',
+  '--nodes',
+  '--kube-all',
+  '--minio',
+  '--json',
+  '--update-lock',
+  ...INSTALLABLE_SERIES.map((series) => `--mysql-${series}`),
+];
 
 /** @returns the process's exit code: 0, 1 when a required part is missing, 2 for wrong usage. */
 async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
@@ -59,9 +71,9 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
   if (args.includes('--kube-all')) await buildKube(KUBE_PART_NAMES, env);
   else if (args.includes('--nodes')) await buildKube(NODE_PARTS, env);
   else if (args.includes('--kube')) await buildKube(KUBE, env);
-  const minioProblem = args.includes('--minio') ? await fetchMinio(env) : null;
-  if (minioProblem !== null) {
-    process.stderr.write(`${minioProblem}\n`);
+  const problem = await fetchFromConda(args, env);
+  if (problem !== null) {
+    process.stderr.write(`${problem}\n`);
     return 1;
   }
   const report = await describeParts(mysql, env);
@@ -79,6 +91,18 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
     process.stdout.write(`${BUILD_COMMAND} builds ${KUBE.join(', ')} (Go 1.26; minutes, once).\n`);
   }
   return report.parts.some((part) => part.isRequired && !part.state.found) ? 1 : 0;
+}
+
+/** Resolves to the first reason why something that was asked for cannot be installed. */
+async function fetchFromConda(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+): Promise<string | null> {
+  for (const series of INSTALLABLE_SERIES.filter((it) => args.includes(`--mysql-${it}`))) {
+    const problem = await fetchMysqlSeries(series, env);
+    if (problem !== null) return problem;
+  }
+  return args.includes('--minio') ? await fetchMinio(env) : null;
 }
 
 async function buildKube(names: readonly KubePartName[], env: NodeJS.ProcessEnv): Promise<void> {

@@ -1,9 +1,9 @@
 /** MinIO, the S3 server that the backup tests and benchmarks run against. */
-import { access, mkdir } from 'node:fs/promises';
+import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runCommand } from '../command.ts';
 import { userCacheDir } from '../mysqld/cache.ts';
 import { findOnPath } from '../on-path.ts';
+import { installFromConda } from './conda.ts';
 
 const PACKAGE = 'minio-server=2025.01.20';
 
@@ -29,11 +29,6 @@ export async function findMinio(env: NodeJS.ProcessEnv): Promise<FoundMinio | nu
 /** Installs a missing MinIO from conda-forge into the user's cache. Resolves to why it cannot. */
 export async function fetchMinio(env: NodeJS.ProcessEnv): Promise<string | null> {
   if ((await findMinio(env)) !== null) return null;
-  const [file] = await findOnPath('micromamba', env);
-  if (file === undefined) return 'Cannot install MinIO: micromamba is not on PATH';
-  await mkdir(userCacheDir(env), { recursive: true });
-  const prefix = join(userCacheDir(env), 'minio');
-  const args = ['create', '-y', '-q', '-p', prefix, '-c', 'conda-forge', PACKAGE];
-  const { code, stderr } = await runCommand({ file, args }, { env });
-  return code === 0 ? null : `Cannot install MinIO: ${stderr.trim()}`;
+  const problem = await installFromConda(join(userCacheDir(env), 'minio'), [PACKAGE], env);
+  return problem === null ? null : `Cannot install MinIO: ${problem}`;
 }

@@ -1,6 +1,12 @@
 import { type CommandSpec, runCommand } from '../command.ts';
 import { KubeMissingError } from '../kube/kube-missing-error.ts';
 import { describeKubeParts, describeSource } from '../kube/report.ts';
+import {
+  findMysqlSeries,
+  howToInstall,
+  INSTALLABLE_SERIES,
+  seriesVariable,
+} from '../mysqld/series.ts';
 import { ToolMissingError } from '../mysqld/tool-missing-error.ts';
 import type { MysqlInstallation, PassedOver } from '../mysqld/types.ts';
 import { findOnPath } from '../on-path.ts';
@@ -71,6 +77,7 @@ export async function describeParts(
     },
     ...(await kubeParts(env)),
     { name: 'minio', isRequired: false, purpose: 'backup tests', state: await minioState(env) },
+    ...(await Promise.all(INSTALLABLE_SERIES.map((series) => seriesPart(series, env)))),
   ];
   return {
     parts,
@@ -108,6 +115,20 @@ async function minioState(env: NodeJS.ProcessEnv): Promise<PartState> {
   if (minio === null) return { found: false, reason: MINIO_MISSING };
   const version = await versionOf({ file: minio.file, args: [] }, /\d{4}-\d\d-\d\d/);
   return { found: true, from: minio.from, path: minio.file, version };
+}
+
+async function seriesPart(series: string, env: NodeJS.ProcessEnv): Promise<Part> {
+  const found = await findMysqlSeries(series, env);
+  const from = found?.source === 'env' ? seriesVariable(series) : FROM.cache;
+  return {
+    name: `mysqld ${series}`,
+    isRequired: false,
+    purpose: 'migrations and upgrades',
+    state:
+      found === null
+        ? { found: false, reason: `not installed; ${howToInstall(series)}` }
+        : { found: true, from, path: found.mysqld.file, version: found.version },
+  };
 }
 
 function nodeState(): PartState {
