@@ -15,6 +15,7 @@ import {
 import { codeOf, messageOf } from '../backup/errors.ts';
 import { listSegments, readArchive, readSpans } from './catalog.ts';
 import type { Archive, BackupPoint } from './chain.ts';
+import { hasDiscarded, isDiscarded } from './discarded.ts';
 import { fillHole } from './fill.ts';
 import { keyBefore, type SegmentHeader } from './format.ts';
 import { foreignGtids, Ledger } from './ledger.ts';
@@ -104,11 +105,12 @@ export class Archiver {
   /** Reads only the end of the archive, so that a new primary resumes quickly. */
   async #openTail(): Promise<Tail> {
     const { target } = this.#parts;
-    const { store, timeline, signal } = target;
-    const marker = await readMarker(store, timeline, { signal });
+    const { store, timeline, writer, signal } = target;
+    const stored = await readMarker(store, timeline, { signal });
+    const marker = stored !== null && isDiscarded(stored, writer) ? null : stored;
     const startAfter = keyBefore(timeline, countGtids(marker?.gtids ?? EMPTY_GTIDS));
     const segments = await listSegments(store, timeline, { signal, startAfter });
-    const { spans } = await readSpans(store, segments, { signal });
+    const { spans } = await readSpans(store, segments, { signal, writer });
     this.#judge({ spans, marker });
     const ends = [
       ...spans.flatMap((it) => [it.before, it.gtids]),
@@ -185,12 +187,15 @@ export class Archiver {
   }
 
   async #survey(): Promise<void> {
-    const { store, timeline, signal } = this.#parts.target;
+    const { store, timeline, writer, signal } = this.#parts.target;
     await this.#ledger.survey(async () => {
       // In this order, segments that retention deletes meanwhile are not taken for lost.
-      const archive = await readArchive(store, timeline, { signal, cache: this.#headers });
+      const archive = await readArchive(store, timeline, { signal, writer, cache: this.#headers });
       this.#judge(archive);
-      return [archive, await this.#parts.readBackups()];
+      const backups = await this.#parts.readBackups();
+      // A restore starts from the newest backup, so only a later one replaces a discarded one.
+      const discarded = backups.findLastIndex(({ gtids }) => hasDiscarded(gtids, writer));
+      return [archive, backups.slice(discarded + 1)];
     });
   }
 

@@ -3,8 +3,10 @@ import { containsGtids, type GtidSet, subtractGtids, unionGtids } from '@radondb
 import { codeOf, messageOf } from '../backup/errors.ts';
 import { isNotFound, type Store, type StoreCall } from '../backup/store/store.ts';
 import type { Archive, Span, UnreadableSegment } from './chain.ts';
+import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';
 import {
   ArchiveDamagedError,
+  type ArchiveWriter,
   decodeSegmentHeader,
   parseSegmentKey,
   type SegmentHeader,
@@ -22,6 +24,8 @@ const NEWLINE = 0x0a;
 export interface ReadOptions extends StoreCall {
   /** Headers by key, for a caller that reads repeatedly. Those of deleted segments are removed. */
   readonly cache?: Map<string, SegmentHeader>;
+  /** A primary that may have stored nothing yet. What its site has discarded is left out. */
+  readonly writer?: ArchiveWriter | undefined;
 }
 
 interface Run {
@@ -46,7 +50,10 @@ export async function readArchive(
   for (let listing = 1; ; listing += 1) {
     try {
       const segments = await listSegments(store, timeline, options);
-      return { marker, ...(await readSpans(store, segments, options)) };
+      const writer = newestWriter([options.writer, marker?.writer]);
+      const read = await readSpans(store, segments, { ...options, writer });
+      const newest = newestWriter([writer, ...read.spans.map((it) => it.writer)]);
+      return { marker: marker !== null && isDiscarded(marker, newest) ? null : marker, ...read };
     } catch (error) {
       if (!isNotFound(error) || listing === LISTINGS) throw error;
     }
@@ -71,18 +78,23 @@ export async function listSegments(
 export async function readSpans(
   store: Store,
   segments: readonly SegmentRef[],
-  { signal, cache = new Map() }: ReadOptions = {},
+  { signal, cache = new Map(), writer }: ReadOptions = {},
 ): Promise<Pick<Required<Archive>, 'spans' | 'unreadable'>> {
   const unreadable = new Map<string, UnreadableSegment>();
+  const discarded = new Set<string>();
   for (;;) {
-    const runs = runsOf(segments.filter(({ key }) => !unreadable.has(key)));
+    const runs = runsOf(segments.filter(({ key }) => !unreadable.has(key) && !discarded.has(key)));
     const ends = new Map(
       runs.flatMap(({ first, last }) => [first, last]).map((it) => [it.key, it]),
     );
     const unread = [...ends.values()].filter(({ key }) => !cache.has(key));
     if (unread.length === 0) {
-      for (const key of cache.keys()) if (!ends.has(key)) cache.delete(key);
       const spans = runs.flatMap((run) => spanOf(run, cache));
+      const newest = newestWriter([writer, ...spans.map((it) => it.writer)]);
+      const found = spans.flatMap((span) => discardedSegments(span, newest));
+      for (const { key } of found) discarded.add(key);
+      if (found.length > 0) continue;
+      for (const key of cache.keys()) if (!ends.has(key) && !discarded.has(key)) cache.delete(key);
       return { spans, unreadable: [...unreadable.values()] };
     }
     await forEachConcurrently(unread, async (segment) => {

@@ -8,6 +8,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { hasDiscarded, newestWriter } from './discarded.ts';
 import type { Marker, SegmentHeader, SegmentRef } from './format.ts';
 
 /** Consecutive segments of one binlog file. One run of the applier can replay them. */
@@ -53,8 +54,10 @@ export function followArchive(start: GtidSet, archive: Archive): Chain {
     .map((span) => ({ span, from: countGtids(span.before) }))
     .sort((a, b) => a.from - b.from || a.span.lastCommitMs - b.span.lastCommitMs)
     .map(({ span }) => span);
+  const writers = [archive.marker?.writer, ...blocked.map(({ writer }) => writer)];
+  const canContinue = !hasDiscarded(start, newestWriter(writers));
   // Members log some transactions in different orders, so a later span can unblock an earlier one.
-  for (let count = -1; count !== blocked.length; ) {
+  for (let count = -1; canContinue && count !== blocked.length; ) {
     count = blocked.length;
     blocked = blocked.filter((span) => {
       if (!containsGtids(reached, span.before)) return true;
@@ -67,7 +70,7 @@ export function followArchive(start: GtidSet, archive: Archive): Chain {
   }
   const { marker, unreadable = [] } = archive;
   const known = blocked.reduce(
-    (all, { before }) => unionGtids(all, before),
+    (all, { before, gtids }) => unionGtids(all, before, canContinue ? EMPTY_GTIDS : gtids),
     marker?.gtids ?? EMPTY_GTIDS,
   );
   const unreached = subtractGtids(known, reached);

@@ -6,6 +6,7 @@ import { Archiver } from '../../src/archiver/archiver.ts';
 import { listSegments, readArchive } from '../../src/archiver/catalog.ts';
 import { followArchive } from '../../src/archiver/chain.ts';
 import { ArchiveHealth, NO_STATE } from '../../src/archiver/health.ts';
+import { writeMarker } from '../../src/archiver/markers.ts';
 import { StoreError } from '../../src/backup/store/store.ts';
 import { aMember, aStore, commitMsOf, download, FOLDER, gtids, WRITER } from './an-archive.ts';
 
@@ -210,4 +211,54 @@ test('a site term that is raised within an epoch is not another history', async 
     const state = await until((it) => it.survey !== null);
     assert.equal(state.foreign, '');
   });
+});
+
+// Transactions 3 and 4 stand for the diverged ones, and 7 and 8 for those of the other site.
+const BEFORE_DISCARD = { ...WRITER, term: 1 };
+const AFTER_DISCARD = { ...elected(5, '1-2:7-8'), term: 3 };
+const backupOf = (numbers, second) => ({
+  gtids: gtids(numbers),
+  consistentAtMs: commitMsOf(second),
+});
+
+async function archiveBeforeDiscard(t) {
+  const [store, member] = [aStore(t), aMember(t)];
+  const times = { upkeepMs: 60_000 };
+  await running(member, store, { writer: BEFORE_DISCARD, times }, async (archiver) => {
+    for (const number of [1, 2, 3, 4]) {
+      archiver.advance(member.commit(number).executed());
+      await archiver.caughtUp();
+    }
+  });
+  await writeMarker(store, FOLDER, { writer: BEFORE_DISCARD, atMs: 0, gtids: gtids('1-4') });
+  return store;
+}
+
+test('a site that has discarded archives again, and no restore replays what it discarded', async (t) => {
+  const store = await archiveBeforeDiscard(t);
+  assert.deepEqual((await chainOf(store)).reached, gtids('1-4'));
+  const cloned = aMember(t, { name: 'demo-1', purged: gtids('1-2:7-8') }).commit(9);
+  await running(cloned, store, { writer: AFTER_DISCARD }, async ({ until }) => {
+    assert.equal((await until((it) => it.survey !== null)).foreign, '');
+    await until((it) => it.archived === text('1-2:9') && it.missing === text('7-8'));
+  });
+  const archive = await readArchive(store, FOLDER);
+  const { reached, missing } = followArchive(gtids('1-2:7-8'), archive);
+  assert.deepEqual([reached, missing], [gtids('1-2:7-9'), EMPTY_GTIDS]);
+  assert.deepEqual(followArchive(EMPTY_GTIDS, archive).reached, gtids('1-2'));
+});
+
+test('a backup with discarded transactions is not continued, and a new one is needed', async (t) => {
+  const store = await archiveBeforeDiscard(t);
+  const member = aMember(t, { name: 'demo-1' }).commit(1, 2, 7, 8, 9);
+  const backups = [backupOf('1', 1), backupOf('1-3', 3)];
+  await running(member, store, { writer: AFTER_DISCARD, backups }, async ({ until }) => {
+    const state = await until((it) => it.survey !== null && it.archived === text('1-2:7-9'));
+    assert.equal(state.survey.hasBackup, false);
+  });
+  const archive = await readArchive(store, FOLDER);
+  assert.deepEqual(followArchive(gtids('1'), archive).reached, gtids('1-2:7-9'));
+  const { spans, missing } = followArchive(gtids('1-3'), archive);
+  assert.deepEqual(spans, []);
+  assert.notEqual(String(missing), '');
 });
