@@ -106,3 +106,16 @@ test('different application passwords and a forced promotion are warned of', () 
   const forced = aCluster({ sites: { ...WEST, active: 'west', term: 2, force: { term: 2 } } });
   assert.match(validateMysqlCluster(forced).warnings[0].message, /east keeps accepting writes/);
 });
+
+test('what every member says about the site is reported once, without member names', () => {
+  const message = 'This site is copying the data of east.';
+  const findings = [{ type: 'SiteSwitching', status: 'True', reason: 'Seeding', message }];
+  const reports = ['demo-0', 'demo-1'].map((member) => aMemberReport({ member, findings }));
+  const { conditions } = computeStatus({
+    cluster: aCluster({ sites: WEST }),
+    reports: new Map(reports.map((it) => [it.member, it])),
+    now: '2026-11-22T10:00:00Z',
+    previous: undefined,
+  });
+  assert.equal(conditions.find(({ type }) => type === 'SiteSwitching')?.message, message);
+});

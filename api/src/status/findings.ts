@@ -1,4 +1,5 @@
 import { CONDITION_TYPES } from '../conditions.ts';
+import { isSiteCondition } from './sites.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
 const OURS: ReadonlySet<string> = new Set(Object.values(CONDITION_TYPES));
@@ -13,11 +14,13 @@ export function conditionsOfFindings(view: ClusterView): readonly ConditionDraft
   for (const [member, report] of view.members) {
     for (const finding of report?.findings ?? []) {
       if (OURS.has(finding.type)) continue;
-      const message = `${member}: ${finding.message}`;
+      // These are about the site, and every member says the same.
+      const isOfSite = isSiteCondition(finding.type);
+      const message = isOfSite ? finding.message : `${member}: ${finding.message}`;
       const known = drafts.get(finding.type);
       if (known === undefined || (known.status === 'False' && finding.status === 'True')) {
         drafts.set(finding.type, { ...finding, message });
-      } else if (known.status === finding.status) {
+      } else if (known.status === finding.status && !isOfSite) {
         drafts.set(finding.type, { ...known, message: `${known.message}; ${message}` });
       }
     }
