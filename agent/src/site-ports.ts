@@ -45,6 +45,8 @@ export interface SiteLink {
   applyArchive?(writer: SiteWriter, signal: AbortSignal): Promise<boolean>;
   /** A later primary of the active site that the last `applyArchive(after)` found in the archive. */
   archivedWriter?(after: SiteWriter): SiteWriter | null;
+  /** Whether a recent `applyArchive` gave up on the store, which has not answered since. */
+  isArchiveSilent?(): boolean;
 }
 
 /** Where a tunnel from the other site ends. */

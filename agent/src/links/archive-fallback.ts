@@ -15,12 +15,14 @@ import { Sessions } from '../mysqld/sessions.ts';
 import type { Clock, Logger } from '../ports.ts';
 import { RELAY_FILE_PREFIX, removeReplayChannel } from '../restore/applier.ts';
 import { startWorker } from '../workers/start-worker.ts';
-import type { CatchUpInput, CatchUpResult } from './archive-worker.ts';
+import type { CatchUpInput, CatchUpProgress, CatchUpResult } from './archive-worker.ts';
 import { messageOf } from './protocol.ts';
 import { replayServer } from './replay-server.ts';
 
 /** How long the outcome of an attempt is reported. */
 const REPORT_MS = 30_000;
+/** The store is often lost with the active site, and the lead does nothing else while it waits. */
+const ANSWER_MS = 10_000;
 
 export interface FallbackParts {
   readonly config: AgentConfig;
@@ -37,6 +39,7 @@ export class ArchiveFallback {
   #turn: Promise<unknown> = Promise.resolve();
   #isApplying = false;
   #appliedAtMs = Number.NEGATIVE_INFINITY;
+  #silentAtMs = Number.NEGATIVE_INFINITY;
   #failure: { readonly error: string; readonly atMs: number } | null = null;
   #newer: { readonly writer: SiteWriter; readonly than: SiteWriter } | null = null;
 
@@ -59,6 +62,11 @@ export class ArchiveFallback {
     const than = this.#newer?.than;
     const isFor = than?.clusterId === clusterId && than.term === term && than.epoch === epoch;
     return isFor ? (this.#newer?.writer ?? null) : null;
+  }
+
+  /** Whether the store has not answered since a recent attempt gave up on it. */
+  isSilent(): boolean {
+    return this.#silentAtMs > this.#parts.clock.monotonicMs() - REPORT_MS;
   }
 
   report(): Pick<LinkReport, 'archive'> {
@@ -108,11 +116,19 @@ export class ArchiveFallback {
       keyFile: join(config.link.folder, ARCHIVE_KEY_FILE),
     };
     const before = this.#appliedAtMs;
-    const onMessage = (): void => {
-      this.#appliedAtMs = Number.POSITIVE_INFINITY;
+    const silence = new AbortController();
+    const timer = setTimeout(() => {
+      this.#silentAtMs = clock.monotonicMs();
+      silence.abort(new Error(`The store did not answer within ${ANSWER_MS / 1_000} s`));
+    }, ANSWER_MS);
+    const onMessage = (progress: CatchUpProgress): void => {
+      clearTimeout(timer);
+      this.#silentAtMs = Number.NEGATIVE_INFINITY;
+      if (progress === 'applying') this.#appliedAtMs = Number.POSITIVE_INFINITY;
     };
     try {
-      const worker = startWorker<CatchUpResult>('site-catch-up', input, { signal, onMessage });
+      const options = { signal: AbortSignal.any([signal, silence.signal]), onMessage };
+      const worker = startWorker<CatchUpResult, CatchUpProgress>('site-catch-up', input, options);
       const { transactions, newerWriter, error } = await worker.done;
       this.#appliedAtMs = transactions > 0 ? clock.monotonicMs() : before;
       this.#newer = newerWriter && { writer: newerWriter, than: writer };
@@ -122,8 +138,10 @@ export class ArchiveFallback {
     } catch (error) {
       this.#appliedAtMs = before;
       if (!signal.aborted) this.#note(messageOf(error));
-      await this.#removeChannel();
+      if (!silence.signal.aborted) await this.#removeChannel();
       return false;
+    } finally {
+      clearTimeout(timer);
     }
   }
 

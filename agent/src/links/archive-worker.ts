@@ -4,6 +4,7 @@ import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
 import { type StoreSettings, storeMounts } from '@radondb/api/backup/store';
 import { isEmptyGtids } from '@radondb/api/gtid';
 import { readArchive } from '../archiver/catalog.ts';
+import { readMarker } from '../archiver/markers.ts';
 import { parseIdentities } from '../backup/encryption.ts';
 import { openStore } from '../backup/store/open-store.ts';
 import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
@@ -31,9 +32,13 @@ export interface CatchUpResult {
   readonly error: string | null;
 }
 
+export type CatchUpProgress = 'answered' | 'applying';
+
 export const main: WorkerMain<CatchUpInput> = async (input, { signal, send }) => {
   const { timeline, writer } = input;
   const store = await openStore(input.store, storeMounts(process.env));
+  await readMarker(store, timeline, { signal });
+  send('answered' satisfies CatchUpProgress);
   const archive = await readArchive(store, timeline, { signal });
   if (archive.spans.length === 0 && archive.marker === null)
     throw new Error(`The store in spec.backup of this site has no archive at ${timeline}`);
@@ -44,7 +49,7 @@ export const main: WorkerMain<CatchUpInput> = async (input, { signal, send }) =>
     const server = replayServer(sessions, input.dataFolder);
     const plan = planCatchUp(archive, await executedGtids(server), writer);
     const { spans, newerWriter, missing } = plan;
-    if (spans.length > 0) send('applying');
+    if (spans.length > 0) send('applying' satisfies CatchUpProgress);
     const { transactions } = await replaySpans(server, store, { spans, identities, signal });
     const error = isEmptyGtids(missing) ? null : `The archive lacks ${missing}`;
     return { transactions, newerWriter, error } satisfies CatchUpResult;

@@ -139,6 +139,10 @@ export class Link implements SiteLink {
     return this.#archive.newerWriter(after);
   }
 
+  isArchiveSilent(): boolean {
+    return this.#archive.isSilent();
+  }
+
   password(): string | null {
     return this.#ring.keys?.password ?? null;
   }

@@ -6,11 +6,11 @@ import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.
 import { foundingSite, nextSiteStep, type SiteStep, type SiteView } from '../../core/site-step.ts';
 import { Bell } from '../../runtime/turn.ts';
 import type { HeardSite, SiteHost, SiteLink, TunnelEnd, WriterId } from '../../site-ports.ts';
-import { holdsNow, isLeading, type MemberContext, report, settle } from '../context.ts';
+import { holdsNow, isLead, isLeading, type MemberContext, report, settle } from '../context.ts';
 import type { Member } from '../member.ts';
 import { proposeChange } from './change.ts';
 import { handSiteOver, type SiteHandOver, whyNotNow } from './hand-over.ts';
-import { applyArchive } from './lead.ts';
+import { applyArchive, stopReceiving } from './lead.ts';
 import { answerPeer, askPeer, hear, heardSite, isLinkUp, pause } from './peer.ts';
 import { TunnelEnds } from './tunnel-end.ts';
 
@@ -34,6 +34,7 @@ export class SiteKeeper implements SiteHost {
   #retry = { term: 0, delayMs: 0, atMs: 0 };
   /** Only answers postpone it: the other site's own requests do not show that a tunnel works. */
   #archiveAtMs = 0;
+  #password: string | null = null;
 
   constructor(context: MemberContext, member: Pick<Member, 'inTurn' | 'withoutClients'>) {
     this.#context = context;
@@ -125,6 +126,7 @@ export class SiteKeeper implements SiteHost {
   async #keep(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#saveDiverged(signal)
+        .then(() => this.#useNewPassword())
         .then(() => this.#useArchive(signal))
         .catch((error: unknown) =>
           this.#context.log.warn({ error: String(error) }, "the standby's upkeep failed"),
@@ -217,11 +219,25 @@ export class SiteKeeper implements SiteHost {
         signal,
       });
     const lastCall = AbortSignal.any([signal, AbortSignal.timeout(LAST_CALL_MS.archive)]);
-    await this.#applyArchive(lastCall).catch(() => signal.throwIfAborted());
+    // The new epoch ends an attempt that still waits for a silent store.
+    if (memory.site.link?.isArchiveSilent?.() !== true)
+      await this.#applyArchive(lastCall).catch(() => signal.throwIfAborted());
     const view = this.#view();
     if (view === null || nextSiteStep(view).do !== 'force' || view.wanted.term !== term) return;
     const change = { kind: 'force', term, heard: memory.site.lastExecuted } as const;
     await proposeChange(context, { epoch, change, cause: `forced promotion in term ${term}` });
+  }
+
+  /** After the link's keys were renewed, the receiver would retry the old password for a day. */
+  async #useNewPassword(): Promise<void> {
+    const context = this.#context;
+    const password = context.memory.site.link?.password() ?? null;
+    if (password === null || password === this.#password) return;
+    if (this.#password !== null)
+      await this.#member.inTurn(async () => {
+        if (isLead(context) && context.memory.following !== null) await stopReceiving(context);
+      });
+    this.#password = password;
   }
 
   async #useArchive(signal: AbortSignal): Promise<void> {
