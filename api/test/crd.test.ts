@@ -176,7 +176,7 @@ describe('the API reference', () => {
   });
 
   it('says what the rules say', () => {
-    assert.match(text, /`storage\.size` cannot shrink/);
+    assert.match(text, /`storage\.size` cannot be removed/);
     assert.match(text, /\*\*Required\.\*\*/);
   });
 

@@ -92,12 +92,12 @@ spec:
               type: object
               description: Desired state of the cluster.
               x-kubernetes-validations:
-                - rule: "!isQuantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')) || quantity((has(self.storage) && has(self.storage.size) ? self.storage.size : '10Gi')).compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
-                  message: "cannot shrink: restore the previous size, or load a dump into a new cluster"
+                - rule: "has(self.storage) || quantity('10Gi').compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
+                  message: "cannot be removed, because the volumes would shrink: state the size"
                   reason: FieldValueForbidden
                   fieldPath: .storage.size
-                - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') == (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '')"
-                  message: "cannot be changed: restore the previous class, or load a dump into a new cluster"
+                - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') != '' || (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '') == ''"
+                  message: "cannot be removed: name the StorageClass that the volumes should have"
                   reason: FieldValueForbidden
                   fieldPath: .storage.storageClassName
                 - rule: "!has(oldSelf.mysql) || !has(oldSelf.mysql.version) || has(self.mysql) && has(self.mysql.version)"
@@ -344,12 +344,17 @@ spec:
                 storage:
                   type: object
                   description: Storage of the members.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.expand) || !isQuantity(self.size) || !isQuantity(self.expand.maximum) || quantity(self.expand.maximum).compareTo(quantity(self.size)) >= 0"
+                      message: must be at least spec.storage.size
+                      reason: FieldValueInvalid
+                      fieldPath: .expand.maximum
                   properties:
                     size:
                       type: string
                       maxLength: 32
                       default: 10Gi
-                      description: Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased.
+                      description: Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits.
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
@@ -361,11 +366,43 @@ spec:
                       type: string
                       minLength: 1
                       maxLength: 253
-                      description: StorageClass of the volumes. Immutable. Defaults to the default StorageClass.
+                      description: StorageClass of the volumes. A change replaces them one at a time. Defaults to the default StorageClass.
                       x-kubernetes-validations:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
+                    expand:
+                      type: object
+                      required:
+                        - maximum
+                      description: Expands each volume automatically before it is full. The StorageClass must allow expansion.
+                      properties:
+                        threshold:
+                          type: string
+                          maxLength: 3
+                          default: 80%
+                          description: A volume is expanded when this share of it is used.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([1-8][0-9]|90)%$")
+                              message: must be a percentage from 10% to 90%
+                              reason: FieldValueInvalid
+                        step:
+                          type: string
+                          maxLength: 8
+                          default: 20%
+                          description: How much is added, as a share of the current size or as an amount. The new size is rounded up to whole Gi.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[1-9][0-9]{0,2}%$|^[1-9][0-9]{0,5}(Gi|Ti)$")
+                              message: must be a percentage like 20%, or a whole number of Gi or Ti
+                              reason: FieldValueInvalid
+                        maximum:
+                          type: string
+                          maxLength: 32
+                          description: No volume is expanded automatically beyond this size.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
+                              message: must be an amount of bytes like 500Mi or 20Gi
+                              reason: FieldValueInvalid
                     reclaimPolicy:
                       enum:
                         - Retain
@@ -466,6 +503,26 @@ spec:
                         - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('30s')"
                           message: must be at least 30s, so that a restart is not mistaken for a lost member
                           reason: FieldValueInvalid
+                    replaceLostMembers:
+                      type: object
+                      description: Replacement of members whose local volume is on a node that was deleted or tainted out-of-service.
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: false
+                          description: Whether the operator deletes the claim of such a member, so that it is cloned on another node.
+                        after:
+                          type: string
+                          maxLength: 32
+                          default: 10m
+                          description: How long the node must be gone before the member is replaced.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 10m or 1h
+                              reason: FieldValueInvalid
+                            - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('10s')"
+                              message: must be at least 10s, so that a node that registers again is not mistaken for a lost one
+                              reason: FieldValueInvalid
                     durability:
                       enum:
                         - standard
@@ -2905,6 +2962,53 @@ spec:
                         evidence:
                           type: string
                           description: Member and directory where their binlogs were saved.
+                storage:
+                  type: object
+                  description: State of the volumes. Omitted while no claim is bound.
+                  properties:
+                    size:
+                      type: string
+                      description: Size of the volumes. It exceeds spec.storage.size after automatic expansion.
+                    usedPercent:
+                      type: integer
+                      description: Usage of the fullest volume. Omitted for volumes that share a file system.
+                    replacement:
+                      type: object
+                      required:
+                        - phase
+                      description: Set while volumes are replaced for a smaller size or another StorageClass.
+                      properties:
+                        phase:
+                          enum:
+                            - Replacing
+                            - Finishing
+                          type: string
+                          description: "Replacing: members get new volumes. Finishing: the temporary member is being removed."
+                        temporaryMember:
+                          type: string
+                          description: The additional voter that stands in for the member being replaced.
+                        ownsVolume:
+                          type: boolean
+                          description: Whether the volume of the temporary member was created for this replacement and is deleted afterwards.
+                    lostMembers:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      description: Members that spec.ha.replaceLostMembers is waiting to replace.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - since
+                        description: A member whose node and local volume are gone.
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the member.
+                          since:
+                            type: string
+                            description: Start of spec.ha.replaceLostMembers.after (RFC 3339).
                 endpoints:
                   type: object
                   required:

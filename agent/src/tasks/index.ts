@@ -7,6 +7,7 @@ import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
 import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
+import { volumeUsage } from './volume-usage.ts';
 
 /** Every member runs these, each in the role that it names. */
 export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
@@ -20,4 +21,5 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   archive,
   archiveFill,
   binlogRetention,
+  volumeUsage,
 ];

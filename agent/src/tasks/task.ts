@@ -2,6 +2,7 @@
 
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
@@ -41,6 +42,7 @@ export interface MemberView {
 /** The fields of the member's report that background tasks fill. */
 export interface TaskReport {
   readonly archive?: ArchiveReport;
+  readonly volume?: VolumeReport;
 }
 
 /** Valid for one run. When the run ends, its connections, findings and gauges are removed. */

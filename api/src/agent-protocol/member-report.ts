@@ -18,6 +18,7 @@ import { refusing } from './protocol-error.ts';
 import { type RestoreReport, restoreReportSchema } from './restore.ts';
 import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 import { type SiteReport, siteReportSchema } from './sites.ts';
+import { type VolumeReport, volumeReportSchema } from './volume.ts';
 
 /**
  * What a member is doing. `closed`: mysqld runs, clients are shut out, waiting for the cluster log;
@@ -194,6 +195,8 @@ export interface MemberReport {
   readonly link?: LinkReport;
   /** Only from an open primary that archives its binlog. */
   readonly archive?: ArchiveReport;
+  /** Absent: the agent has just started, or is too old to measure its volume. */
+  readonly volume?: VolumeReport;
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   /** Null: it has no restore. Absent: the agent cannot restore. */
@@ -327,6 +330,7 @@ const memberReportSchema = Type.Object({
   site: Type.Optional(siteReportSchema),
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
+  volume: Type.Optional(volumeReportSchema),
   capabilities: Type.Optional(Type.Array(text)),
   restore: Type.Optional(orNull(restoreReportSchema)),
   rssBytes: amount,

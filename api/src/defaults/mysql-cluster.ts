@@ -4,12 +4,13 @@ import type { Bootstrap } from '../v1/bootstrap.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
+import type { ReplaceLostMembers } from '../v1/lost-members.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
 import type { Resources } from '../v1/resources.ts';
 import type { Sites } from '../v1/sites.ts';
-import { DEFAULT_STORAGE_SIZE } from '../v1/storage.ts';
+import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
 import type { ConfigValue } from '../v1/values.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -40,6 +41,7 @@ export interface CompleteMysqlClusterSpec {
     readonly size: string;
     /** Undefined: the Kubernetes cluster's default class. */
     readonly storageClassName?: string | undefined;
+    readonly expand?: Expand | undefined;
     readonly reclaimPolicy: 'Retain' | 'Delete';
   };
   /** Its defaults depend on the cluster's age; see versions.ts. */
@@ -52,6 +54,7 @@ export interface CompleteMysqlClusterSpec {
     readonly maxLag: string;
     readonly quorumLossPolicy: 'block' | 'degrade';
     readonly quorumLossTimeout: string;
+    readonly replaceLostMembers?: ReplaceLostMembers;
   };
   readonly accounts: {
     readonly namespaces: {
@@ -160,6 +163,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       maxLag: spec.ha?.maxLag ?? ha.maxLag,
       quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
       quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,
+      ...(spec.ha?.replaceLostMembers && { replaceLostMembers: spec.ha.replaceLostMembers }),
     },
     accounts: { namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces } },
     routing: { service: { ...routing.service, ...spec.routing?.service } },

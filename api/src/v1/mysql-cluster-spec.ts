@@ -5,6 +5,7 @@ import { BOOTSTRAP_ONLY_AT_CREATION, bootstrapSchema } from './bootstrap.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
 import { logsSchema } from './logs.ts';
+import { replaceLostMembersSchema } from './lost-members.ts';
 import { monitoringSchema } from './monitoring.ts';
 import { podSchema } from './pod.ts';
 import { readersSchema } from './readers.ts';
@@ -116,6 +117,7 @@ const haSchema = Type.Object(
     maxLag: Type.Optional(maxLagSchema),
     quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
     quorumLossTimeout: Type.Optional(quorumLossTimeoutSchema),
+    replaceLostMembers: Type.Optional(replaceLostMembersSchema),
     durability: Type.Optional(
       Type.Enum(['standard', 'strict'], {
         type: 'string',
@@ -180,14 +182,14 @@ export const mysqlClusterSpecSchema = Type.Object(
     description: 'Desired state of the cluster.',
     ...rules(
       {
-        rule: `!isQuantity(${sizeOf('self')}) || quantity(${sizeOf('self')}).compareTo(quantity(${sizeOf('oldSelf')})) >= 0`,
-        message: 'cannot shrink: restore the previous size, or load a dump into a new cluster',
+        rule: `has(self.storage) || quantity('${DEFAULT_STORAGE_SIZE}').compareTo(quantity(${sizeOf('oldSelf')})) >= 0`,
+        message: 'cannot be removed, because the volumes would shrink: state the size',
         reason: 'FieldValueForbidden',
         fieldPath: '.storage.size',
       },
       {
-        rule: `${classOf('self')} == ${classOf('oldSelf')}`,
-        message: 'cannot be changed: restore the previous class, or load a dump into a new cluster',
+        rule: `${classOf('self')} != '' || ${classOf('oldSelf')} == ''`,
+        message: 'cannot be removed: name the StorageClass that the volumes should have',
         reason: 'FieldValueForbidden',
         fieldPath: '.storage.storageClassName',
       },

@@ -3,6 +3,7 @@ import { backupRequestSchema, recoverableSchema } from './archive-status.ts';
 import { bootstrapStatusSchema } from './bootstrap.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { sitesStatusSchema } from './sites-status.ts';
+import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
 
 const text = (description: string) => Type.String({ description });
@@ -170,6 +171,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
+    storage: Type.Optional(storageStatusSchema),
     endpoints: Type.Optional(
       Type.Object(
         {

@@ -1,9 +1,48 @@
 import { type Static, Type } from 'typebox';
 import { storageSizeOptions } from './quantity.ts';
-import { closed } from './structural.ts';
+import { closed, rules } from './structural.ts';
 
 /** Volumes of a cluster that says nothing about them. */
 export const DEFAULT_STORAGE_SIZE = '10Gi';
+
+export const DEFAULT_EXPAND_THRESHOLD = '80%';
+export const DEFAULT_EXPAND_STEP = '20%';
+export const MAXIMUM_BELOW_SIZE = 'must be at least spec.storage.size';
+
+const expandSchema = Type.Object(
+  {
+    threshold: Type.Optional(
+      Type.String({
+        pattern: '^([1-8][0-9]|90)%$',
+        maxLength: 3,
+        default: DEFAULT_EXPAND_THRESHOLD,
+        description: 'A volume is expanded when this share of it is used.',
+        'x-radondb-message': 'must be a percentage from 10% to 90%',
+      }),
+    ),
+    step: Type.Optional(
+      Type.String({
+        pattern: '^[1-9][0-9]{0,2}%$|^[1-9][0-9]{0,5}(Gi|Ti)$',
+        maxLength: 8,
+        default: DEFAULT_EXPAND_STEP,
+        description:
+          'How much is added, as a share of the current size or as an amount. The new size is rounded up to whole Gi.',
+        'x-radondb-message': 'must be a percentage like 20%, or a whole number of Gi or Ti',
+      }),
+    ),
+    maximum: Type.String({
+      ...storageSizeOptions,
+      description: 'No volume is expanded automatically beyond this size.',
+    }),
+  },
+  {
+    ...closed,
+    description:
+      'Expands each volume automatically before it is full. The StorageClass must allow expansion.',
+  },
+);
+
+export type Expand = Static<typeof expandSchema>;
 
 /** What holds for `spec.storage` as a whole stands at `spec`: it may come and go as a whole. */
 export const storageSchema = Type.Object(
@@ -13,7 +52,7 @@ export const storageSchema = Type.Object(
         ...storageSizeOptions,
         default: DEFAULT_STORAGE_SIZE,
         description:
-          'Size of the volume of each member. It can be increased if the StorageClass allows expansion, but never decreased.',
+          'Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits.',
         'x-kubernetes-validations': [
           {
             rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0",
@@ -29,11 +68,12 @@ export const storageSchema = Type.Object(
         maxLength: 253,
         pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
         description:
-          'StorageClass of the volumes. Immutable. Defaults to the default StorageClass.',
+          'StorageClass of the volumes. A change replaces them one at a time. Defaults to the default StorageClass.',
         'x-radondb-message':
           'must be the name of a StorageClass: lower case letters, digits, "-" and "."',
       }),
     ),
+    expand: Type.Optional(expandSchema),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',
@@ -43,7 +83,16 @@ export const storageSchema = Type.Object(
       }),
     ),
   },
-  { ...closed, description: 'Storage of the members.' },
+  {
+    ...closed,
+    description: 'Storage of the members.',
+    ...rules({
+      rule: '!has(self.expand) || !isQuantity(self.size) || !isQuantity(self.expand.maximum) || quantity(self.expand.maximum).compareTo(quantity(self.size)) >= 0',
+      message: MAXIMUM_BELOW_SIZE,
+      reason: 'FieldValueInvalid',
+      fieldPath: '.expand.maximum',
+    }),
+  },
 );
 
 export type Storage = Static<typeof storageSchema>;

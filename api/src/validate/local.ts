@@ -8,6 +8,7 @@ export const IGNORED_LOCALLY: readonly string[] = [
   'spec.mysql.image',
   'spec.mysql.resources',
   'spec.storage',
+  'spec.ha.replaceLostMembers',
   'spec.accounts',
   'spec.routing',
   'spec.pod',

@@ -23,7 +23,13 @@ import { checkBootstrap, checkBootstrapUpdate } from './restore.ts';
 import { warnOfRiskySettings } from './risky-settings.ts';
 import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
 import { checkSites, checkSitesUpdate, warnOfForcedSite } from './sites.ts';
-import { checkStorageKept, checkStorageSize } from './storage.ts';
+import {
+  checkExpandMaximum,
+  checkLostAfter,
+  checkStorageKept,
+  checkStorageSize,
+  warnOfReplacement,
+} from './storage.ts';
 
 const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,
@@ -33,6 +39,8 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkMaxLag,
   checkQuorumLossTimeout,
   checkStorageSize,
+  checkExpandMaximum,
+  checkLostAfter,
   checkBinlogAge,
   checkResources,
   checkAccountNamespaces,
@@ -98,10 +106,11 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ...checkVersionKept(before.spec, after.spec),
     ...checkImageFollows(old, now),
     ...checkFixedSettings(before, after),
-    ...checkStorageKept(old, now),
+    ...checkStorageKept(before.spec, after.spec),
     ...checkSitesUpdate(before, after),
     ...checkBootstrapUpdate(before, after),
   ];
-  if (changes.length === 0) return validation;
+  const warnings = [...validation.warnings, ...warnOfReplacement(old, now)];
+  if (changes.length === 0) return { ...validation, warnings };
   return { ...validation, cluster: null, problems: [...validation.problems, ...changes] };
 }

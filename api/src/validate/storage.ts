@@ -1,6 +1,11 @@
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
+import { parseDurationMs } from '../duration.ts';
 import { parseQuantity } from '../quantity.ts';
-import type { ChangeRule, ProblemRule } from './rule.ts';
+import type { FieldProblem } from '../schema/field-problem.ts';
+import { DEFAULT_LOST_AFTER, LOST_AFTER_TOO_SHORT } from '../v1/lost-members.ts';
+import type { MysqlClusterSpec } from '../v1/mysql-cluster.ts';
+import { DEFAULT_STORAGE_SIZE, MAXIMUM_BELOW_SIZE } from '../v1/storage.ts';
+import type { FieldWarning, ProblemRule } from './rule.ts';
 
 const MINIMUM = '1Gi';
 
@@ -15,29 +20,47 @@ export const checkStorageSize: ProblemRule = ({ spec }) =>
         },
       ];
 
-/** A volume can grow, and that is all that can be done to it. */
-export const checkStorageKept: ChangeRule<CompleteMysqlCluster> = (before, after) => {
-  const [old, now] = [before.spec.storage, after.spec.storage];
-  const shrunk = parseQuantity(now.size) < parseQuantity(old.size);
-  const moved = now.storageClassName !== old.storageClassName;
-  return [
-    ...(shrunk
-      ? [
-          {
-            field: 'spec.storage.size',
-            reason: 'FieldValueForbidden' as const,
-            message: `cannot shrink: restore ${old.size}, or load a dump into a new cluster`,
-          },
-        ]
-      : []),
-    ...(moved
-      ? [
-          {
-            field: 'spec.storage.storageClassName',
-            reason: 'FieldValueForbidden' as const,
-            message: `cannot be changed: ${old.storageClassName === undefined ? 'remove it' : `restore ${old.storageClassName}`}, or load a dump into a new cluster`,
-          },
-        ]
-      : []),
-  ];
+export const checkExpandMaximum: ProblemRule = ({ spec: { storage } }) => {
+  const { size, expand } = storage;
+  if (expand === undefined || parseQuantity(expand.maximum) >= parseQuantity(size)) return [];
+  const field = 'spec.storage.expand.maximum';
+  return [{ field, reason: 'FieldValueInvalid', message: MAXIMUM_BELOW_SIZE }];
 };
+
+export const checkLostAfter: ProblemRule = ({ spec: { ha } }) => {
+  if (parseDurationMs(ha.replaceLostMembers?.after ?? DEFAULT_LOST_AFTER) >= 10_000) return [];
+  const field = 'spec.ha.replaceLostMembers.after';
+  return [{ field, reason: 'FieldValueInvalid', message: LOST_AFTER_TOO_SHORT }];
+};
+
+/** Leaving the storage settings out of a manifest must not replace the volumes. */
+export function checkStorageKept(
+  { storage: old }: MysqlClusterSpec,
+  { storage: now }: MysqlClusterSpec,
+): readonly FieldProblem[] {
+  const problems: FieldProblem[] = [];
+  const refuse = (field: string, message: string): void => {
+    problems.push({ field: `spec.storage.${field}`, reason: 'FieldValueForbidden', message });
+  };
+  const wasLarger = parseQuantity(old?.size ?? 0) > parseQuantity(DEFAULT_STORAGE_SIZE);
+  if (now?.size === undefined && wasLarger)
+    refuse('size', 'cannot be removed, because the volumes would shrink: state the size');
+  if (now?.storageClassName === undefined && old?.storageClassName !== undefined)
+    refuse(
+      'storageClassName',
+      'cannot be removed: name the StorageClass that the volumes should have',
+    );
+  return problems;
+}
+
+export function warnOfReplacement(
+  { spec: { storage: old } }: CompleteMysqlCluster,
+  { spec: { storage: now } }: CompleteMysqlCluster,
+): readonly FieldWarning[] {
+  const effect = 'volumes that do not match are replaced one at a time, and then deleted';
+  if (parseQuantity(now.size) < parseQuantity(old.size))
+    return [{ field: 'spec.storage.size', message: `was ${old.size}: ${effect}` }];
+  if (now.storageClassName !== old.storageClassName)
+    return [{ field: 'spec.storage.storageClassName', message: `has changed: ${effect}` }];
+  return [];
+}

@@ -95,6 +95,34 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.storage.size', message: 'must be an amount of bytes' }],
   },
   {
+    name: 'a maximum below the size',
+    good: { storage: { size: '20Gi', expand: { maximum: '20480Mi' } } },
+    bad: { storage: { expand: { maximum: '9Gi' } } },
+    refused: [{ field: 'spec.storage.expand.maximum', message: 'must be at least' }],
+  },
+  {
+    name: 'expansion settings that are no amounts',
+    good: { storage: { expand: { threshold: '90%', step: '5Gi', maximum: '1.5Ti' } } },
+    bad: { storage: { expand: { threshold: '95%', step: '0%', maximum: '1TB' } } },
+    refused: [
+      { field: 'spec.storage.expand.threshold', message: 'from 10% to 90%' },
+      { field: 'spec.storage.expand.step', message: 'must be a percentage' },
+      { field: 'spec.storage.expand.maximum', message: 'must be an amount of bytes' },
+    ],
+  },
+  {
+    name: 'a lost member that is replaced at once',
+    good: { ha: { replaceLostMembers: { enabled: true, after: '10s' } } },
+    bad: { ha: { replaceLostMembers: { enabled: true, after: '9s' } } },
+    refused: [{ field: 'spec.ha.replaceLostMembers.after', message: 'must be at least 10s' }],
+  },
+  {
+    name: 'a wait for a lost member that is no duration',
+    good: { ha: { replaceLostMembers: { after: '1h30m' } } },
+    bad: { ha: { replaceLostMembers: { after: '1 day' } } },
+    refused: [{ field: 'spec.ha.replaceLostMembers.after', message: 'must be a duration' }],
+  },
+  {
     name: 'a storage class with a blank',
     good: { storage: { storageClassName: 'local-path.v2' } },
     bad: { storage: { storageClassName: 'local path' } },
@@ -399,32 +427,18 @@ const NEW: readonly ClusterCase[] = [
 
 const CHANGES: readonly ClusterCase[] = [
   {
-    name: 'a volume that shrinks',
+    name: 'a volume that shrinks because its size is left out',
     before: { storage: { size: '20Gi' } },
-    good: { storage: { size: '20480Mi' } },
-    bad: { storage: { size: '19Gi' } },
-    refused: [{ field: 'spec.storage.size', message: 'cannot shrink' }],
-  },
-  {
-    name: 'a volume that shrinks because it is no longer said',
-    before: { storage: { size: '20Gi' } },
-    good: { storage: { size: '30Gi' } },
+    good: { storage: { size: '5Gi' } },
     bad: {},
-    refused: [{ field: 'spec.storage.size', message: 'cannot shrink' }],
+    refused: [{ field: 'spec.storage.size', message: 'cannot be removed' }],
   },
   {
-    name: 'another storage class',
+    name: 'a storage class that is left out',
     before: { storage: { storageClassName: 'fast' } },
-    good: { storage: { storageClassName: 'fast', size: '11Gi' } },
-    bad: { storage: { storageClassName: 'slow' } },
-    refused: [{ field: 'spec.storage.storageClassName', message: 'cannot be changed' }],
-  },
-  {
-    name: 'a storage class where there was none',
-    before: {},
-    good: { storage: { size: '10Gi' } },
-    bad: { storage: { storageClassName: 'slow' } },
-    refused: [{ field: 'spec.storage.storageClassName', message: 'cannot be changed' }],
+    good: { storage: { storageClassName: 'slow' } },
+    bad: { storage: { size: '10Gi' } },
+    refused: [{ field: 'spec.storage.storageClassName', message: 'cannot be removed' }],
   },
   {
     name: 'an older version',

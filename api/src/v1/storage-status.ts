@@ -1,0 +1,58 @@
+import { type Static, Type } from 'typebox';
+import { listMap } from './structural.ts';
+
+const text = (description: string) => Type.String({ description });
+
+const replacementSchema = Type.Object(
+  {
+    phase: Type.Enum(['Replacing', 'Finishing'], {
+      type: 'string',
+      description:
+        'Replacing: members get new volumes. Finishing: the temporary member is being removed.',
+    }),
+    temporaryMember: Type.Optional(
+      text('The additional voter that stands in for the member being replaced.'),
+    ),
+    ownsVolume: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether the volume of the temporary member was created for this replacement and is deleted afterwards.',
+      }),
+    ),
+  },
+  { description: 'Set while volumes are replaced for a smaller size or another StorageClass.' },
+);
+
+const lostMemberSchema = Type.Object(
+  {
+    name: text('Name of the member.'),
+    since: text('Start of spec.ha.replaceLostMembers.after (RFC 3339).'),
+  },
+  { description: 'A member whose node and local volume are gone.' },
+);
+
+/** `status.storage`. */
+export const storageStatusSchema = Type.Object(
+  {
+    size: Type.Optional(
+      text('Size of the volumes. It exceeds spec.storage.size after automatic expansion.'),
+    ),
+    usedPercent: Type.Optional(
+      Type.Integer({
+        description: 'Usage of the fullest volume. Omitted for volumes that share a file system.',
+      }),
+    ),
+    replacement: Type.Optional(replacementSchema),
+    lostMembers: Type.Optional(
+      Type.Array(lostMemberSchema, {
+        ...listMap('name'),
+        description: 'Members that spec.ha.replaceLostMembers is waiting to replace.',
+      }),
+    ),
+  },
+  { description: 'State of the volumes. Omitted while no claim is bound.' },
+);
+
+export type StorageStatus = Static<typeof storageStatusSchema>;
+export type VolumeReplacement = Static<typeof replacementSchema>;
+export type LostMember = Static<typeof lostMemberSchema>;
