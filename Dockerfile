@@ -1,9 +1,11 @@
 # Generated from scripts/src/images/product.ts by npm run generate: docker build --target operator|agent .
 # npm run images builds the same root file systems without Docker, as an OCI layout with digests that stay.
-FROM node:24.21.0-trixie AS build
+FROM --platform=$BUILDPLATFORM node:24.21.0-trixie AS build
 WORKDIR /source
 COPY . .
-RUN npm ci && node scripts/src/images/main.ts --roots /roots
+RUN npm ci
+ARG TARGETARCH
+RUN node scripts/src/images/main.ts --arch $TARGETARCH --roots /roots
 
 FROM scratch AS operator
 COPY --from=build /roots/operator/ /

@@ -114,7 +114,7 @@ data:
         ["displayName"] = "Switch over",
         ["iconClass"] = "fa fa-fw fa-random",
         ["disabled"] = paused or replicas == 0,
-        ["params"] = {{["name"] = "to", ["default"] = "any"}}
+        ["params"] = {{["name"] = "to"}}
       }
       actions["restart"] = {
         ["displayName"] = "Rolling restart",

@@ -114,6 +114,9 @@ describe('the Helm chart', {
         controller: { replicas: 1, logLevel: 'debug', nodeSelector: { a: 'b' } },
         webhook: {
           replicas: 3,
+          port: 10_260,
+          healthPort: 10_261,
+          hostNetwork: true,
           tolerations: [{ key: 'k', operator: 'Exists' }],
           affinity: { nodeAffinity: {} },
           resources: { limits: { memory: '1Gi' } },
@@ -121,6 +124,8 @@ describe('the Helm chart', {
         priorityClass: { name: 'system-cluster-critical', create: false },
         networkPolicies: { enabled: false },
         crds: { install: false },
+        // Rancher adds these to every release.
+        global: { cattle: { clusterId: 'local' }, systemDefaultRegistry: '' },
       }),
     );
     const objects = await template(NAMESPACE, ['--values', join(folder, 'values.json')]);
@@ -142,6 +147,17 @@ describe('the Helm chart', {
     assert.equal(env['RADONDB_MYSQL_IMAGES'], '8.4=mysql:8.4,9.7=mirror/mysql:9.7.4');
     assert.equal(env['RADONDB_LOG_LEVEL'], 'debug');
     assert.equal(webhook.spec.replicas, 3);
+    const { hostNetwork, containers } = webhook.spec.template.spec;
+    assert.equal(hostNetwork, true);
+    assert.deepEqual(webhook.spec.strategy.rollingUpdate, { maxUnavailable: 1, maxSurge: 0 });
+    assert.deepEqual(containers[0].ports, [
+      { name: 'https', containerPort: 10_260 },
+      { name: 'health', containerPort: 10_261 },
+    ]);
+    assert.deepEqual(containers[0].env.slice(-2), [
+      { name: 'RADONDB_WEBHOOK_PORT', value: '10260' },
+      { name: 'RADONDB_WEBHOOK_HEALTH_PORT', value: '10261' },
+    ]);
     assert.deepEqual(webhook.spec.template.spec.tolerations, [{ key: 'k', operator: 'Exists' }]);
     assert.deepEqual(webhook.spec.template.spec.affinity, { nodeAffinity: {} });
     assert.equal(webhook.spec.template.spec.containers[0].resources.limits.memory, '1Gi');

@@ -7,3 +7,12 @@ version: 0.1.0
 appVersion: 0.1.0
 # ValidatingAdmissionPolicy v1.
 kubeVersion: ">=1.30.0-0"
+keywords: [mysql, database, operator, high-availability]
+annotations:
+  # Rancher. The fixed release name and namespace allow one release per Kubernetes cluster.
+  catalog.cattle.io/display-name: RadonDB MySQL
+  catalog.cattle.io/namespace: radondb-system
+  catalog.cattle.io/release-name: radondb
+  catalog.cattle.io/os: linux
+  # KubeSphere.
+  app.kubesphere.io/category: Database

@@ -26,6 +26,12 @@ controller:
 
 webhook:
   replicas: 2
+  # The API server connects to this port of the pod. The default firewall rules of a private GKE
+  # cluster allow 10250, but not 9443.
+  port: 9443
+  healthPort: 8080
+  # For a control plane that has no route to pods. Both ports must then be free on the nodes.
+  hostNetwork: false
   logLevel: ""
   resources:
     requests: { cpu: 50m, memory: 96Mi }

@@ -45,6 +45,15 @@ version: ${version}
 appVersion: ${version}
 # ValidatingAdmissionPolicy v1.
 kubeVersion: ">=1.30.0-0"
+keywords: [mysql, database, operator, high-availability]
+annotations:
+  # Rancher. The fixed release name and namespace allow one release per Kubernetes cluster.
+  catalog.cattle.io/display-name: RadonDB MySQL
+  catalog.cattle.io/namespace: ${NAMESPACE}
+  catalog.cattle.io/release-name: radondb
+  catalog.cattle.io/os: linux
+  # KubeSphere.
+  app.kubesphere.io/category: Database
 `;
 }
 
@@ -87,6 +96,38 @@ function editDeployment(document: Document, places: Places): void {
       'item',
     ),
   );
+  if (name === 'webhook') editWebhookNetwork(document, places);
+}
+
+/** For control planes that cannot reach port 9443 of a pod. */
+function editWebhookNetwork(document: Document, places: Places): void {
+  const ports = [
+    ['port', 'RADONDB_WEBHOOK_PORT'],
+    ['healthPort', 'RADONDB_WEBHOOK_HEALTH_PORT'],
+  ] as const;
+  for (const [index, [value, variable]] of ports.entries()) {
+    const path = [...CONTAINER, 'ports', index, 'containerPort'];
+    const from = `.Values.webhook.${value}`;
+    const setting = [
+      `{{- if ne (int ${from}) ${Number(document.getIn(path))} }}`,
+      `- name: ${variable}`,
+      `  value: "{{ ${from} }}"`,
+      '{{- end }}',
+    ].join(`\n${' '.repeat(12)}`);
+    document.addIn([...CONTAINER, 'env'], place(places, setting, 'item'));
+    document.setIn(path, place(places, `{{ ${from} }}`));
+  }
+  // A surge pod would wait forever for a node whose port is free.
+  for (const [field, value] of [
+    ['maxSurge', 0],
+    ['maxUnavailable', 1],
+  ] as const) {
+    const path = ['spec', 'strategy', 'rollingUpdate', field];
+    const text = `{{ ternary ${value} ${Number(document.getIn(path))} .Values.webhook.hostNetwork }}`;
+    document.setIn(path, place(places, text));
+  }
+  const hostNetwork = ['{{- if .Values.webhook.hostNetwork }}', 'hostNetwork: true', '{{- end }}'];
+  line(document, POD, places, hostNetwork.map((text) => `      ${text}`).join('\n'));
 }
 
 function imageOf(which: 'operator' | 'agent'): string {

@@ -1,15 +1,15 @@
 /** Builds the images from this checkout: no Docker, no root, the same bytes every time. */
-import { createHash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { userCacheDir } from '../mysqld/cache.ts';
-import { type DebianArchitecture, thisArchitecture } from '../mysqld/platform.ts';
+import type { DebianArchitecture } from '../mysqld/platform.ts';
 import { baseTree } from './base-layer.ts';
 import { type Bundle, bundleProgram } from './bundle.ts';
 import { withDebianRoot } from './debian.ts';
 import { type Layer, layerOf } from './layer.ts';
-import { ImageInputError, type ImagesLock, lockedFor, readImagesLock } from './lock.ts';
+import { ImageInputError, lockedFor, readImagesLock } from './lock.ts';
+import { lockedNode } from './node-binary.ts';
 import { licenses, npmPackages } from './npm-packages.ts';
 import { type BuiltImage, imageOf } from './oci.ts';
 import { FOLDER, IMAGES, type ImageSpec } from './product.ts';
@@ -17,11 +17,11 @@ import { sbomOf } from './sbom.ts';
 import { file, type Node, treeOf } from './tree.ts';
 
 export const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const NODE_EXECUTABLE = 'node_modules/node/bin/node';
 const DOCUMENTS = 'usr/share/doc/radondb';
 
 export interface BuildOptions {
   readonly env: NodeJS.ProcessEnv;
+  readonly arch: DebianArchitecture;
   /** The commit; null: not told. */
   readonly revision: string | null;
   /** ISO 8601. */
@@ -37,14 +37,12 @@ export interface Built {
 
 /** @throws ImageInputError and ToolMissingError for what a person can mend */
 export async function buildImages(options: BuildOptions): Promise<Built> {
-  const arch = thisArchitecture();
-  if (arch === null) throw new ImageInputError('The images are built on Linux, amd64 or arm64');
+  const { arch, env, signal } = options;
   const lock = await readImagesLock();
   const version = await productVersion();
-  const node = await readNode(lock, arch);
   const debian = lockedFor(lock, arch);
-  const { env, signal } = options;
   const where = { env, cacheDir: userCacheDir(env), arch, signal };
+  const { content: node, sha256 } = await lockedNode(lock, { ...where, root: ROOT });
   const base = await withDebianRoot(debian, where, (root) => baseTree(root, arch, debian));
   const shared = [
     await layerOf(base, 'libraries, authorities, users'),
@@ -61,7 +59,6 @@ export async function buildImages(options: BuildOptions): Promise<Built> {
       ROOT,
       bundles.flatMap((it) => it.packages),
     );
-    const sha256 = createHash('sha256').update(node).digest('hex');
     const sbom = sbomOf({
       image,
       version,
@@ -101,19 +98,6 @@ export async function productVersion(): Promise<string> {
     version: string;
   };
   return version;
-}
-
-/** @throws ImageInputError when it is not the executable of the lock file */
-async function readNode(lock: ImagesLock, arch: DebianArchitecture): Promise<Buffer> {
-  const content = await readFile(join(ROOT, NODE_EXECUTABLE)).catch((cause: unknown) => {
-    throw new ImageInputError(`${NODE_EXECUTABLE} cannot be read: run npm ci`, { cause });
-  });
-  const found = createHash('sha256').update(content).digest('hex');
-  if (found === lock.node.sha256[arch.name]) return content;
-  throw new ImageInputError(
-    `${NODE_EXECUTABLE} is not Node ${lock.node.version} of scripts/images.lock.json (its SHA-256 is ${found}): ` +
-      'run npm ci, or npm run images -- --update-lock when package.json has another version',
-  );
 }
 
 /** A later `npm install` removes the copy that `node` installs, but not ours. @throws ImageInputError */

@@ -102,7 +102,7 @@ async function openApt(work: string, options: DebianOptions): Promise<PrivateApt
   const mirror = chooseDebianMirror(await readAptSources('/etc/apt'));
   if (mirror === null)
     throw new ImageInputError(
-      'The images need packages of Debian, and apt here is configured with no Debian mirror: build them on Debian',
+      'The images need Debian packages, and apt has no Debian mirror here. Build them on Debian, or use --push REGISTRY --docker.',
     );
   const dir = join(work, 'apt');
   await mkdir(dir);

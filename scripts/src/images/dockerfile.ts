@@ -4,10 +4,12 @@ import { IMAGES, type ImageSpec, labelsOf, NONROOT } from './product.ts';
 export function renderDockerfile(version: string, nodeVersion: string): string {
   return `# Generated from scripts/src/images/product.ts by npm run generate: docker build --target operator|agent .
 # npm run images builds the same root file systems without Docker, as an OCI layout with digests that stay.
-FROM node:${nodeVersion}-trixie AS build
+FROM --platform=$BUILDPLATFORM node:${nodeVersion}-trixie AS build
 WORKDIR /source
 COPY . .
-RUN npm ci && node scripts/src/images/main.ts --roots /roots
+RUN npm ci
+ARG TARGETARCH
+RUN node scripts/src/images/main.ts --arch $TARGETARCH --roots /roots
 ${IMAGES.map((image) => stage(image, version)).join('')}`;
 }
 

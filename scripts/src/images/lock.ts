@@ -33,6 +33,6 @@ export function lockedFor(lock: ImagesLock, arch: DebianArchitecture): readonly 
   const locked = lock.debian[arch.name];
   if (locked !== undefined) return locked;
   throw new ImageInputError(
-    `scripts/images.lock.json has no packages for ${arch.name}: run npm run images -- --update-lock there`,
+    `scripts/images.lock.json has no packages for ${arch.name}: run npm run images -- --update-lock`,
   );
 }

@@ -1,65 +1,132 @@
-// `npm run images [-- --out FOLDER] [--tar FILE] [--revision SHA] [--created TIME] [--update-lock]`: the operator's and the agent's image.
-import { createHash } from 'node:crypto';
-import { readFile, rm, writeFile } from 'node:fs/promises';
+// `npm run images`: builds the operator's and the agent's image, and optionally pushes them.
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { userCacheDir } from '../mysqld/cache.ts';
-import { thisArchitecture } from '../mysqld/platform.ts';
+import { ARCHITECTURES, type DebianArchitecture, thisArchitecture } from '../mysqld/platform.ts';
 import { ToolMissingError } from '../mysqld/tool-missing-error.ts';
-import { type Built, buildImages, ROOT } from './build.ts';
-import { currentPackages } from './debian.ts';
+import { type Built, buildImages, productVersion, ROOT } from './build.ts';
 import { tarOfFiles } from './layer.ts';
-import { IMAGES_LOCK, ImageInputError, type ImagesLock, readImagesLock } from './lock.ts';
-import { layoutFiles, writeFiles } from './oci.ts';
-import { DEBIAN_SUITE } from './product.ts';
+import { ImageInputError } from './lock.ts';
+import { type BuiltImage, layoutEntries, layoutFiles, writeFiles } from './oci.ts';
+import { pushLayout, pushWithDocker, requireProgram } from './push.ts';
+import { helmValuesFor, manifestFor, parseRegistry } from './pushed.ts';
 import { writeRoot } from './root-folder.ts';
+import { updateLock } from './update-lock.ts';
 
-const USAGE = `npm run images -- [--out FOLDER] [--tar FILE] [--roots FOLDER] [--revision SHA] [--created TIME]
+const USAGE = `npm run images -- [--push REGISTRY [--insecure] [--docker]] [--arch LIST] [OPTION…]
+  --push REGISTRY  push to HOST[:PORT][/PATH] and print the manifest that installs these images
+  --insecure       allow a registry with plain HTTP or a certificate that cannot be verified
+  --docker         build and push with docker buildx, for systems other than Debian
+  --arch LIST      amd64, arm64 or amd64,arm64; default: both with --push, otherwise this machine's
   --out FOLDER     where the OCI layout goes; default .build/images
   --tar FILE       the layout as one archive besides: ctr -n k8s.io images import, docker load, podman load
   --roots FOLDER   each image's root file system as a folder, for the Dockerfile
   --revision SHA   the commit, for the label org.opencontainers.image.revision
   --created TIME   ISO 8601, for the label org.opencontainers.image.created; default SOURCE_DATE_EPOCH, else 1970
-  --update-lock    write scripts/images.lock.json anew from the mirror and node_modules (for maintainers)
+  --update-lock    rewrite scripts/images.lock.json from the mirror and npm (for maintainers)
 `;
 
+const OPTIONS = {
+  push: { type: 'string' },
+  insecure: { type: 'boolean' },
+  docker: { type: 'boolean' },
+  arch: { type: 'string' },
+  out: { type: 'string' },
+  tar: { type: 'string' },
+  roots: { type: 'string' },
+  revision: { type: 'string' },
+  created: { type: 'string' },
+  'update-lock': { type: 'boolean' },
+  help: { type: 'boolean' },
+} as const;
+
+type Flags = ReturnType<typeof parseArgs<{ options: typeof OPTIONS }>>['values'];
+
 async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<number> {
-  const { values } = parseArgs({
-    args: [...args],
-    options: {
-      out: { type: 'string' },
-      tar: { type: 'string' },
-      roots: { type: 'string' },
-      revision: { type: 'string' },
-      created: { type: 'string' },
-      'update-lock': { type: 'boolean' },
-      help: { type: 'boolean' },
-    },
-  });
-  if (values.help === true) {
+  const { values: flags } = parseArgs({ args: [...args], options: OPTIONS });
+  if (flags.help === true) {
     process.stdout.write(USAGE);
-    return 0;
-  }
-  if (values['update-lock'] === true) {
+  } else if (flags['update-lock'] === true) {
     await updateLock(env);
     process.stdout.write('scripts/images.lock.json is written; read its difference\n');
-    return 0;
+  } else if (flags.push === undefined) {
+    if (flags.docker === true || flags.insecure === true)
+      throw new ImageInputError('--docker and --insecure need --push REGISTRY.');
+    await build(flags, env, (text) => process.stdout.write(text));
+    process.stdout.write(`${outFolder(flags)}\n`);
+  } else {
+    process.stdout.write(await push(parseRegistry(flags.push), flags, env));
   }
-  const built = await buildImages({
-    env,
-    revision: values.revision ?? null,
-    created: createdAt(values.created, env),
-  });
-  const out = resolve(values.out ?? join(ROOT, '.build/images'));
-  const files = layoutFiles(built.images);
-  await rm(out, { recursive: true, force: true });
-  await writeFiles(out, files);
-  for (const [name, sbom] of built.sboms) await writeFile(join(out, `${name}.cdx.json`), sbom);
-  if (values.tar !== undefined) await writeFile(values.tar, await tarOfFiles(files));
-  for (const { spec, layers } of values.roots === undefined ? [] : built.images)
-    await writeRoot(join(resolve(values.roots ?? ''), spec.name), layers);
-  process.stdout.write(`${describe(built)}${out}\n`);
   return 0;
+}
+
+/** Writes the layout, and the archive and root folders if requested. */
+async function build(
+  flags: Flags,
+  env: NodeJS.ProcessEnv,
+  report: (text: string) => void,
+): Promise<readonly BuiltImage[]> {
+  if (thisArchitecture() === null)
+    throw new ImageInputError(
+      'The images are built on Debian. On other systems, use --push REGISTRY --docker.',
+    );
+  const chosen = architectures(flags);
+  if (flags.roots !== undefined && chosen.length > 1)
+    throw new ImageInputError('--roots needs one architecture: add --arch amd64 or --arch arm64.');
+  const metadata = { revision: flags.revision ?? null, created: createdAt(flags.created, env) };
+  const images: BuiltImage[] = [];
+  const sboms = new Map<string, Buffer>();
+  for (const arch of chosen) {
+    process.stderr.write(`Building the images for ${arch.name}\n`);
+    const built = await buildImages({ env, arch, ...metadata });
+    images.push(...built.images);
+    const suffix = chosen.length > 1 ? `-${arch.name}` : '';
+    for (const [name, sbom] of built.sboms)
+      sboms.set(`${name}${suffix}.cdx.json`, Buffer.from(sbom));
+    report(describe(built, arch.name));
+  }
+  const files = layoutFiles(images);
+  await rm(outFolder(flags), { recursive: true, force: true });
+  await writeFiles(outFolder(flags), new Map([...files, ...sboms]));
+  if (flags.tar !== undefined) await writeFile(flags.tar, await tarOfFiles(files));
+  for (const { spec, layers } of flags.roots === undefined ? [] : images)
+    await writeRoot(join(resolve(flags.roots ?? ''), spec.name), layers);
+  return images;
+}
+
+/** @returns the manifest. Everything else goes to standard error, so that it can be piped. */
+async function push(registry: string, flags: Flags, env: NodeJS.ProcessEnv): Promise<string> {
+  const { tar, roots, revision, created } = flags;
+  if (flags.docker === true && (tar ?? roots ?? revision ?? created) !== undefined)
+    throw new ImageInputError('--docker does not support --tar, --roots, --revision or --created.');
+  await requireProgram(flags.docker === true ? 'docker' : 'skopeo', env);
+  const onProgress = (text: string): void => void process.stderr.write(text);
+  const version = await productVersion();
+  const options = { registry, isInsecure: flags.insecure === true, version, env, onProgress };
+  const out = outFolder(flags);
+  const pushed =
+    flags.docker === true
+      ? await pushWithDocker(ROOT, architectures(flags), options)
+      : await pushLayout(out, layoutEntries(await build(flags, env, onProgress)), options);
+  const values = join(out, 'values.json');
+  await mkdir(out, { recursive: true });
+  await writeFile(values, helmValuesFor(pushed));
+  onProgress(`To install with Helm instead, pass --values ${values}\n`);
+  return manifestFor(await readFile(join(ROOT, 'manifests/install.yaml'), 'utf8'), version, pushed);
+}
+
+function outFolder(flags: Flags): string {
+  return resolve(flags.out ?? join(ROOT, '.build/images'));
+}
+
+function architectures({ arch, push: registry }: Flags): readonly DebianArchitecture[] {
+  const all = Object.values(ARCHITECTURES);
+  if (arch === undefined)
+    return registry === undefined ? all.filter((it) => it === thisArchitecture()) : all;
+  const names = arch.split(',').map((name) => name.trim().replace(/^linux\//, ''));
+  if (!names.every((name) => Object.hasOwn(ARCHITECTURES, name)))
+    throw new ImageInputError(`--arch ${arch} is not supported. Use amd64, arm64 or amd64,arm64.`);
+  return all.filter(({ name }) => names.includes(name));
 }
 
 /** @throws TypeError naming what is no time */
@@ -76,7 +143,7 @@ function createdAt(told: string | undefined, env: NodeJS.ProcessEnv): string {
   return time.toISOString().replace('.000Z', 'Z');
 }
 
-function describe({ images }: Built): string {
+function describe({ images }: Built, architecture: string): string {
   const mebibytes = (bytes: number) => `${(bytes / 1024 ** 2).toFixed(1)} MiB`;
   const lines = images.flatMap(({ reference, layers, manifest }) => {
     const sum = (of: (layer: (typeof layers)[number]) => number) =>
@@ -84,35 +151,13 @@ function describe({ images }: Built): string {
     const packed = sum((it) => it.content.length);
     const unpacked = sum((it) => it.unpackedBytes);
     return [
-      `${reference}  ${manifest.digest}  ${mebibytes(packed)} to pull, ${mebibytes(unpacked)} unpacked`,
+      `${reference}  ${architecture}  ${manifest.digest}  ${mebibytes(packed)} to pull, ${mebibytes(unpacked)} unpacked`,
       ...layers.map(
         (it) => `  ${mebibytes(it.content.length).padStart(9)}  ${it.digest}  ${it.comment}`,
       ),
     ];
   });
   return `${lines.join('\n')}\n`;
-}
-
-async function updateLock(env: NodeJS.ProcessEnv): Promise<void> {
-  const arch = thisArchitecture();
-  if (arch === null) throw new ImageInputError('The lock file is written on Linux, amd64 or arm64');
-  const before = await readImagesLock().catch(() => null);
-  const { version } = JSON.parse(
-    await readFile(join(ROOT, 'node_modules/node/package.json'), 'utf8'),
-  ) as { version: string };
-  const node = await readFile(join(ROOT, 'node_modules/node/bin/node'));
-  const sha256 = createHash('sha256').update(node).digest('hex');
-  const isSameNode = before?.node.version === version;
-  const lock: ImagesLock = {
-    format: 1,
-    suite: DEBIAN_SUITE,
-    node: { version, sha256: { ...(isSameNode ? before.node.sha256 : {}), [arch.name]: sha256 } },
-    debian: {
-      ...before?.debian,
-      [arch.name]: await currentPackages({ env, cacheDir: userCacheDir(env), arch }),
-    },
-  };
-  await writeFile(IMAGES_LOCK, `${JSON.stringify(lock, null, 2)}\n`);
 }
 
 try {

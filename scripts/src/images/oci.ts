@@ -58,28 +58,53 @@ export function imageOf(
   return { spec, reference: `${spec.repository}:${version}`, layers, config, manifest };
 }
 
+/** One name in a layout. */
+export interface LayoutEntry {
+  readonly spec: ImageSpec;
+  readonly reference: string;
+  /** The manifest of an image with one architecture, or the index of one with several. */
+  readonly root: Blob;
+  readonly platform: object | undefined;
+}
+
+export function layoutEntries(images: readonly BuiltImage[]): readonly LayoutEntry[] {
+  const firsts = images.filter((it) => it === images.find(({ spec }) => spec === it.spec));
+  return firsts.map((first) => {
+    const { spec, reference } = first;
+    const variants = images.filter((it) => it.spec === spec);
+    if (variants.length === 1)
+      return { spec, reference, root: first.manifest, platform: platformOf(first) };
+    const root = indexOf(
+      variants.map((it) => ({ ...descriptorOf(it.manifest), platform: platformOf(it) })),
+    );
+    return { spec, reference, root, platform: undefined };
+  });
+}
+
 /** Files of a layout that holds the images; path → content. Layers that they share are there once. */
 export function layoutFiles(images: readonly BuiltImage[]): ReadonlyMap<string, Buffer> {
   const files = new Map<string, Buffer>();
   files.set('oci-layout', Buffer.from('{"imageLayoutVersion":"1.0.0"}'));
-  const manifests = images.map((image) => ({
-    ...descriptorOf(image.manifest),
-    platform: platformOf(image),
+  const entries = layoutEntries(images);
+  const manifests = entries.map(({ root, platform, reference }) => ({
+    ...descriptorOf(root),
+    platform,
     annotations: {
       // containerd takes the whole name from its own; the specification's is for the tag.
-      'io.containerd.image.name': image.reference,
-      'org.opencontainers.image.ref.name': image.reference,
+      'io.containerd.image.name': reference,
+      'org.opencontainers.image.ref.name': reference,
     },
   }));
-  const index = {
-    schemaVersion: 2,
-    mediaType: 'application/vnd.oci.image.index.v1+json',
-    manifests,
-  };
-  files.set('index.json', Buffer.from(JSON.stringify(index)));
-  for (const blob of images.flatMap((it) => [...it.layers, it.config, it.manifest]))
+  files.set('index.json', indexOf(manifests).content);
+  const blobs = images.flatMap((it) => [...it.layers, it.config, it.manifest]);
+  for (const blob of [...blobs, ...entries.map((it) => it.root)])
     files.set(`blobs/${blob.digest.replace(':', '/')}`, blob.content);
   return files;
+}
+
+function indexOf(manifests: readonly object[]): Blob {
+  const mediaType = 'application/vnd.oci.image.index.v1+json';
+  return jsonBlob(mediaType, { schemaVersion: 2, mediaType, manifests });
 }
 
 /** Writes files below a folder. */

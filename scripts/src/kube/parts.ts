@@ -21,6 +21,8 @@ export type KubePart = {
 const KUBERNETES = 'k8s.io/kubernetes';
 const KUBERNETES_VERSION = 'k8s.io/component-base/version';
 const HELM = 'helm.sh/helm/v4';
+/** The oldest Kubernetes that the operator supports. */
+const FLOOR = '1.30';
 
 /** What all programs of Kubernetes have in common. */
 const ofKubernetes = {
@@ -64,8 +66,7 @@ export const KUBE_PARTS = {
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_APISERVER',
     versionArgs: ['--version'],
-    // The minor versions that are supported upstream while 1.36 is the newest.
-    oldest: '1.34',
+    oldest: FLOOR,
     purpose: 'tests on a real Kubernetes API, npm start -- --kube',
   },
   'kube-controller-manager': {
@@ -73,7 +74,7 @@ export const KUBE_PARTS = {
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_CONTROLLER_MANAGER',
     versionArgs: ['--version'],
-    oldest: '1.34',
+    oldest: FLOOR,
     purpose: 'npm start -- --kube',
   },
   kubectl: {
@@ -89,7 +90,7 @@ export const KUBE_PARTS = {
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_SCHEDULER',
     versionArgs: ['--version'],
-    oldest: '1.34',
+    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   kubelet: {
@@ -97,7 +98,7 @@ export const KUBE_PARTS = {
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBELET',
     versionArgs: ['--version'],
-    oldest: '1.34',
+    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   'kube-proxy': {
@@ -105,7 +106,7 @@ export const KUBE_PARTS = {
     ...ofKubernetes,
     variable: 'TEST_ASSET_KUBE_PROXY',
     versionArgs: ['--version'],
-    oldest: '1.34',
+    oldest: FLOOR,
     purpose: 'npm run nodes',
   },
   containerd: {

@@ -393,8 +393,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      maxUnavailable: 0
-      maxSurge: 1
+      maxUnavailable: {{ ternary 1 0 .Values.webhook.hostNetwork }}
+      maxSurge: {{ ternary 0 1 .Values.webhook.hostNetwork }}
   selector:
     matchLabels:
       app.kubernetes.io/name: radondb-webhook
@@ -440,11 +440,19 @@ spec:
             - name: RADONDB_LOG_LEVEL
               value: {{ . }}
             {{- end }}
+            {{- if ne (int .Values.webhook.port) 9443 }}
+            - name: RADONDB_WEBHOOK_PORT
+              value: "{{ .Values.webhook.port }}"
+            {{- end }}
+            {{- if ne (int .Values.webhook.healthPort) 8080 }}
+            - name: RADONDB_WEBHOOK_HEALTH_PORT
+              value: "{{ .Values.webhook.healthPort }}"
+            {{- end }}
           ports:
             - name: https
-              containerPort: 9443
+              containerPort: {{ .Values.webhook.port }}
             - name: health
-              containerPort: 8080
+              containerPort: {{ .Values.webhook.healthPort }}
           readinessProbe:
             httpGet:
               path: /readyz
@@ -500,6 +508,9 @@ spec:
       {{- end }}
       {{- with .Values.imagePullSecrets }}
       imagePullSecrets: {{- toYaml . | nindent 8 }}
+      {{- end }}
+      {{- if .Values.webhook.hostNetwork }}
+      hostNetwork: true
       {{- end }}
 ---
 apiVersion: v1

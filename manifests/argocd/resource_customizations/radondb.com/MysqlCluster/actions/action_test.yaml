@@ -7,7 +7,6 @@ discoveryTests:
         disabled: false
         params:
           - name: to
-            default: any
       - name: restart
         displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
@@ -24,7 +23,6 @@ discoveryTests:
         disabled: true
         params:
           - name: to
-            default: any
       - name: restart
         displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
@@ -41,7 +39,6 @@ discoveryTests:
         disabled: true
         params:
           - name: to
-            default: any
       - name: restart
         displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
@@ -58,7 +55,6 @@ discoveryTests:
         disabled: true
         params:
           - name: to
-            default: any
       - name: restart
         displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle
@@ -75,7 +71,6 @@ discoveryTests:
         disabled: true
         params:
           - name: to
-            default: any
       - name: restart
         displayName: Rolling restart
         iconClass: fa fa-fw fa-recycle

@@ -14,7 +14,7 @@ actions["switchover"] = {
   ["displayName"] = "Switch over",
   ["iconClass"] = "fa fa-fw fa-random",
   ["disabled"] = paused or replicas == 0,
-  ["params"] = {{["name"] = "to", ["default"] = "any"}}
+  ["params"] = {{["name"] = "to"}}
 }
 actions["restart"] = {
   ["displayName"] = "Rolling restart",
