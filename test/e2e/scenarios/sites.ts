@@ -5,44 +5,62 @@ import mysql2 from 'mysql2/promise';
 import { runCli } from '../../../cli/test/run-cli.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { DeployedCluster } from '../deployed-cluster.ts';
-import type { Scenario } from '../scenario.ts';
+import type { Scenario, Stage } from '../scenario.ts';
 
 const NAMESPACE = 'standby';
+const NAMES = ['--site', 'east', '--peer-site', 'west'];
 
 export const SITE_SCENARIOS: readonly Scenario[] = [
   {
-    name: 'a standby site is added, becomes active and hands back',
-    isOutage: true,
+    name: 'a standby site is added',
     wholeWithinMs: 240_000,
-    act: async ({ nodes, mysql, say, whole, writesGoOn }) => {
-      const site = async (...args: string[]): Promise<void> => {
-        const here = ['--kubeconfig', nodes.controlPlane.kubeconfig, '-n', mysql.namespace];
-        const line = ['site', ...args, ...here, '--peer-namespace', NAMESPACE, '--timeout', '5m'];
-        const { code, out, err } = await runCli(line, process.env, { isPlugin: true });
-        assert.equal(code, 0, `${out}${err}`);
-        say(out.trim());
-      };
-      const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } };
-      await applyTo(nodes.kubectl, join(nodes.folder, 'standby.json'), [namespace]);
-      const standby = new DeployedCluster(nodes, NAMESPACE, mysql.name);
-      const sites = { self: 'west', peer: { name: 'east' }, active: 'east', term: 1 };
-      await standby.create({ replicas: 1, sites: { ...sites, secretName: 'link' } });
-      await site('pair', mysql.name, '--site', 'east', '--peer-site', 'west');
-      await mysql.kubectl(
-        ['wait', `myc/${mysql.name}`, '--for=condition=ConfigApplied', '--timeout=240s'],
-        250_000,
-      );
-      await whole();
-      await standby.kubectl(
-        ['wait', 'pods', '--all', '--for=condition=Ready', '--timeout=120s'],
-        130_000,
-      );
+    act: async (stage) => void (await addStandby(stage)),
+  },
+  {
+    name: 'a standby site becomes active and hands back',
+    isOutage: true,
+    act: async (stage) => {
+      const standby = await addStandby(stage);
       const login = { ...(await standby.credentials()), host: (await standby.services()).primary };
       await assert.rejects(mysql2.createConnection(login), /the active site, east/);
-      await site('switch', mysql.name, '--to', 'west');
-      await site('switch', mysql.name, '--to', 'east');
-      await writesGoOn();
-      await standby.kubectl(['delete', 'myc', mysql.name]);
+      await site(stage, 'switch', '--to', 'west');
+      const west = await mysql2.createConnection(login);
+      await west.query('CREATE DATABASE written_at_west').finally(() => west.destroy());
+      await site(stage, 'switch', '--to', 'east');
+      await stage.writesGoOn();
+      const east = await mysql2.createConnection({
+        ...login,
+        host: (await stage.mysql.services()).any,
+      });
+      await east.query('DROP DATABASE written_at_west').finally(() => east.destroy());
+      await standby.kubectl(['delete', 'myc', standby.name]);
     },
   },
 ];
+
+async function site({ nodes, mysql, say }: Stage, command: string, ...args: string[]) {
+  const here = ['--kubeconfig', nodes.controlPlane.kubeconfig, '-n', mysql.namespace];
+  const there = ['--peer-namespace', NAMESPACE, '--timeout', '200s'];
+  const line = ['site', command, mysql.name, ...args, ...here, ...there];
+  const { code, out, err } = await runCli(line, process.env, { isPlugin: true });
+  assert.equal(code, 0, `${out}${err}`);
+  say(`${err}${out}`.trim());
+}
+
+/** It can be repeated. The standby is declared here so that it has a single member. */
+async function addStandby(stage: Stage): Promise<DeployedCluster> {
+  const { nodes, mysql } = stage;
+  const namespace = { apiVersion: 'v1', kind: 'Namespace', metadata: { name: NAMESPACE } };
+  await applyTo(nodes.kubectl, join(nodes.folder, 'standby.json'), [namespace]);
+  await site(stage, 'pair', ...NAMES, '--secrets-only');
+  const standby = new DeployedCluster(nodes, NAMESPACE, mysql.name);
+  const sites = { self: 'west', peer: { name: 'east' }, active: 'east', term: 1 };
+  await standby.create({ replicas: 1, sites: { ...sites, secretName: `${mysql.name}-link` } });
+  await site(stage, 'pair', ...NAMES);
+  const wait = (cluster: DeployedCluster, what: string, condition: string) =>
+    cluster.kubectl(['wait', what, `--for=condition=${condition}`, '--timeout=120s'], 130_000);
+  await wait(mysql, `myc/${mysql.name}`, 'ConfigApplied');
+  await stage.whole();
+  await wait(standby, `pod/${standby.name}-0`, 'Ready');
+  return standby;
+}
