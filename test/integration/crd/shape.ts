@@ -140,7 +140,12 @@ export function describeShape(target: () => KubectlTarget): void {
       }
     });
 
-    it('what a field selector asks for', async () => {
+    it('what a field selector asks for', async (t) => {
+      const { minor } = JSON.parse(await run(target(), ['get', '--raw', '/version']));
+      if (minor === '30') {
+        t.skip('optional: Kubernetes 1.30 has no selectable fields');
+        return;
+      }
       const select = async (what: string, selector: string): Promise<string> =>
         (
           await run(target(), ['get', what, ...IN, '-o', 'name', '--field-selector', selector])
