@@ -18,7 +18,7 @@ import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './clu
 import { skippedIn } from './content.ts';
 import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
-import type { SiteState } from './site.ts';
+import { peerOf, type SiteState } from './site.ts';
 import { slownessAmong, timeToOpenMs } from './time-to-open.ts';
 
 export type { Promised };
@@ -125,7 +125,14 @@ function chooseOnStandby(
   const ordered = order(able, voters, { state, preferences });
   const lead = chooseLead(site, ordered, (member) => electedInVain(state, member));
   if (lead === null) {
-    const message = `no available member has this site's data, and site ${site.peer} cannot provide them`;
+    const message = `no available member has this site's data, and ${peerOf(state)} cannot provide them`;
+    return { kind: 'wait', reason: 'NoCandidate', message };
+  }
+  // M2: a copy can take days, so the source is copied again only when no voter has the first one.
+  const mayBeCopied =
+    voters.length < state.config.voters.length || voters.some((p) => !isEmptyGtids(p.content));
+  if (site.migrates && site.isSeeded && isEmptyGtids(lead.base) && mayBeCopied) {
+    const message = `no available member has the copy of the source; missing: ${missingOf(state, voters) || 'none'}`;
     return { kind: 'wait', reason: 'NoCandidate', message };
   }
   const { member, uuid } = lead.promised;

@@ -4,6 +4,7 @@
  */
 import type { FailoverRecord } from '@radondb/api';
 import type { History } from './history.ts';
+import type { Migrated } from './migration.ts';
 import {
   afterElect,
   afterOpen,
@@ -158,6 +159,8 @@ export interface ClusterState {
   readonly failovers: readonly FailoverRecord[];
   /** Absent: the cluster is not one of two sites. */
   readonly site?: SiteState;
+  /** The cluster began with a migration, which is complete. It is only reported. */
+  readonly migrated?: Migrated;
 }
 
 export const FAILOVERS_KEPT = 50;
@@ -325,14 +328,22 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
   const site = state.site && afterOpen(state.site, current.base, at);
   return {
     applied: true,
-    state: {
+    state: afterMigration({
       ...state,
       phase: 'open',
       lineage: [{ ...current, barrier: entry.barrier, ...ledBy(site) }],
       ...(site && { site }),
       failovers: amendLast(state.failovers, { openedAtMs: entry.atMs, steps }),
-    },
+    }),
   };
+}
+
+/** From its first primary on, a migrated cluster is like any other. */
+function afterMigration(opened: ClusterState): ClusterState {
+  const { site, ...state } = opened;
+  if (!site?.migrates || site.role !== 'active') return opened;
+  const gtids = site.cutOver?.gtids ?? lastOpened(state)?.base ?? '';
+  return { ...state, migrated: { gtids, atMs: site.sinceMs, verified: site.verified } };
 }
 
 function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {
@@ -341,7 +352,7 @@ function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {
 
 function note(state: ClusterState, entry: SiteEntry): ApplyResult {
   if (state.clusterId === null) return refused(state, 'the cluster is not founded yet');
-  const site = noteSite(state.site, entry.site);
+  const site = noteSite(state.site, entry.site, state.epoch);
   if (typeof site === 'string') return refused(state, site);
   return { applied: true, state: { ...state, site } };
 }

@@ -12,7 +12,7 @@ import {
   quorumOf,
 } from './cluster-log.ts';
 import { patienceWith } from './lateness.ts';
-import { isStandby } from './site.ts';
+import { isMigrating, isStandby } from './site.ts';
 import { SIGNIFICANT_MS, soonerThan, timeToOpenMs, withCatchUp } from './time-to-open.ts';
 
 /** What the leader knows about one member now; ages in milliseconds. */
@@ -118,6 +118,8 @@ export function coordinate(
 }
 
 function firstEpoch(view: LeaderView, times: CoordinationTimes): LeaderDecision {
+  if (isMigrating(view.state))
+    return { do: 'revoke', cause: 'first start of the cluster', noticedAgoMs: 0 };
   if (isStandby(view.state)) {
     const message = `waiting for the primary of site ${view.state.site?.peer}, to copy its data`;
     return { do: 'wait', reason: 'WaitingForActiveSite', message };

@@ -9,7 +9,7 @@ import {
   isReader,
   type Primaryship,
 } from './cluster-log.ts';
-import { isStandby, upstreamOf } from './site.ts';
+import { isMigrating, isStandby, peerOf, upstreamOf } from './site.ts';
 
 export interface MemberView {
   readonly self: string;
@@ -175,15 +175,19 @@ function asLead(view: MemberView, current: Primaryship): MemberStep {
     return { do: 'kill', why: `was primary of epoch ${view.inService} without a switchover` };
   const hasUpstream = upstreamOf(state) !== null;
   const why = view.hasData ? view.reseed : 'no data on this disk';
+  // M4: the log has dropped the verification only if this lead was elected without data.
+  const mayCopy = !isMigrating(state) || (current.base === '' && state.phase === 'elected');
   if (why !== null)
-    return hasUpstream ? { do: 'reseed', primaryship: current, why } : { do: 'refuse', epoch, why };
+    return hasUpstream && mayCopy
+      ? { do: 'reseed', primaryship: current, why }
+      : { do: 'refuse', epoch, why };
   if (view.following !== epoch || view.server !== 'up')
     return { do: 'follow', primaryship: current };
   if (view.prepared !== epoch) return { do: 'lead', primaryship: current };
   if (state.phase === 'elected') return { do: 'propose-open', epoch };
   if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryship: current };
   if (!view.readable) return { do: 'open-for-reads', primaryship: current };
-  const peer = `site ${state.site?.peer}`;
+  const peer = peerOf(state);
   return rest(
     'following',
     hasUpstream ? `replicating from ${peer}` : `not replicating from ${peer}`,

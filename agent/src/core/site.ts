@@ -12,6 +12,7 @@ import {
 } from '@radondb/api';
 import type { SiteLoss, SiteRole, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
 import { outsideOf } from './history.ts';
+import { type CutOver, SOURCE_WRITER, type Verified } from './migration.ts';
 
 /** What a cluster is founded with. Each member keeps a copy, so that recovery cannot promote. */
 export interface SiteIdentity {
@@ -23,6 +24,8 @@ export interface SiteIdentity {
   /** The term in which its newest data were written. */
   readonly dataTerm: number;
   readonly sinceMs: number;
+  /** The other side is the source of a migration. The cluster stops being a site when it opens. */
+  readonly migrates?: true;
 }
 
 export interface SiteState extends SiteIdentity {
@@ -45,10 +48,14 @@ export interface SiteState extends SiteIdentity {
   readonly loss: (SiteLoss & { readonly exact: boolean; readonly heardAtMs: number | null }) | null;
   /** The epoch that began with the latest discard; 0 if there was none. */
   readonly discardedInEpoch: number;
+  /** Of a migration: the latest comparison of the present copy with the source (M4). */
+  readonly verified?: Verified | undefined;
+  readonly cutOver?: CutOver;
 }
 
 /** Part of a `revoke`: a new role or writer is a new epoch, so that I3 and X13 apply to it. */
 export type SiteChange =
+  | CutOver
   | { readonly kind: 'follow'; readonly writer: SiteWriter }
   | { readonly kind: 'discard'; readonly term: number }
   | { readonly kind: 'hand-over'; readonly token: SiteToken }
@@ -65,7 +72,9 @@ export type SiteNote =
   /** Makes a running cluster the active site, or renames the other site. */
   | { readonly kind: 'pair'; readonly self: string; readonly peer: string; readonly term: number }
   | { readonly kind: 'raise'; readonly term: number }
-  | { readonly kind: 'loss'; readonly loss: SiteLoss };
+  | { readonly kind: 'loss'; readonly loss: SiteLoss }
+  /** It counts only in the epoch in which the rows were compared. */
+  | { readonly kind: 'verified'; readonly epoch: number; readonly verified: Verified };
 
 interface WithSite {
   readonly site?: SiteState;
@@ -73,6 +82,16 @@ interface WithSite {
 
 export function isStandby({ site }: WithSite): boolean {
   return site?.role === 'standby';
+}
+
+/** Whether the cluster follows the source of a migration. */
+export function isMigrating({ site }: WithSite): boolean {
+  return site?.role === 'standby' && site.migrates === true;
+}
+
+/** What messages call the other side. */
+export function peerOf({ site }: WithSite): string {
+  return site?.migrates ? site.peer : `site ${site?.peer}`;
 }
 
 /** Null: the cluster is not one of two sites. */
@@ -114,7 +133,7 @@ export function lackedBy(writer: SiteWriter, site: SiteState, content: GtidSet):
 export function foundSite(identity: SiteIdentity): SiteState {
   return {
     ...identity,
-    writer: null,
+    writer: identity.migrates && identity.role === 'standby' ? SOURCE_WRITER : null,
     offered: null,
     diverged: null,
     floor: '',
@@ -126,7 +145,16 @@ export function foundSite(identity: SiteIdentity): SiteState {
   };
 }
 
-export function noteSite(site: SiteState | undefined, note: SiteNote): SiteState | string {
+export function noteSite(
+  site: SiteState | undefined,
+  note: SiteNote,
+  epoch?: number,
+): SiteState | string {
+  if (note.kind === 'verified') {
+    if (!site?.migrates || site.role !== 'standby') return 'this cluster is not migrating';
+    return note.epoch === epoch ? { ...site, verified: note.verified } : 'its epoch has ended (M4)';
+  }
+  if (site?.migrates) return 'a migration has no other site';
   if (note.kind === 'pair') {
     const { self, peer, term } = note;
     if (site !== undefined) return { ...site, peer };
@@ -153,7 +181,14 @@ interface Moment {
 export function changeSite(site: SiteState, change: SiteChange, at: Moment): SiteState | string {
   const needed = change.kind === 'hand-over' || change.kind === 'fence' ? 'active' : 'standby';
   if (site.role !== needed) return `cannot ${change.kind}: this site is ${site.role}`;
+  if ((change.kind === 'cut-over') !== (site.migrates === true))
+    return `cannot ${change.kind}: this cluster is ${site.migrates ? '' : 'not '}migrating`;
   switch (change.kind) {
+    case 'cut-over': {
+      if (site.verified?.result.equal !== true) return 'the rows are not verified (M4)';
+      const final = withFinalHistory({ ...site, cutOver: change }, change.gtids, at);
+      return activate(final, site.term + 1, at);
+    }
     case 'follow':
       if (site.writer === null && at.hasOpened) return 'its own history is not final yet';
       if (!isNewerWriter(change.writer, site)) return 'the writer is not newer (D3)';
@@ -233,6 +268,9 @@ function withFinalHistory(
 
 /** D6: an election shows what a majority holds, so this is where an offered writer is judged. */
 export function afterElect(site: SiteState, base: string): SiteState {
+  // A lead without data copies the source again, and that copy has not been compared (M4).
+  if (isMigrating({ site }) && base === '')
+    return { ...site, isSeeded: false, verified: undefined };
   if (site.offered === null) return site;
   const lacked = lackedBy(site.offered, site, parseGtidSet(base));
   const gtids = formatGtidSet(lacked);

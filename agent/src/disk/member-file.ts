@@ -55,7 +55,9 @@ export interface MemberRecord {
   /** A restore has replaced the cluster's data, so this copy must be cloned. Absent: no. */
   readonly outdated?: boolean;
   /** The site's role as last seen in the cluster log, so that a recovery cannot promote it. */
-  readonly site?: SiteIdentity;
+  readonly site?: SiteIdentity | undefined;
+  /** The relay log may hold unfiltered transactions of a migration's source (M3). Absent: no. */
+  readonly followsSource?: boolean;
 }
 
 /** The file is not this member's, or cannot be read. The agent does not start on it. */

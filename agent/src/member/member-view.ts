@@ -52,8 +52,11 @@ export function judgedByLog(context: MemberContext): Partial<MemberRecord> {
 }
 
 function changedSite({ cluster, file }: MemberContext): Partial<MemberRecord> {
-  if (cluster.state.site === undefined) return {};
-  const { self, peer, role, term, dataTerm, sinceMs } = cluster.state.site;
-  const site = { self, peer, role, term, dataTerm, sinceMs };
+  if (cluster.state.site === undefined)
+    return cluster.state.clusterId !== null && file.record.site?.migrates
+      ? { site: undefined }
+      : {};
+  const { self, peer, role, term, dataTerm, sinceMs, migrates } = cluster.state.site;
+  const site = { self, peer, role, term, dataTerm, sinceMs, ...(migrates && { migrates }) };
   return isDeepStrictEqual(site, file.record.site) ? {} : { site };
 }

@@ -1,0 +1,123 @@
+/**
+ * A migration is a standby whose writer is a server outside the cluster (docs/design/migration.md).
+ * Pure.
+ */
+import { equalGtids, formatGtidSet, type GtidSet, isEmptyGtids } from '@radondb/api';
+import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
+import type { MigrationVerification } from '@radondb/api/v1/migration-status';
+import { ANY_SERVER } from './history.ts';
+
+/** The source can fail over or be a replica itself, so no `server_uuid` delimits its history. */
+export const SOURCE_WRITER: SiteWriter = Object.freeze({
+  clusterId: '',
+  term: 0,
+  epoch: 0,
+  uuid: ANY_SERVER,
+  base: '',
+});
+
+/** The `SiteIdentity` that a migrating cluster is founded with. */
+export const MIGRATING = Object.freeze({
+  self: '',
+  peer: 'the migration source',
+  role: 'standby',
+  term: 0,
+  dataTerm: 0,
+  sinceMs: 0,
+  migrates: true,
+});
+
+export interface Verified {
+  readonly result: MigrationVerification;
+  /** When the source's server had started, in Unix seconds by its own clock. */
+  readonly sourceStartedAt: number;
+}
+
+/** Part of a `revoke`. */
+export interface CutOver {
+  readonly kind: 'cut-over';
+  /** Everything that the source has executed. */
+  readonly gtids: string;
+  /** They bring the copied accounts up to date before the first primary opens (M3). */
+  readonly accountStatements: readonly string[];
+}
+
+export interface Migrated {
+  readonly gtids: string;
+  readonly atMs: number;
+  readonly verified?: Verified | undefined;
+}
+
+/** What the lead has read from the source. */
+export interface SourceFacts {
+  readonly uuid: string;
+  readonly startedAt: number;
+  readonly executed: GtidSet;
+  readonly purged: GtidSet;
+  /** In its binlog and not committed yet. A replica may already have these. */
+  readonly owned: GtidSet;
+  readonly readOnly: boolean;
+  readonly superReadOnly: boolean;
+  /** It applies the transactions of another server, or has received some that it could apply. */
+  readonly replicates: boolean;
+  /** A crash cannot take back a transaction that it has sent. */
+  readonly isDurable: boolean;
+  /** Its binlog omits changes. */
+  readonly filtersBinlog: boolean;
+}
+
+/** The start time is derived from two clocks that tick separately. */
+const START_TOLERANCE_SECONDS = 2;
+
+export function isSameStart(a: number, b: number): boolean {
+  return Math.abs(a - b) <= START_TOLERANCE_SECONDS;
+}
+
+/**
+ * Whether a verification still counts. A source that is not durable can lose transactions in a
+ * crash and use their GTIDs again, which only another comparison of the rows would show.
+ */
+export function isCurrent(
+  verified: Verified | undefined,
+  request: string,
+  source: Pick<SourceFacts, 'startedAt' | 'isDurable'>,
+): verified is Verified {
+  if (verified === undefined || (request !== '' && request !== verified.result.request))
+    return false;
+  return source.isDurable || isSameStart(verified.sourceStartedAt, source.startedAt);
+}
+
+/** M4. Null: the source's data cannot change. */
+export function whyStillChanging(source: SourceFacts, acceptReadOnly: boolean): string | null {
+  if (!source.readOnly)
+    return `the source still accepts writes: run SET GLOBAL ${acceptReadOnly ? '' : 'super_'}read_only=ON there`;
+  if (!source.superReadOnly && !acceptReadOnly)
+    return 'administrators can still write to the source: run SET GLOBAL super_read_only=ON there or, on a managed service, set spec.migration.acceptReadOnly';
+  if (source.replicates)
+    return 'the source is a replica and can still apply transactions: make its primary read-only, let it catch up, and run STOP REPLICA (5.7: STOP SLAVE) there';
+  if (!isEmptyGtids(source.owned)) return 'the source is still committing transactions';
+  return null;
+}
+
+export interface FinalCheck {
+  /** The source, before a majority was asked to execute its GTID set, and again afterwards. */
+  readonly before: SourceFacts;
+  readonly after: SourceFacts;
+  /** What the lead has executed or received, with its receiver stopped. */
+  readonly held: GtidSet;
+  readonly acceptReadOnly: boolean;
+}
+
+/** M4: the last check before the cutover is proposed. Null: it may be. */
+export function whyNotFinal({ before, after, held, acceptReadOnly }: FinalCheck): string | null {
+  const changing = [before, after].map((source) => whyStillChanging(source, acceptReadOnly));
+  const why = changing.find((it) => it !== null);
+  if (why !== undefined) return why;
+  if (before.uuid !== after.uuid || !isSameStart(before.startedAt, after.startedAt))
+    return 'the source has just restarted or failed over';
+  if (!equalGtids(before.executed, after.executed))
+    return 'the source is read-only, but it still executes transactions';
+  if (!equalGtids(held, after.executed))
+    return `this cluster has ${formatGtidSet(held)}, and the source has ${formatGtidSet(after.executed)}`;
+  return null;
+}

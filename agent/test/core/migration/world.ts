@@ -1,0 +1,202 @@
+/** A cluster that migrates: an ordinary world, a source that it does not control, and the cutover. */
+import { collectGtids, containsGtids, formatGtidSet, unionGtids } from '@radondb/api';
+import { type ClusterEntry, currentPrimaryship, quorumOf } from '../../../src/core/cluster-log.ts';
+import {
+  MIGRATING,
+  type SourceFacts,
+  whyNotFinal,
+  whyStillChanging,
+} from '../../../src/core/migration.ts';
+import { isMigrating } from '../../../src/core/site.ts';
+import { nameOf, Violation } from '../model/checks.ts';
+import type { Tx } from '../model/mysql.ts';
+import { Node } from '../model/node.ts';
+import { type Rules, SOUND } from '../model/rules.ts';
+import { type Shape, World } from '../model/world.ts';
+
+export interface MigrationRules extends Rules {
+  readonly whyNotFinal: typeof whyNotFinal;
+  readonly whyStillChanging: typeof whyStillChanging;
+  readonly aCutOverAwaitsAMajority: boolean;
+}
+
+export const SOUND_MIGRATION: MigrationRules = {
+  ...SOUND,
+  whyNotFinal,
+  whyStillChanging,
+  aCutOverAwaitsAMajority: true,
+};
+
+export class MigrationWorld extends World {
+  declare readonly rules: MigrationRules;
+  readonly source = new Node('source', this.newUuid());
+  isReachable = true;
+  isReadOnly = false;
+  /** From then on the user leaves the source read-only, as the guide demands. */
+  isProposed = false;
+  /** Copies that were begun. A comparison speaks for one of them. */
+  copies = 0;
+  readonly #copyOfEpoch = new Map<number, number>();
+  #verifiedCopy: number | null = null;
+  readonly #comparedCopy = new WeakMap<ClusterEntry, number>();
+  /** What a lead read from the source when it began a cutover. */
+  readonly #begun = new WeakMap<object, SourceFacts>();
+
+  constructor(shape: Shape) {
+    super(shape);
+    const voters = this.nodes.map(({ name }) => name);
+    this.append({ kind: 'found', clusterId: 'model', voters, site: MIGRATING });
+    for (const node of this.nodes) node.mysql.hasData = false;
+    this.source.mysql.start();
+    this.sourceWrites();
+  }
+
+  protected override begin(): void {}
+
+  sourceWrites(): void {
+    if (this.isReadOnly) return;
+    const { mysql } = this.source;
+    const tx = { id: 0, uuid: mysql.uuid, number: mysql.nextNumber(), epoch: 0, client: true };
+    mysql.binlog.push(tx);
+    mysql.committed.add(tx);
+    this.say(() => `the source commits ${nameOf(tx)}`);
+  }
+
+  sourceFailsOver(): void {
+    this.source.mysql.uuid = this.newUuid();
+  }
+
+  #facts(): SourceFacts {
+    const { uuid, executed, purged } = this.source.mysql;
+    return {
+      uuid,
+      startedAt: 0,
+      executed,
+      purged,
+      owned: collectGtids([]),
+      readOnly: this.isReadOnly,
+      superReadOnly: this.isReadOnly,
+      replicates: false,
+      isDurable: true,
+      filtersBinlog: false,
+    };
+  }
+
+  #leads(node: Node): boolean {
+    const { state, memory, mysql } = node;
+    const isLead = isMigrating(state) && currentPrimaryship(state)?.primary === node.name;
+    const isOpen = state.phase === 'open' && node.holdsNow(memory.prepared) === state.epoch;
+    const isAble = node.running && !mysql.frozen && memory.refused !== state.epoch;
+    return isLead && isOpen && isAble && this.isReachable;
+  }
+
+  /** As member/migration/verify.ts. */
+  verify(node: Node): void {
+    if (!this.#leads(node) || node.state.site!.verified !== undefined) return;
+    const result = { request: '', equal: true, at: '', tables: 1, rows: 1, differences: [] };
+    const verified = { result, sourceStartedAt: 0 };
+    const entry = { kind: 'site', site: { kind: 'verified', epoch: node.state.epoch, verified } };
+    this.#comparedCopy.set(entry, this.#copyOfEpoch.get(node.state.epoch)!);
+    this.propose(node, entry);
+  }
+
+  /** As member/migration/cut-over.ts, in two moves. The log alone checks the verification here. */
+  cutOver(node: Node): void {
+    if (!this.#leads(node) || node.job !== null) return;
+    const { mysql, memory, state } = node;
+    const before = this.#begun.get(memory.prepared!);
+    if (before === undefined) {
+      const facts = this.#facts();
+      if (this.rules.whyStillChanging(facts, false) === null && this.#majorityHolds(facts))
+        this.#begun.set(memory.prepared!, facts);
+      return;
+    }
+    this.#begun.delete(memory.prepared!);
+    const held = unionGtids(mysql.executed, mysql.retrieved);
+    const check = { before, after: this.#facts(), held, acceptReadOnly: false };
+    if (this.rules.whyNotFinal(check) !== null) return;
+    mysql.receiver = null;
+    memory.refused = state.epoch;
+    this.isProposed = true;
+    this.propose(node, {
+      kind: 'revoke',
+      epoch: state.epoch + 1,
+      cause: 'cutover',
+      planned: { from: node.name, to: node.name },
+      noticedAtMs: 0,
+      atMs: this.now,
+      site: { kind: 'cut-over', gtids: formatGtidSet(before.executed), accountStatements: [] },
+    });
+  }
+
+  #majorityHolds({ executed }: SourceFacts): boolean {
+    if (!this.rules.aCutOverAwaitsAMajority) return true;
+    const holders = this.nodes.filter(
+      ({ mysql }) => mysql.up && containsGtids(mysql.executed, executed),
+    );
+    return holders.length >= quorumOf(this.nodes.length);
+  }
+
+  override donorOf(node: Node, primary: string): Node | null {
+    if (primary !== node.name) return super.donorOf(node, primary);
+    const isCurrent = node.state.epoch === this.truth.epoch && isMigrating(this.truth);
+    if (isCurrent && this.truth.site!.verified !== undefined)
+      throw new Violation(`${node.name} copies the source, and the old verification still counts`);
+    return this.isReachable ? this.source : null;
+  }
+
+  override deliver(node: Node): boolean {
+    const { mysql } = node;
+    if (mysql.receiver?.writer === undefined) return super.deliver(node);
+    const tx = this.source.mysql.binlog.find((it) => !mysql.holds(it));
+    if (tx === undefined || !this.isReachable || !mysql.up || mysql.frozen) return false;
+    mysql.relay.push(tx);
+    this.say(() => `${node.name} receives ${nameOf(tx)} from the source`);
+    return true;
+  }
+
+  /** M3: what came from the source is never applied after a promise or a restart. */
+  dropSourceRelayLogs(): void {
+    for (const { mysql, name } of this.nodes)
+      if (mysql.source === name && mysql.up && mysql.receiver === null) {
+        mysql.resetReplica();
+        mysql.source = null;
+      }
+  }
+
+  override write(node: Node, epoch: number, client: boolean, stopsAppliers = false): Tx {
+    if (isMigrating(this.truth)) throw new Violation(`${node.name} writes before the cutover`);
+    return super.write(node, epoch, client, stopsAppliers);
+  }
+
+  override append(entry: ClusterEntry): void {
+    const before = this.truth;
+    super.append(entry);
+    if (this.truth === before || !isMigrating(before)) return;
+    if (entry.kind === 'elect') this.#elected(before.site!.isSeeded, entry);
+    if (entry.kind === 'site') this.#verifiedCopy = this.#comparedCopy.get(entry)!;
+    if (isMigrating(this.truth)) return;
+    if (this.#verifiedCopy !== this.copies)
+      throw new Violation('cuts over to a copy that was not verified');
+    if (!this.isReadOnly) throw new Violation('cuts over while the source accepts writes');
+    for (const tx of this.source.mysql.committed) this.acknowledged.add(tx);
+    this.#checkRedundant();
+  }
+
+  #elected(wasSeeded: boolean, { base, epoch }: { base: string; epoch: number }): void {
+    if (base === '') {
+      if (wasSeeded && this.destroyed === 0)
+        throw new Violation('copies the source again, although a voter has the copy');
+      this.copies += 1;
+    }
+    this.#copyOfEpoch.set(epoch, this.copies);
+  }
+
+  /** I1: from the cutover on, the source's writes are this cluster's acknowledged writes. */
+  #checkRedundant(): void {
+    const all = this.source.mysql.executed;
+    const holders = this.nodes.filter(({ mysql }) => containsGtids(mysql.executed, all));
+    if (holders.length + this.destroyed < quorumOf(this.nodes.length))
+      throw new Violation(`only ${holders.length} voter(s) have the writes of the source`);
+  }
+}

@@ -1,0 +1,68 @@
+/** A migration, as the controller asks the agents for it and as they report it. */
+import { type Static, Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { SOURCE_TLS_MODES } from '../v1/migration.ts';
+import {
+  completedSchema,
+  migrationProgressSchema,
+  verificationSchema,
+} from '../v1/migration-status.ts';
+import { count, flag, port, text, textOrNull } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+/** It carries the contents of the Secret, so that no pod has to restart to mount or drop it. */
+const sourceSchema = Type.Object({
+  host: text,
+  port,
+  user: text,
+  password: text,
+  tls: Type.Object({
+    mode: Type.Enum([...SOURCE_TLS_MODES], { type: 'string' }),
+    ca: Type.Optional(text),
+  }),
+});
+
+const settingsSchema = Type.Object({
+  /** Changes with any of the other fields, and reveals nothing about the password. */
+  revision: text,
+  source: sourceSchema,
+  maxBytesPerSecond: Type.Optional(count),
+  /** A verification that answers another request is repeated. Empty: any verification counts. */
+  verifyRequest: text,
+  cutOver: flag,
+  acceptReadOnly: flag,
+});
+
+const problemSchema = Type.Object({ reason: text, message: text });
+
+/** What only the lead knows. */
+const activitySchema = Type.Object({
+  isVerifying: flag,
+  problem: Type.Optional(problemSchema),
+  /** Why the requested cutover has not begun. */
+  waitingFor: Type.Optional(text),
+  lagSeconds: Type.Optional(count),
+  lagTransactions: Type.Optional(count),
+  progress: Type.Optional(migrationProgressSchema),
+  warnings: Type.Optional(Type.Array(text)),
+});
+
+/** `MemberReport.migration`. */
+export const migrationReportSchema = Type.Object({
+  /** Of the settings that this agent has. They are lost when it restarts. */
+  revision: textOrNull,
+  /** According to the cluster log. */
+  stage: Type.Enum(['copying', 'following', 'cutting-over', 'completed'], { type: 'string' }),
+  verification: Type.Optional(verificationSchema),
+  completed: Type.Optional(completedSchema),
+  activity: Type.Optional(activitySchema),
+});
+
+export type SourceAccess = Static<typeof sourceSchema>;
+export type MigrationSettings = Static<typeof settingsSchema>;
+export type MigrationProblem = Static<typeof problemSchema>;
+export type MigrationActivity = Static<typeof activitySchema>;
+export type MigrationReport = Static<typeof migrationReportSchema>;
+
+/** @throws ProtocolError listing everything that is wrong. */
+export const parseMigrationSettings = makeParser(settingsSchema, refusing('MigrationSettings'));

@@ -1,0 +1,80 @@
+/** How far a migration is. Agents report the parts in the same shape. */
+import { type Static, Type } from 'typebox';
+import { listAtomic } from './structural.ts';
+
+/** The most entries in each list of the status. */
+export const MOST_LISTED = 20;
+
+const text = (description: string) => Type.String({ description });
+const count = (description: string) => Type.Integer({ description });
+const texts = (description: string) =>
+  Type.Array(text('One message.'), { ...listAtomic, description });
+
+const tableSchema = Type.Object(
+  {
+    name: text('Schema and name.'),
+    rowsDone: count('Rows processed.'),
+    rowsTotal: count("The source's estimate of its rows."),
+  },
+  { description: 'One table.' },
+);
+
+export const migrationProgressSchema = Type.Object(
+  {
+    percent: count('Estimated share that is done.'),
+    secondsLeft: Type.Optional(count('Estimated time left.')),
+    tablesDone: count('Tables that are finished.'),
+    tablesTotal: count('All tables.'),
+    tables: Type.Array(tableSchema, { ...listAtomic, description: 'The tables in progress.' }),
+  },
+  { description: 'Progress of the copy or the verification.' },
+);
+
+export const verificationSchema = Type.Object(
+  {
+    request: text('The value of the annotation radondb.com/verify-migration that it answers.'),
+    equal: Type.Boolean({ description: 'Whether all rows and definitions were equal.' }),
+    at: text('When it ended (RFC 3339).'),
+    tables: count('Tables compared.'),
+    rows: count('Rows compared.'),
+    differences: texts('What differs. At most 20 are listed.'),
+  },
+  { description: 'The latest comparison with the source.' },
+);
+
+export const completedSchema = Type.Object(
+  {
+    at: text('When the cutover was decided (RFC 3339).'),
+    gtids: text("The source's final GTID set."),
+  },
+  { description: 'Set once the cluster accepts writes.' },
+);
+
+/** `MysqlCluster.status.migration`. */
+export const migrationStatusSchema = Type.Object(
+  {
+    phase: Type.Enum(
+      ['Starting', 'Copying', 'Following', 'Verifying', 'CuttingOver', 'Completed', 'Skipped'],
+      { type: 'string', description: 'Skipped: the volumes already had other data.' },
+    ),
+    message: text('What is happening, or what blocks the migration.'),
+    reason: Type.Optional(text('Machine-readable cause. Set only while the migration is blocked.')),
+    lead: Type.Optional(text('The member that copies and replicates from the source.')),
+    lagSeconds: Type.Optional(count('How far the lead is behind the source.')),
+    lagTransactions: Type.Optional(count('Transactions that the lead has not applied.')),
+    progress: Type.Optional(migrationProgressSchema),
+    warnings: Type.Optional(texts('What is not migrated as it is. At most 20 are listed.')),
+    verification: Type.Optional(verificationSchema),
+    completed: Type.Optional(completedSchema),
+  },
+  { description: 'The state of spec.bootstrap.migrate.' },
+);
+
+export type MigrationProgress = Static<typeof migrationProgressSchema>;
+export type MigrationVerification = Static<typeof verificationSchema>;
+export type MigrationCompleted = Static<typeof completedSchema>;
+export type MigrationStatus = Static<typeof migrationStatusSchema>;
+
+export function isMigrationOver(status: Pick<MigrationStatus, 'phase'> | undefined): boolean {
+  return status?.phase === 'Completed' || status?.phase === 'Skipped';
+}

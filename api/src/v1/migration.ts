@@ -1,0 +1,95 @@
+/** A new cluster that copies a running MySQL server, follows it, and then takes its place. */
+import { type Static, Type } from 'typebox';
+import { referenceSchema } from './backup-store.ts';
+import { type CelRule, closed } from './structural.ts';
+
+/** The names are those of the mysql client's `--ssl-mode`. */
+export const SOURCE_TLS_MODES = ['Disabled', 'Required', 'VerifyCA', 'VerifyIdentity'] as const;
+export type SourceTlsMode = (typeof SOURCE_TLS_MODES)[number];
+
+export const SOURCE_DEFAULTS = Object.freeze({ port: 3306, tls: 'Required' });
+
+/** Each new value compares all rows again. */
+export const VERIFY_MIGRATION_ANNOTATION = 'radondb.com/verify-migration';
+
+/** `MysqlCluster.spec.bootstrap.migrate`. */
+export const migrateSchema = Type.Object(
+  {
+    host: Type.String({
+      pattern:
+        '^([A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$',
+      maxLength: 253,
+      description: 'Host name or IP address of the source.',
+      'x-radondb-message': 'must be a host name or an IP address, without a port',
+    }),
+    port: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 65_535,
+        description: 'Port of the source. Defaults to 3306.',
+        'x-radondb-message': 'must be a port (1-65535)',
+      }),
+    ),
+    credentialsSecret: referenceSchema(
+      'Secret with the keys username and password, and ca.crt if the certificate is verified.',
+    ),
+    tls: Type.Optional(
+      Type.Enum([...SOURCE_TLS_MODES], {
+        type: 'string',
+        description:
+          "Defaults to Required, which encrypts without verifying the source's certificate. VerifyCA checks it against ca.crt, and VerifyIdentity also checks the host name.",
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Copies a running MySQL server and replicates from it until spec.migration.cutOver. The source is never written to.',
+  },
+);
+
+/** `MysqlCluster.spec.migration`. */
+export const migrationSchema = Type.Object(
+  {
+    cutOver: Type.Optional(
+      Type.Boolean({
+        description:
+          'The cluster starts to accept writes once its rows are verified and the source is read-only. That cannot be undone.',
+      }),
+    ),
+    acceptReadOnly: Type.Optional(
+      Type.Boolean({
+        description:
+          'Accepts read_only without super_read_only on the source, as managed services require. Administrators can then still write there, and such writes after the cutover are not migrated.',
+      }),
+    ),
+    maxCopyMiBPerSecond: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 100_000,
+        description: 'Limits the rate of the initial copy. Omit it for no limit.',
+        'x-radondb-message': 'must be 1 to 100000',
+      }),
+    ),
+  },
+  { ...closed, description: 'Controls spec.bootstrap.migrate.' },
+);
+
+const MIGRATES = 'has(self.bootstrap) && has(self.bootstrap.migrate)';
+
+export const MIGRATION_NEEDS_SOURCE: CelRule = {
+  rule: `!has(self.migration) || ${MIGRATES}`,
+  message: 'requires spec.bootstrap.migrate: set or remove both together',
+  reason: 'FieldValueForbidden',
+  fieldPath: '.migration',
+};
+
+export const MIGRATION_WITHOUT_SITES: CelRule = {
+  rule: `!has(self.sites) || !(${MIGRATES})`,
+  message: 'cannot be combined with spec.bootstrap.migrate: cut over and remove that field first',
+  reason: 'FieldValueForbidden',
+  fieldPath: '.sites',
+};
+
+export type MigrationSource = Static<typeof migrateSchema>;
+export type MigrationSpec = Static<typeof migrationSchema>;
