@@ -722,6 +722,83 @@ spec:
                       maximum: 8
                       default: 0
                       description: Number of readers.
+                    autoscale:
+                      type: object
+                      required:
+                        - maxReplicas
+                        - target
+                      description: Scales the readers by load. readers.replicas is then only the initial number. Voters are never scaled.
+                      x-kubernetes-validations:
+                        - rule: "!has(self.minReplicas) || self.minReplicas <= self.maxReplicas"
+                          message: must not be greater than maxReplicas
+                          reason: FieldValueInvalid
+                          fieldPath: .minReplicas
+                      properties:
+                        minReplicas:
+                          type: integer
+                          minimum: 0
+                          maximum: 8
+                          default: 0
+                          description: Smallest number of readers.
+                        maxReplicas:
+                          type: integer
+                          minimum: 1
+                          maximum: 8
+                          description: Largest number of readers.
+                        target:
+                          type: object
+                          description: The average load that each member that serves reads should carry. Set at least one. The one that needs the most readers decides.
+                          properties:
+                            cpu:
+                              maxLength: 32
+                              minimum: 0
+                              maximum: 9007199254740991
+                              description: CPU that mysqld uses, such as 1500m.
+                              x-kubernetes-validations:
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                  reason: FieldValueInvalid
+                              x-kubernetes-int-or-string: true
+                              anyOf:
+                                - type: integer
+                                - type: string
+                            activeSessions:
+                              type: integer
+                              minimum: 1
+                              maximum: 100000
+                              description: Client sessions that are executing a statement.
+                            connections:
+                              type: integer
+                              minimum: 1
+                              maximum: 100000
+                              description: Client connections, including idle ones.
+                        scaleOutDelay:
+                          type: string
+                          maxLength: 32
+                          default: 2m
+                          description: How long the load must stay high to add readers.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 5m or 1h
+                              reason: FieldValueInvalid
+                        scaleInDelay:
+                          type: string
+                          maxLength: 32
+                          default: 15m
+                          description: How long the load must stay low to remove a reader.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 5m or 1h
+                              reason: FieldValueInvalid
+                        drainTimeout:
+                          type: string
+                          maxLength: 32
+                          default: 5m
+                          description: How long a leaving reader waits for its connections.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 5m or 1h
+                              reason: FieldValueInvalid
                     delay:
                       type: string
                       maxLength: 32
@@ -1123,6 +1200,122 @@ spec:
                       type: string
                       default: standard
                       description: "standard: an acknowledged write survives the loss of any minority of members, and a power loss of all if the disk of the last primary is intact. strict: replicas sync the relay log before they acknowledge, so any majority of the disks is enough, but commits take longer."
+                primary:
+                  type: object
+                  description: Where the primary should run. These preferences never cost an acknowledged write or prevent a failover.
+                  properties:
+                    preferred:
+                      type: object
+                      description: Voters that should be the primary.
+                      properties:
+                        members:
+                          type: array
+                          x-kubernetes-list-type: set
+                          maxItems: 7
+                          description: Voters by name.
+                          items:
+                            type: string
+                            maxLength: 63
+                            description: Name of a voter.
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                                message: must be the name of a voter, such as demo-0
+                                reason: FieldValueInvalid
+                        zones:
+                          type: array
+                          x-kubernetes-list-type: set
+                          maxItems: 7
+                          description: Voters by the label topology.kubernetes.io/zone of their node.
+                          items:
+                            type: string
+                            maxLength: 63
+                            description: Name of a zone.
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
+                                message: must be the name of a zone, such as eu-west-1a
+                                reason: FieldValueInvalid
+                    nonPromotable:
+                      type: object
+                      description: Voters that should not be the primary. One that has to be elected hands over as soon as another voter can take over.
+                      properties:
+                        members:
+                          type: array
+                          x-kubernetes-list-type: set
+                          maxItems: 7
+                          description: Voters by name.
+                          items:
+                            type: string
+                            maxLength: 63
+                            description: Name of a voter.
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[a-z]([-a-z0-9]*[a-z0-9])?$")
+                                message: must be the name of a voter, such as demo-0
+                                reason: FieldValueInvalid
+                        zones:
+                          type: array
+                          x-kubernetes-list-type: set
+                          maxItems: 7
+                          description: Voters by the label topology.kubernetes.io/zone of their node.
+                          items:
+                            type: string
+                            maxLength: 63
+                            description: Name of a zone.
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?$")
+                                message: must be the name of a zone, such as eu-west-1a
+                                reason: FieldValueInvalid
+                    switchBack:
+                      type: object
+                      description: The switchover to a preferred voter. It waits for the maintenance window.
+                      properties:
+                        enabled:
+                          type: boolean
+                          default: true
+                          description: Whether the operator switches back.
+                        delay:
+                          type: string
+                          maxLength: 32
+                          default: 5m
+                          description: How long a preferred voter must be healthy first. The delay doubles with each further failover from a preferred voter in 24 hours.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                              message: must be a duration like 30s, 5m or 1h
+                              reason: FieldValueInvalid
+                maintenance:
+                  type: object
+                  required:
+                    - schedule
+                    - duration
+                  description: A recurring maintenance window. Restarts, upgrades and planned switchovers wait for it. Failover and repair never wait.
+                  properties:
+                    schedule:
+                      type: string
+                      maxLength: 256
+                      description: A cron expression with five fields, or @hourly, @daily, @weekly or @monthly.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
+                          message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
+                          reason: FieldValueInvalid
+                    duration:
+                      type: string
+                      maxLength: 32
+                      description: How long each window stays open, in elapsed time.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration like 2h or 1h30m
+                          reason: FieldValueInvalid
+                        - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('1m') && duration(self) <= duration('168h')"
+                          message: must be between 1m and 168h
+                          reason: FieldValueInvalid
+                    timeZone:
+                      type: string
+                      maxLength: 64
+                      default: UTC
+                      description: IANA time zone of the schedule.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
+                          message: must be a time zone name such as Europe/Berlin
+                          reason: FieldValueInvalid
                 accounts:
                   type: object
                   description: Controls which namespaces can manage accounts and schemas in this cluster.
@@ -3555,6 +3748,109 @@ spec:
                         evidence:
                           type: string
                           description: Member and directory where their binlogs were saved.
+                maintenance:
+                  type: object
+                  description: Set with spec.maintenance.
+                  properties:
+                    windowStart:
+                      type: string
+                      description: Start of the open window, or of the next one (RFC 3339).
+                    windowEnd:
+                      type: string
+                      description: End of that window (RFC 3339).
+                    pending:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The changes that need a window and have not finished.
+                      items:
+                        type: string
+                        description: One change.
+                    pendingSince:
+                      type: string
+                      description: Since when changes have been pending (RFC 3339).
+                    credentialsRevision:
+                      type: string
+                      description: Identifies the application password that all members use.
+                    certificatesRevision:
+                      type: string
+                      description: Identifies the certificates that all members use.
+                placement:
+                  type: object
+                  required:
+                    - preferred
+                    - nonPromotable
+                    - revision
+                    - revisionEpoch
+                  description: Set with spec.primary.
+                  properties:
+                    preferred:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The voters that spec.primary.preferred selects.
+                      items:
+                        type: string
+                        description: Name of a voter.
+                    nonPromotable:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The voters that spec.primary.nonPromotable selects.
+                      items:
+                        type: string
+                        description: Name of a voter.
+                    revision:
+                      type: string
+                      description: Identifies the value of spec.primary.
+                    revisionEpoch:
+                      type: integer
+                      description: The epoch in which spec.primary last changed.
+                    candidate:
+                      type: object
+                      required:
+                        - member
+                        - epoch
+                        - healthySince
+                      description: The preferred voter that the primary will be moved to.
+                      properties:
+                        member:
+                          type: string
+                          description: Name of the voter.
+                        epoch:
+                          type: integer
+                          description: The epoch in which it was found healthy.
+                        healthySince:
+                          type: string
+                          description: Start of the switch-back delay (RFC 3339).
+                autoscale:
+                  type: object
+                  required:
+                    - readers
+                  description: Set with spec.readers.autoscale.
+                  properties:
+                    readers:
+                      type: integer
+                      description: The number of readers that the cluster should have.
+                    loadPercent:
+                      type: integer
+                      description: The average load, as a percentage of the target.
+                    measuredAt:
+                      type: string
+                      description: When the load was measured (RFC 3339).
+                    trend:
+                      type: object
+                      required:
+                        - readers
+                        - since
+                      description: A change that waits for scaleOutDelay or scaleInDelay.
+                      properties:
+                        readers:
+                          type: integer
+                          description: The number of readers after the change.
+                        since:
+                          type: string
+                          description: Since when the load has called for it (RFC 3339).
+                    drainingSince:
+                      type: string
+                      description: When the last reader began to drain (RFC 3339).
                 storage:
                   type: object
                   description: State of the volumes. Omitted while no claim is bound.
@@ -3691,7 +3987,7 @@ spec:
                       operation:
                         type: string
                         maxLength: 63
-                        description: "Requested operation: switchover, restart, restart-member, rebuild, recover or force-apply."
+                        description: "Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover or force-apply."
                       id:
                         type: string
                         maxLength: 63

@@ -5,6 +5,12 @@
 
 import { Type } from 'typebox';
 import { type BinlogRetention, binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
+import {
+  type AutoscaleSettings,
+  autoscaleSettingsSchema,
+  type ElectionSettings,
+  electionSettingsSchema,
+} from './agent-protocol/roles.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
 import { type LogSettings, logSettingsSchema } from './logs/settings.ts';
@@ -105,6 +111,10 @@ export interface ClusterConfig {
   readonly logs?: LogSettings;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
+  /** Absent: the cluster has no `spec.primary`. */
+  readonly election?: ElectionSettings;
+  /** Absent: the readers are not scaled by load. */
+  readonly autoscale?: AutoscaleSettings;
   /** Absent: the cluster has no `spec.sites`. */
   readonly sites?: SiteSettings;
   /** Absent: the cluster has no `spec.backup`. */
@@ -193,6 +203,8 @@ const clusterConfigSchema = Type.Object({
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
   logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
+  election: Type.Optional(electionSettingsSchema),
+  autoscale: Type.Optional(autoscaleSettingsSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),
   backup: Type.Optional(backupConfigSchema),

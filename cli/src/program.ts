@@ -14,6 +14,7 @@ import { fenceCommand, unfenceCommand } from './commands/fence.ts';
 import { forceApplyCommand } from './commands/force-apply.ts';
 import { importCommand } from './commands/import.ts';
 import { logsCommand } from './commands/logs.ts';
+import { maintenanceCommand } from './commands/maintenance.ts';
 import { mysqlCommand } from './commands/mysql.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
 import { rebuildCommand } from './commands/rebuild.ts';
@@ -43,6 +44,7 @@ const COMMANDS = [
   topCommand,
   switchoverCommand,
   restartCommand,
+  maintenanceCommand,
   rebuildCommand,
   restoreCommand,
   recoverCommand,

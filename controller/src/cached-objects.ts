@@ -4,6 +4,7 @@
  */
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { recordOf } from './kinds/cluster/observation.ts';
+import { isPodReady } from './kinds/cluster/pod-facts.ts';
 import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
 import * as resources from './runtime/resources.ts';
 
@@ -16,9 +17,13 @@ export function cachedPart(resource: Resource): (object: KubeObject) => KubeObje
       return pod;
     case resources.STATEFUL_SETS:
       return (object) => ({ ...withoutStatus(object), status: observed(object) });
+    case resources.POD_DISRUPTION_BUDGETS:
+      return (object) => {
+        const { disruptionsAllowed } = recordOf(object['status']);
+        return { ...withoutStatus(object), status: { disruptionsAllowed } };
+      };
     case resources.SERVICES:
     case resources.PERSISTENT_VOLUME_CLAIMS:
-    case resources.POD_DISRUPTION_BUDGETS:
     case resources.NETWORK_POLICIES:
       return withoutStatus;
     default:
@@ -45,7 +50,11 @@ function pod(object: KubeObject): KubeObject {
   return {
     ...{ apiVersion, kind, metadata: metadataOf(object) },
     spec: { nodeName, initContainers: [{ name: INSTALLER, image }] },
-    status: { podIP, containerStatuses: statuses.map(({ name, state }) => ({ name, state })) },
+    status: {
+      podIP,
+      containerStatuses: statuses.map(({ name, state }) => ({ name, state })),
+      ...(isPodReady(object['status']) && { conditions: [{ type: 'Ready', status: 'True' }] }),
+    },
   };
 }
 

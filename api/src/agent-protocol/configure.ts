@@ -5,6 +5,12 @@ import { type ConfigValue, configSchema } from '../v1/values.ts';
 import { type BinlogRetention, binlogRetentionSchema } from './binlog-retention.ts';
 import { count, flag, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
+import {
+  type AutoscaleSettings,
+  autoscaleSettingsSchema,
+  type ElectionSettings,
+  electionSettingsSchema,
+} from './roles.ts';
 
 /** What agents decide by; the same for all of a cluster. */
 export interface HaSettings {
@@ -17,6 +23,10 @@ export interface HaSettings {
   readonly logs?: LogSettings;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
+  /** Absent: the cluster has no `spec.primary`. */
+  readonly election?: ElectionSettings;
+  /** Absent: the readers are not scaled by load. */
+  readonly autoscale?: AutoscaleSettings;
 }
 
 /** `POST /v1/configure`: the settings that an agent and its mysqld take without a restart, all of them; others are left as they are. */
@@ -40,6 +50,8 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
         maxLagMs: count,
         logs: Type.Optional(logSettingsSchema),
         binlogRetention: Type.Optional(binlogRetentionSchema),
+        election: Type.Optional(electionSettingsSchema),
+        autoscale: Type.Optional(autoscaleSettingsSchema),
         flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),
       }),
     ),

@@ -16,6 +16,7 @@ import {
 } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 import { type RestoreReport, restoreReportSchema } from './restore.ts';
+import { type Load, loadSchema } from './roles.ts';
 import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 import { type SiteReport, siteReportSchema } from './sites.ts';
 import { type VolumeReport, volumeReportSchema } from './volume.ts';
@@ -187,6 +188,10 @@ export interface MemberReport {
   readonly backlog?: Backlog;
   /** What flow control adds to each group commit. Absent while it is not active. */
   readonly throttleDelayMs?: number;
+  /** Only from replicas of a cluster whose readers are scaled by load. */
+  readonly load?: Load;
+  /** It is a reader that gets no new connections. */
+  readonly draining?: boolean;
   /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
   readonly siteSettings?: SiteSettings | null;
   /** Absent until the cluster log records that this cluster is one of two sites. */
@@ -326,6 +331,8 @@ const memberReportSchema = Type.Object({
   commitsHang: Type.Optional(flag),
   backlog: Type.Optional(backlogSchema),
   throttleDelayMs: Type.Optional(amount),
+  load: Type.Optional(loadSchema),
+  draining: Type.Optional(flag),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
   link: Type.Optional(linkReportSchema),

@@ -1,13 +1,16 @@
 import type { Affinity } from '../v1/affinity.ts';
+import type { Autoscale } from '../v1/autoscale.ts';
 import type { BinlogSpec } from '../v1/binlog.ts';
 import type { Bootstrap } from '../v1/bootstrap.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
 import type { ReplaceLostMembers } from '../v1/lost-members.ts';
+import type { Maintenance } from '../v1/maintenance.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
+import type { PrimarySpec } from '../v1/primary.ts';
 import type { Resources } from '../v1/resources.ts';
 import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
@@ -27,6 +30,7 @@ export interface CompleteMysqlClusterSpec {
   readonly readers: {
     readonly replicas: number;
     readonly delay: string;
+    readonly autoscale?: Autoscale;
     /** Undefined: as the voters. */
     readonly resources?: CompleteResources | undefined;
   };
@@ -80,6 +84,8 @@ export interface CompleteMysqlClusterSpec {
   readonly backup?: ClusterBackupSpec;
   readonly bootstrap?: Bootstrap;
   readonly sites?: Sites;
+  readonly primary?: PrimarySpec;
+  readonly maintenance?: Maintenance;
   readonly monitoring?: MonitoringSpec;
   readonly logs?: LogsSpec;
   readonly paused: boolean;
@@ -171,6 +177,8 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     ...(spec.backup && { backup: spec.backup }),
     ...(spec.bootstrap && { bootstrap: spec.bootstrap }),
     ...(spec.sites && { sites: spec.sites }),
+    ...(spec.primary && { primary: spec.primary }),
+    ...(spec.maintenance && { maintenance: spec.maintenance }),
     ...(spec.logs && { logs: spec.logs }),
     ...(spec.monitoring && { monitoring: spec.monitoring }),
     paused: spec.paused ?? top.paused,

@@ -18,6 +18,8 @@ export const OPERATION_ANNOTATIONS = Object.freeze({
   recover: 'radondb.com/recover',
   /** `ID`: the elected replica applies its relay log in spite of row conflicts, once for each ID. */
   forceApply: 'radondb.com/force-apply',
+  /** `ID`: the pending changes are applied without waiting for the maintenance window. */
+  maintenance: 'radondb.com/maintenance',
   /** `ID`: the application account gets a new password, and members restart in turn. */
   rotateCredentials: 'radondb.com/rotate-credentials',
   /** `MEMBER,MEMBER`: replicas that clients are kept out of and nobody elects, for as long as they stand there. */

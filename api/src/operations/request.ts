@@ -50,6 +50,7 @@ const SYNTAX = {
   rebuild: ONE_MEMBER,
   recover: ONE_MEMBER,
   'force-apply': NO_ARGUMENTS,
+  maintenance: NO_ARGUMENTS,
 } as const;
 
 export type OperationName = keyof typeof SYNTAX;

@@ -9,12 +9,15 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Archiving',
   'BackupRecent',
   'SiteLinked',
+  'PrimaryPlaced',
+  'Autoscaling',
   'StandbyCurrent',
 ]);
 const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
   'Stalled',
   'Reconciling',
   'PendingRestart',
+  'MaintenancePending',
   'Paused',
 ]);
 

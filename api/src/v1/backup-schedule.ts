@@ -3,6 +3,7 @@ import { localClusterRefSchema, verifySchema } from './backup.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { API_VERSION } from './group.ts';
 import { metadataOf } from './metadata.ts';
+import { scheduleSchema, timeZoneSchema } from './schedule.ts';
 import { closed } from './structural.ts';
 import { DURATION_PATTERN, objectNameSchema } from './values.ts';
 
@@ -41,23 +42,8 @@ const keepSchema = Type.Object(
 const specSchema = Type.Object(
   {
     clusterRef: localClusterRefSchema,
-    schedule: Type.String({
-      maxLength: 256,
-      pattern:
-        '^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$',
-      description: 'A cron expression with five fields, or @hourly, @daily, @weekly or @monthly.',
-      'x-radondb-message':
-        'must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"',
-    }),
-    timeZone: Type.Optional(
-      Type.String({
-        maxLength: 64,
-        pattern: '^[A-Za-z][-A-Za-z0-9_+/]*$',
-        default: 'UTC',
-        description: 'IANA time zone of the schedule.',
-        'x-radondb-message': 'must be a time zone name such as Europe/Berlin',
-      }),
-    ),
+    schedule: scheduleSchema,
+    timeZone: Type.Optional(timeZoneSchema),
     suspend: Type.Optional(
       Type.Boolean({ default: false, description: 'No backups are started while this is true.' }),
     ),

@@ -6,8 +6,10 @@ import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
 import { logsSchema } from './logs.ts';
 import { replaceLostMembersSchema } from './lost-members.ts';
+import { maintenanceSchema } from './maintenance.ts';
 import { monitoringSchema } from './monitoring.ts';
 import { podSchema } from './pod.ts';
+import { primarySchema } from './primary.ts';
 import { readersSchema } from './readers.ts';
 import { resourcesSchema } from './resources.ts';
 import { routingSchema } from './routing.ts';
@@ -154,6 +156,8 @@ export const mysqlClusterSpecSchema = Type.Object(
     storage: Type.Optional(storageSchema),
     binlog: Type.Optional(binlogSchema),
     ha: Type.Optional(haSchema),
+    primary: Type.Optional(primarySchema),
+    maintenance: Type.Optional(maintenanceSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
     backup: Type.Optional(clusterBackupSchema),

@@ -1,7 +1,10 @@
 import { type Static, Type } from 'typebox';
 import { backupRequestSchema, recoverableSchema } from './archive-status.ts';
+import { autoscaleStatusSchema } from './autoscale.ts';
 import { bootstrapStatusSchema } from './bootstrap.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
+import { maintenanceStatusSchema } from './maintenance.ts';
+import { placementStatusSchema } from './primary.ts';
 import { sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
@@ -116,7 +119,7 @@ const operationSchema = Type.Object(
     operation: Type.String({
       maxLength: 63,
       description:
-        'Requested operation: switchover, restart, restart-member, rebuild, recover or force-apply.',
+        'Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover or force-apply.',
     }),
     id: Type.String({
       maxLength: 63,
@@ -171,6 +174,9 @@ export const mysqlClusterStatusSchema = Type.Object(
     backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
+    maintenance: Type.Optional(maintenanceStatusSchema),
+    placement: Type.Optional(placementStatusSchema),
+    autoscale: Type.Optional(autoscaleStatusSchema),
     storage: Type.Optional(storageStatusSchema),
     endpoints: Type.Optional(
       Type.Object(

@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { MOST_READERS } from '../names.ts';
+import { autoscaleSchema } from './autoscale.ts';
 import { resourcesSchema } from './resources.ts';
 import { closed, rules } from './structural.ts';
 
@@ -33,6 +34,7 @@ export const readersSchema = Type.Object(
         'x-radondb-message': `must be 0 to ${MOST_READERS} readers`,
       }),
     ),
+    autoscale: Type.Optional(autoscaleSchema),
     delay: Type.Optional(delaySchema),
     resources: Type.Optional({
       ...resourcesSchema,

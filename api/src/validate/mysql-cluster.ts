@@ -4,6 +4,7 @@ import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
 import { checkAccountNamespaces } from './account-namespaces.ts';
+import { checkAutoscale } from './autoscale.ts';
 import { checkBinlogAge, warnOfBinlogExpiry } from './binlog.ts';
 import { checkBufferPool, warnOfBufferPool } from './buffer-pool.ts';
 import { checkBackup } from './cluster-backup.ts';
@@ -13,9 +14,11 @@ import { checkFailoverDelay } from './failover-delay.ts';
 import { warnOfFailoverOff } from './failover-off.ts';
 import { checkFixedSettings, warnOfFixedSettings } from './fixed-at-creation.ts';
 import { checkFlowControl } from './flow-control.ts';
+import { checkMaintenance } from './maintenance.ts';
 import { checkMaxLag } from './max-lag.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
 import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
+import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
 import { checkResources } from './resources.ts';
@@ -35,6 +38,9 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,
   checkFailoverDelay,
   checkReadersDelay,
+  checkAutoscale,
+  checkMaintenance,
+  checkPrimary,
   checkFlowControl,
   checkMaxLag,
   checkQuorumLossTimeout,
@@ -55,6 +61,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
 const WARNING_RULES: readonly WarningRule[] = [
   warnOfEvenReplicas,
   warnOfFailoverOff,
+  warnOfAbsentVoters,
   warnOfDegrade,
   warnOfFixedSettings,
   warnOfBufferPool,

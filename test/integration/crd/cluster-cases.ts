@@ -1,3 +1,4 @@
+import { AUTOMATIC_CASES } from './automatic-cases.ts';
 import { BACKUP_STORE_CASES } from './backup-store-cases.ts';
 import type { RuleCase, Spec } from './case.ts';
 import { SITES_CASES } from './sites-cases.ts';
@@ -468,6 +469,7 @@ export const CLUSTER_CASES: readonly RuleCase[] = [
   ...CHANGES,
   ...BACKUP_STORE_CASES,
   ...SITES_CASES,
+  ...AUTOMATIC_CASES,
 ].map((it) => ({
   ...it,
   kind: 'MysqlCluster',

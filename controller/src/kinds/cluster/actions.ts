@@ -58,6 +58,17 @@ export const EVENT_REASONS = Object.freeze({
   majorityGivenUp: 'MajorityGivenUp',
   /** Another primary was elected. */
   failover: 'Failover',
+  /** A change waits for the maintenance window, or has stopped waiting. */
+  maintenanceDeferred: 'MaintenanceDeferred',
+  maintenanceStarted: 'MaintenanceStarted',
+  /** A non-promotable voter is the primary. */
+  nonPromotablePrimary: 'NonPromotablePrimary',
+  /** The steps of reader autoscaling. */
+  readersAdded: 'ReadersAdded',
+  readerDraining: 'ReaderDraining',
+  readerKept: 'ReaderKept',
+  readerRemoved: 'ReaderRemoved',
+  readerLimitReached: 'ReaderLimitReached',
 });
 export type EventReason = (typeof EVENT_REASONS)[keyof typeof EVENT_REASONS];
 
@@ -108,7 +119,12 @@ export type Action =
       readonly request: SitesRequest;
     }
   | { readonly do: 'stage-restore'; readonly member: string; readonly order: StageOrder }
-  | { readonly do: 'switchover'; readonly from: string }
+  | {
+      readonly do: 'switchover';
+      readonly from: string;
+      /** Absent: to any member, so that `from` can be restarted. A null `to` is the best one. */
+      readonly goal?: { readonly to: string | null; readonly why: string };
+    }
   | { readonly do: 'fence'; readonly member: string; readonly fenced: boolean }
   /** `status.operations`: requests that were taken up, or have ended. */
   | { readonly do: 'store-operations'; readonly records: readonly OperationStatus[] }

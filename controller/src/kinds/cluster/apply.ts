@@ -118,7 +118,7 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return target === null ? undefined : await sendStage(deps, target, action.order, signal);
     }
     case 'switchover':
-      return await switchover(step, action.from);
+      return await switchover(step, action);
     case 'fence':
       return await fence(step, action.member, action.fenced);
     case 'store-operations':
@@ -251,13 +251,16 @@ async function deletePod({ deps, signal }: Step, name: ObjectName, uid: string):
   }
 }
 
-async function switchover({ deps, observation, signal }: Step, from: string): Promise<void> {
+async function switchover(
+  { deps, observation, signal }: Step,
+  { from, goal }: Extract<Action, { do: 'switchover' }>,
+): Promise<void> {
   const tell = (type: PlannedEvent['type'], reason: PlannedEvent['reason'], note: string): void =>
     deps.record({ type, reason, action: 'Switchover', note });
   const target = targetOf(observation, from);
   if (target === null) return;
   try {
-    const order = { to: null, timeoutMs: SWITCHOVER_MS };
+    const order = { to: goal?.to ?? null, timeoutMs: SWITCHOVER_MS };
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();
@@ -265,10 +268,11 @@ async function switchover({ deps, observation, signal }: Step, from: string): Pr
     return tell(
       'Warning',
       EVENT_REASONS.switchoverFailed,
-      `Switchover from ${from} failed, so it is not restarted yet: ${why}`,
+      `Switchover from ${from} failed, ${goal ? 'and will be retried' : 'so it is not restarted yet'}: ${why}`,
     );
   }
-  tell('Normal', EVENT_REASONS.switchover, `Switched over from ${from}, which is restarted next`);
+  const cause = goal ? `because ${goal.why}` : 'which is restarted next';
+  tell('Normal', EVENT_REASONS.switchover, `Switched over from ${from}, ${cause}`);
 }
 
 /** A member that does not take them is told of, asked again with the next plan, and holds up nothing else. */

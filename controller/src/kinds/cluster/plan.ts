@@ -11,11 +11,16 @@ import {
   withoutRefusedLater,
 } from '@radondb/api';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
+import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
+import { withinBudget } from './disruption-budget.ts';
 import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
+import { maintenanceGate } from './maintenance/gate.ts';
+import { gateRestarts } from './maintenance/restarts.ts';
 import { type Observation, recordOf } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
+import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
 import { planBootstrap } from './plan-bootstrap.ts';
 import { planClaims, planObjects } from './plan-objects.ts';
 import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
@@ -26,6 +31,7 @@ import { type PodFacts, podFacts } from './pod-facts.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
 import { modelOf } from './resources/model-of.ts';
 import { fencedForRestore } from './restores.ts';
+import { selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
@@ -53,21 +59,27 @@ export function pauseAmong(clusters: number, plannedMs: number, random: number):
 }
 
 export function planMysqlCluster(observation: Observation): Plan {
-  const { cluster, problems } = readSpec(observation);
+  const { cluster: stored, problems } = readSpec(observation);
+  const cluster = stored && withAutoscaledReaders(observation, stored);
   const kept = keptDecisions(observation, cluster?.spec ?? null);
   const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, kept))];
   const isPaused = cluster?.spec.paused === true;
-  const work =
+  const work: Work =
     cluster === null || kept === null || all.length > 0 || isPaused
       ? { actions: [], claims: [], rollout: null, pods: [], unset: [] }
       : planWork(observation, cluster, kept);
-  const events = changes(observation, all).map((event): Action => ({ do: 'event', event }));
+  const { parts, pending } = work.automatic ?? keepAutomatic(observation);
+  const decided = parts.flatMap((part) => part.events);
+  const events = [...changes(observation, all), ...decided].map(
+    (event): Action => ({ do: 'event', event }),
+  );
   const { voters, members } = namesOf(kept);
   const seen: OperationsInput = {
     ...{ cluster: observation.cluster, nowMs: observation.nowMs, now: observation.now },
     ...{ members, voters, view: viewOf(observation, kept) },
     ...{ pods: podFacts(observation, members), rollout: work.rollout, isPaused },
     isValid: all.length === 0,
+    pending,
     recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
   };
   const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
@@ -81,6 +93,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     rollout: work.rollout,
     pods: work.pods,
     unset: work.unset,
+    parts,
   });
   const { records, order } = operations;
   const asked: readonly Action[] =
@@ -98,7 +111,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
   const actions = [...steps, ...events, ...work.claims];
   const isBusy =
-    steps.length > 0 ||
+    steps.length + decided.length > 0 ||
     operations.isBusy ||
     (work.rollout !== null && work.rollout.kind !== 'done');
   const isReady = status.conditions?.some(
@@ -135,6 +148,7 @@ interface Work {
   readonly pods: readonly PodFacts[];
   /** Members that do not run with the present settings yet, though they need no restart for them. */
   readonly unset: readonly string[];
+  readonly automatic?: AutomaticPlan;
 }
 
 /** Secrets, then objects, then pods: each stage waits for the one before it. */
@@ -152,17 +166,29 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
   if (secrets.digests === null)
     return { actions: secrets.actions, claims: [], rollout: null, pods, unset: [] };
   const { digests } = secrets;
-  const model = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
+  const gate = maintenanceGate(observation, cluster.spec);
+  const { primary } = cluster.spec;
+  const roles = primary && selectRoles(observation, primary, namesOf(kept).voters);
+  const model = {
+    ...modelOf({ cluster, kept, secrets: digests, operator: observation.operator }),
+    election: roles?.election,
+    autoscale: autoscaleSettings(observation, cluster),
+  };
   const objects = planObjects(observation, model);
   const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
   const asked = askedToRestart(observation.cluster);
-  const started = pods
-    .map((pod) => withWhatItRead(observation, pod, restartRevision))
-    .map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
-  const rollout = planRollout({ observation, kept, objects, pods: started, model });
+  const read = pods.map((pod) => withWhatItRead(observation, pod, restartRevision));
+  const gated = gateRestarts({ observation, gate, kept, model, objects, pods: read });
+  const started = gated.pods.map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
+  const due = started.filter((pod) => !isCurrent(pod, objects));
+  const next = planRollout({ observation, kept, objects, pods: started, model });
+  const rollout = withinBudget(observation, next, due);
+  // A pod that waits for the maintenance window still gets settings, and readers come and go.
+  const stays = (pod: PodFacts): boolean =>
+    isCurrent(pod, objects) || gated.deferred.includes(pod.name);
   const unset = pods
-    .filter((pod) => isCurrent(pod, objects) && !pod.isTerminating)
+    .filter((pod) => stays(pod) && !pod.isTerminating)
     .map((pod) => pod.name)
     .filter((name) => isUnset(observation, name, dynamicRevision));
   const request = {
@@ -171,9 +197,7 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
     ha: haSettings(model),
   };
   const settings = unset.map((member): Action => ({ do: 'configure', member, request }));
-  const isUpgrading = pods.some(
-    (pod) => !isReaderName(model.name, pod.name) && !isCurrent(pod, objects),
-  );
+  const isUpgrading = pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
   const voters = planVoters(observation, cluster, kept, isUpgrading);
   const fences = planFences(
     observation,
@@ -181,8 +205,20 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
     fencedForRestore(observation, namesOf(kept).voters),
   );
   const restarts = rolloutActions(rollout, asked);
+  const automatic = planAutomatic({
+    observation,
+    cluster,
+    view: viewOf(observation, kept),
+    gate,
+    roles,
+    restarts: gated,
+    rollout,
+    leaving: due.map(({ name }) => name),
+    pending: [],
+  });
   return {
-    actions: [...actions, ...voters, ...settings, ...fences, ...restarts],
+    actions: [...actions, ...voters, ...settings, ...fences, ...restarts, ...automatic.actions],
+    automatic,
     claims: planClaims(observation, model),
     ...{ rollout, pods, unset },
   };

@@ -14,6 +14,8 @@ export interface PodFacts {
   readonly isPlaced: boolean;
   /** Its agent's process runs. */
   readonly isRunning: boolean;
+  /** Kubernetes counts it as ready. */
+  readonly isReady?: boolean;
   /** Its exporter sidecar is not running, so the pod is in no Service. */
   readonly isExporterDown?: boolean;
 }
@@ -41,6 +43,14 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
     isTerminating: metadata.deletionTimestamp !== undefined,
     isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,
+    isReady: isPodReady(pod['status']),
     ...(exporter && { isExporterDown: recordOf(exporter['state'])['running'] === undefined }),
   };
+}
+
+export function isPodReady(status: unknown): boolean {
+  const { conditions } = recordOf(status);
+  return (Array.isArray(conditions) ? conditions : [])
+    .map(recordOf)
+    .some((it) => it['type'] === 'Ready' && it['status'] === 'True');
 }

@@ -91,7 +91,8 @@ function lasting(status: MysqlClusterStatus | undefined): unknown {
     lagTransactions: status.sites.lagTransactions !== undefined,
   };
   const recoverable = status?.recoverable?.map(({ from }) => from);
-  return { ...status, members, sites, recoverable, estimatedFailover: undefined };
+  const autoscale = status?.autoscale && { ...status.autoscale, loadPercent: 0, measuredAt: '' };
+  return { ...status, members, sites, recoverable, autoscale, estimatedFailover: undefined };
 }
 
 async function writeStatus(

@@ -18,6 +18,8 @@ export interface OperationsInput {
   readonly pods: readonly PodFacts[];
   /** Null: it has not come to restarts. */
   readonly rollout: RolloutStep | null;
+  /** The unfinished changes that need the maintenance window. Absent: unknown. */
+  readonly pending?: readonly string[] | undefined;
   readonly isPaused: boolean;
   readonly isValid: boolean;
   /** ID of the recovery that this incarnation of the cluster began with; null: none, or it is about to begin. */

@@ -49,7 +49,7 @@ function pollRestart(
 }
 
 /** A member that was fenced by hand never becomes ready, so it counts once its agent answers. */
-function isBack(member: string, { pods, view }: OperationsInput): boolean {
+export function isBack(member: string, { pods, view }: OperationsInput): boolean {
   return (
     pods.some(({ name, isTerminating }) => name === member && !isTerminating) &&
     (view.ready.includes(member) || view.members.get(member)?.fenced === true)
@@ -77,7 +77,7 @@ function pollMember(
   return saying(record, progressOf(input) || `Restarting ${member}.`);
 }
 
-function progressOf({ rollout }: OperationsInput): string {
+export function progressOf({ rollout }: OperationsInput): string {
   switch (rollout?.kind) {
     case 'wait':
       return `The next restart is waiting: ${rollout.why}.`;

@@ -4,6 +4,7 @@
  */
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
 import { MemberError } from '../../../agent-client/member-client.ts';
+import { storedStatus } from '../status/part.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended } from './record.ts';
@@ -31,7 +32,8 @@ export const switchover: Operation<Request> = {
   },
 };
 
-function refusal(member: string | null, { view, voters }: OperationsInput): string | null {
+function refusal(member: string | null, input: OperationsInput): string | null {
+  const { view, voters } = input;
   if (member !== null && !voters.includes(member))
     return `${member} is a reader and cannot become primary: it must be one of ${voters.join(', ')}.`;
   const { log, open } = view;
@@ -39,6 +41,10 @@ function refusal(member: string | null, { view, voters }: OperationsInput): stri
     return `Cannot switch over: the cluster has no available primary. See the condition Available, wait, ${again}.`;
   if (log.primary === member) return `${member} is already the primary.`;
   if (voters.length === 1) return 'There is no other member to switch over to.';
+  const targets = member === null ? voters.filter((name) => name !== log.primary) : [member];
+  const nonPromotable = storedStatus(input).placement?.nonPromotable ?? [];
+  if (targets.every((name) => nonPromotable.includes(name)))
+    return `Cannot switch over: spec.primary.nonPromotable selects ${targets.join(', ')}.`;
   return null;
 }
 

@@ -1,6 +1,7 @@
 /** The implementation of each operation that `@radondb/api` names. */
 import { OPERATIONS, type OperationName } from '@radondb/api';
 import { forceApply } from './force-apply.ts';
+import { maintenance } from './maintenance.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { rebuild } from './rebuild.ts';
 import { recover } from './recover.ts';
@@ -14,6 +15,7 @@ const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = 
   rebuild,
   recover,
   'force-apply': forceApply,
+  maintenance,
 };
 
 export function operationNamed(name: OperationName): Operation {

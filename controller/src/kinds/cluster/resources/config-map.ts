@@ -63,13 +63,15 @@ function memoryOf({ limits: { memory } }: ContainerResources): number | null {
 
 /** What agents decide by, and take without a restart: while nobody is primary none would be restarted. */
 export function haSettings(model: ClusterModel): HaSettings {
-  const { failover, maxLagMs, flowControl, binlogRetention, logs } = model;
+  const { failover, maxLagMs, flowControl, binlogRetention, logs, election, autoscale } = model;
   return {
     failover,
     maxLagMs,
     ...(flowControl && { flowControl }),
     ...(logs && { logs }),
     ...(binlogRetention && { binlogRetention }),
+    ...(election && { election }),
+    ...(autoscale && { autoscale }),
   };
 }
 
@@ -92,6 +94,8 @@ export function restartConfig(model: ClusterModel): unknown {
     flowControl: _w,
     logs: _g,
     binlogRetention: _p,
+    election: _e,
+    autoscale: _a,
     sites: _s,
     mysql,
     ...rest

@@ -2,6 +2,7 @@
 
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import type { AutoscaleSettings, ElectionSettings } from '@radondb/api/agent-protocol/roles';
 import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
 import type { LogSettings } from '@radondb/api/logs/settings';
 import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
@@ -65,6 +66,8 @@ export interface ClusterModel {
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
   /** Null: binlogs are never purged. */
   readonly binlogRetention: BinlogRetention | null;
+  readonly election?: ElectionSettings | undefined;
+  readonly autoscale?: AutoscaleSettings | undefined;
   readonly service: {
     readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
     readonly annotations: Readonly<Record<string, string>>;

@@ -24,6 +24,7 @@ import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
 import type { RolloutStep } from '../rollout.ts';
 import { describeMissingLogs } from './logs.ts';
+import type { StatusPart } from './part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './reasons.ts';
 
 export interface ClusterStatusInput {
@@ -41,6 +42,7 @@ export interface ClusterStatusInput {
   readonly pods: readonly PodFacts[];
   /** Members that do not run with the present settings yet, though they need no restart for them. */
   readonly unset: readonly string[];
+  readonly parts?: readonly StatusPart[];
 }
 
 /** A label comes within milliseconds of a change of primary. */
@@ -78,6 +80,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   return {
     ...status,
     ...archive.fields,
+    ...Object.assign({}, ...(input.parts ?? []).map(({ fields }) => fields)),
     ...(input.kept && { clusterId: input.kept.clusterId }),
     ...(input.restore && { restore: input.restore }),
     ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
@@ -121,6 +124,7 @@ function conditions(
     ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
     ...ownOf(input),
     ...withoutLogs(input),
+    ...(input.parts ?? []).flatMap((part) => part.conditions),
     ...notApplied(input),
     ...more,
   ];

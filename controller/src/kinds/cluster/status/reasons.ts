@@ -6,6 +6,12 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   pendingRestart: 'PendingRestart',
   /** The operator changes nothing. */
   paused: 'Paused',
+  /** A change waits for the maintenance window. */
+  maintenancePending: 'MaintenancePending',
+  /** The primary is where spec.primary wants it. */
+  primaryPlaced: 'PrimaryPlaced',
+  /** The number of readers follows the load. */
+  autoscaling: 'Autoscaling',
 });
 
 export const CONTROLLER_REASONS = Object.freeze({
@@ -29,4 +35,26 @@ export const CONTROLLER_REASONS = Object.freeze({
   hibernated: 'Hibernated',
   /** Ready: the Service for writes does not find the primary. */
   primaryNotLabelled: 'PrimaryNotLabelled',
+  /** MaintenancePending, ConfigApplied, PendingRestart, PrimaryPlaced. */
+  waitingForWindow: 'WaitingForWindow',
+  /** MaintenancePending. */
+  nothingPending: 'NothingPending',
+  maintenanceRunning: 'MaintenanceRunning',
+  /** PrimaryPlaced. */
+  asPreferred: 'AsPreferred',
+  noPrimary: 'NoPrimary',
+  nonPromotablePrimary: 'NonPromotablePrimary',
+  noPromotableVoter: 'NoPromotableVoter',
+  preferredUnavailable: 'PreferredUnavailable',
+  switchBackPending: 'SwitchBackPending',
+  switchBackDisabled: 'SwitchBackDisabled',
+  manualSwitchover: 'ManualSwitchover',
+  zoneUnknown: 'ZoneUnknown',
+  /** PrimaryPlaced, Autoscaling: a member needs a restart to get the feature. */
+  agentTooOld: 'AgentTooOld',
+  /** Autoscaling. */
+  followingLoad: 'FollowingLoad',
+  draining: 'Draining',
+  maximumReached: 'MaximumReached',
+  loadUnknown: 'LoadUnknown',
 });

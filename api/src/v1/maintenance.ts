@@ -1,0 +1,53 @@
+import { type Static, Type } from 'typebox';
+import { scheduleSchema, timeZoneSchema } from './schedule.ts';
+import { closed, listAtomic, rules } from './structural.ts';
+import { DURATION_PATTERN } from './values.ts';
+
+export const WINDOW_LENGTH_MESSAGE = 'must be between 1m and 168h';
+
+/** `spec.maintenance`. */
+export const maintenanceSchema = Type.Object(
+  {
+    schedule: scheduleSchema,
+    duration: Type.String({
+      pattern: DURATION_PATTERN,
+      maxLength: 32,
+      description: 'How long each window stays open, in elapsed time.',
+      'x-radondb-message': 'must be a duration like 2h or 1h30m',
+      ...rules({
+        rule: `!self.matches('${DURATION_PATTERN}') || duration(self) >= duration('1m') && duration(self) <= duration('168h')`,
+        message: WINDOW_LENGTH_MESSAGE,
+        reason: 'FieldValueInvalid',
+      }),
+    }),
+    timeZone: Type.Optional(timeZoneSchema),
+  },
+  {
+    ...closed,
+    description:
+      'A recurring maintenance window. Restarts, upgrades and planned switchovers wait for it. Failover and repair never wait.',
+  },
+);
+
+const text = (description: string) => Type.Optional(Type.String({ description }));
+
+/** `status.maintenance`. */
+export const maintenanceStatusSchema = Type.Object(
+  {
+    windowStart: text('Start of the open window, or of the next one (RFC 3339).'),
+    windowEnd: text('End of that window (RFC 3339).'),
+    pending: Type.Optional(
+      Type.Array(Type.String({ description: 'One change.' }), {
+        ...listAtomic,
+        description: 'The changes that need a window and have not finished.',
+      }),
+    ),
+    pendingSince: text('Since when changes have been pending (RFC 3339).'),
+    credentialsRevision: text('Identifies the application password that all members use.'),
+    certificatesRevision: text('Identifies the certificates that all members use.'),
+  },
+  { description: 'Set with spec.maintenance.' },
+);
+
+export type Maintenance = Static<typeof maintenanceSchema>;
+export type MaintenanceStatus = Static<typeof maintenanceStatusSchema>;

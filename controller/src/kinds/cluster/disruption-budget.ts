@@ -1,0 +1,27 @@
+/** Keeps a rollout within the voters' PodDisruptionBudget, which also counts evictions. Pure. */
+import { isReaderName, statefulSetName } from '@radondb/api';
+import { POD_DISRUPTION_BUDGETS } from '../../runtime/resources.ts';
+import { type Observation, objectKey, recordOf } from './observation.ts';
+import type { PodFacts } from './pod-facts.ts';
+import type { RolloutStep } from './rollout.ts';
+
+/**
+ * As with an eviction, a pod that is not ready costs nothing. A budget without a status, as in a
+ * local cluster, holds nothing up.
+ *
+ * @param outdated the pods that still have to be restarted
+ */
+export function withinBudget(
+  { cluster, objects }: Observation,
+  step: RolloutStep,
+  outdated: readonly PodFacts[],
+): RolloutStep {
+  const { name } = cluster.metadata;
+  if (step.kind !== 'delete' || isReaderName(name, step.pod.name)) return step;
+  const budget = objects.get(objectKey(POD_DISRUPTION_BUDGETS.kind, statefulSetName(name)));
+  if (recordOf(budget?.['status'])['disruptionsAllowed'] !== 0) return step;
+  // If the budget is used up by a pod that only this rollout can repair, waiting would never end.
+  const voters = outdated.filter((pod) => !isReaderName(name, pod.name));
+  if (voters.some((pod) => pod.isReady !== true)) return step;
+  return { kind: 'wait', why: `the PodDisruptionBudget ${name} allows no disruption` };
+}

@@ -1,0 +1,34 @@
+/** Whether planned, disruptive work may begin now. Pure. */
+import { type CompleteMysqlCluster, type OperationName, readRequest } from '@radondb/api';
+import { isWithin, type MaintenanceWindow, windowAt } from '@radondb/api/maintenance-window';
+import type { Observation } from '../observation.ts';
+import { storedStatus } from '../status/part.ts';
+
+export interface MaintenanceGate {
+  /** There is no `spec.maintenance`, its window is open, or the user has overridden it. */
+  readonly isOpen: boolean;
+  /** `radondb maintenance run` is in effect. */
+  readonly isOverridden: boolean;
+  /** The open window or the next one. Null without `spec.maintenance`. */
+  readonly window: MaintenanceWindow | null;
+}
+
+export function maintenanceGate(
+  observation: Observation,
+  { maintenance }: Pick<CompleteMysqlCluster['spec'], 'maintenance'>,
+): MaintenanceGate {
+  const isOverridden = isRequested(observation, 'maintenance');
+  if (maintenance === undefined) return { isOpen: true, isOverridden, window: null };
+  const window = windowAt(maintenance, observation.nowMs);
+  return { isOpen: isOverridden || isWithin(window, observation.nowMs), isOverridden, window };
+}
+
+/** The annotation requests the operation, and it has not ended. */
+export function isRequested(observation: Observation, name: OperationName): boolean {
+  const request = readRequest(name, observation.cluster.metadata.annotations);
+  if (request === null || 'problem' in request) return false;
+  const record = storedStatus(observation).operations?.find(
+    ({ operation, id }) => operation === name && id === request.id,
+  );
+  return record === undefined || record.state === 'Running';
+}

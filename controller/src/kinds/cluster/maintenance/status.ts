@@ -1,0 +1,108 @@
+/** `status.maintenance`, the condition MaintenancePending, and their events. Pure. */
+import type { ConditionDraft } from '@radondb/api/status/view';
+import type { MaintenanceStatus } from '@radondb/api/v1/maintenance';
+import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import type { Observation } from '../observation.ts';
+import { NO_PART, type StatusPart, storedReason, storedStatus } from '../status/part.ts';
+import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
+import type { MaintenanceGate } from './gate.ts';
+import type { GatedRestarts } from './restarts.ts';
+
+export interface MaintenanceWork {
+  readonly gate: MaintenanceGate;
+  readonly restarts: GatedRestarts;
+  /** Other unfinished changes that need the window, such as `switchover to demo-0`. */
+  readonly others: readonly string[];
+}
+
+/** Everything that needs the window and has not finished. */
+export function pendingOf({ restarts: { outdated }, others }: MaintenanceWork): readonly string[] {
+  return [...restartOf(outdated), ...others];
+}
+
+function restartOf(members: readonly string[]): readonly string[] {
+  return members.length === 0 ? [] : [`restart of ${members.join(', ')}`];
+}
+
+export function maintenanceStatus(observation: Observation, work: MaintenanceWork): StatusPart {
+  const { maintenance: before } = storedStatus(observation);
+  const { gate, restarts, others } = work;
+  if (gate.window === null) return NO_PART;
+  const pending = pendingOf(work);
+  const windowStart = timeOf(gate.window.startMs);
+  const maintenance: MaintenanceStatus = {
+    windowStart,
+    windowEnd: timeOf(gate.window.endMs),
+    ...(pending.length > 0 && {
+      pending: [...pending],
+      pendingSince: before?.pendingSince ?? observation.now,
+    }),
+    ...secretsInUse(restarts, before),
+  };
+  const waiting = gate.isOpen ? [] : [...restartOf(restarts.deferred), ...others];
+  const condition =
+    waiting.length > 0 ? waitingFor(observation, waiting, windowStart) : notWaiting(pending);
+  const isRolloutIdle = restarts.deferred.length === restarts.outdated.length;
+  const { message } = condition;
+  const reason = R.waitingForWindow;
+  const ofRestarts: readonly ConditionDraft[] = [
+    { type: T.configApplied, status: 'False', reason, message },
+    { type: T.pendingRestart, status: 'True', reason, message },
+  ];
+  const isDeferred = restarts.deferred.length > 0 && isRolloutIdle;
+  return {
+    fields: { maintenance },
+    conditions: [condition, ...(isDeferred ? ofRestarts : [])],
+    events: eventsOf(observation, condition, gate),
+  };
+}
+
+function secretsInUse(
+  { outdated, secrets }: GatedRestarts,
+  before: MaintenanceStatus | undefined,
+): MaintenanceStatus {
+  const kept = outdated.length > 0 ? before : undefined;
+  return {
+    credentialsRevision: kept?.credentialsRevision ?? secrets.credentials ?? '',
+    certificatesRevision: kept?.certificatesRevision ?? secrets.tls ?? '',
+  };
+}
+
+function waitingFor(
+  { cluster }: Observation,
+  waiting: readonly string[],
+  windowStart: string,
+): ConditionDraft {
+  const message = `Waiting for the maintenance window at ${windowStart}: ${waiting.join('; ')}. To start now, run kubectl radondb maintenance run ${cluster.metadata.name}.`;
+  return { type: T.maintenancePending, status: 'True', reason: R.waitingForWindow, message };
+}
+
+function notWaiting(pending: readonly string[]): ConditionDraft {
+  const base = { type: T.maintenancePending, status: 'False' } as const;
+  return pending.length === 0
+    ? { ...base, reason: R.nothingPending, message: 'No change is waiting for the window.' }
+    : { ...base, reason: R.maintenanceRunning, message: `In progress: ${pending.join('; ')}.` };
+}
+
+function eventsOf(
+  observation: Observation,
+  { type, reason, message }: ConditionDraft,
+  gate: MaintenanceGate,
+): readonly PlannedEvent[] {
+  const before = storedReason(observation, type);
+  if (before === reason) return [];
+  const event = { type: 'Normal', action: 'Operate' } as const;
+  if (reason === R.waitingForWindow)
+    return [{ ...event, reason: EVENT_REASONS.maintenanceDeferred, note: message }];
+  if (reason !== R.maintenanceRunning || before !== R.waitingForWindow) return [];
+  const cause = gate.isOverridden
+    ? 'Maintenance was requested.'
+    : gate.isOpen
+      ? 'The maintenance window is open.'
+      : 'A requested restart, a repair, a new password or old certificates cannot wait.';
+  return [{ ...event, reason: EVENT_REASONS.maintenanceStarted, note: `${cause} ${message}` }];
+}
+
+function timeOf(unixMs: number): string {
+  return new Date(unixMs).toISOString().replace('.000Z', 'Z');
+}

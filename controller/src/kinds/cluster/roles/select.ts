@@ -1,0 +1,49 @@
+/** Resolves the names and zones of `spec.primary` to voters. Pure. */
+import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
+import type { PrimarySpec } from '@radondb/api/v1/primary';
+import { contentDigest } from '../../../content-digest.ts';
+import { type Observation, objectKey } from '../observation.ts';
+import { storedStatus } from '../status/part.ts';
+
+export const ZONE_LABEL = 'topology.kubernetes.io/zone';
+
+export interface Roles {
+  readonly election: ElectionSettings;
+  readonly revision: string;
+  /** Voters that have a node of an unknown zone, although the spec names zones. */
+  readonly withoutZone: readonly string[];
+}
+
+/** A voter that both selectors match is non-promotable. */
+export function selectRoles(
+  observation: Observation,
+  spec: PrimarySpec,
+  voters: readonly string[],
+): Roles {
+  const revision = contentDigest([spec.preferred ?? {}, spec.nonPromotable ?? {}]);
+  const { placement } = storedStatus(observation);
+  const before = placement?.revision === revision ? placement : undefined;
+  const select = (role: keyof ElectionSettings): readonly string[] =>
+    voters.filter((name) => {
+      const { members = [], zones = [] } = spec[role] ?? {};
+      if (members.includes(name)) return true;
+      const zone = zoneOf(observation, name);
+      // A member keeps its role while its pod is being recreated.
+      return zone === undefined ? before?.[role].includes(name) === true : zones.includes(zone);
+    });
+  const nonPromotable = select('nonPromotable');
+  const preferred = select('preferred').filter((name) => !nonPromotable.includes(name));
+  const usesZones = [spec.preferred, spec.nonPromotable].some((it) => it?.zones?.length);
+  const lacksZone = (name: string): boolean =>
+    Boolean(observation.reports.get(name)) && zoneOf(observation, name) === undefined;
+  return {
+    election: { preferred, nonPromotable },
+    revision,
+    withoutZone: usesZones ? voters.filter(lacksZone) : [],
+  };
+}
+
+/** Since 1.35, Kubernetes copies the label from the node when it schedules a pod. */
+function zoneOf({ objects }: Observation, member: string): string | undefined {
+  return objects.get(objectKey('Pod', member))?.metadata.labels?.[ZONE_LABEL];
+}
