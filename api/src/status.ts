@@ -51,7 +51,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
   const failover = lastFailover(view, previous?.lastFailover);
   const failovers = recentFailovers(view, previous?.failovers);
   const sites = sitesStatus(view, cluster, previous?.sites);
-  const isStandby = sites?.role === 'Standby';
+  const isStandby = sites?.role === 'Standby' || view.site?.role === 'standby';
   const estimate = isStandby ? undefined : estimatedFailover(view, cluster);
   const endpoints = input.endpoints ?? endpointsOf(view) ?? previous?.endpoints;
   const secret = input.credentialsSecret ?? previous?.credentialsSecret;

@@ -3,6 +3,7 @@
  * each other, and the controller's client. See docs/development/extending-the-agent.md.
  */
 
+import { parseMigrationSettings } from './migration.ts';
 import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
 import {
   DONOR_WAIT_MS,
@@ -177,6 +178,13 @@ export const AGENT_ENDPOINTS = {
   },
   /** Replaces the agent's copy of `spec.sites`. */
   setSites: { method: 'POST', path: '/v1/sites', callers: OPERATORS, request: parseSitesRequest },
+  /** Replaces the agent's settings for a migration. */
+  setMigration: {
+    method: 'POST',
+    path: '/v1/migration',
+    callers: OPERATORS,
+    request: parseMigrationSettings,
+  },
   /** Blocks or allows client connections to a replica. */
   fence: { method: 'POST', path: '/v1/fence', callers: OPERATORS, request: parseFenceRequest },
   /** Starts to restore beside the member's data. The member's report shows the progress. */

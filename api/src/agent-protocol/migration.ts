@@ -33,13 +33,10 @@ const settingsSchema = Type.Object({
   acceptReadOnly: flag,
 });
 
-const problemSchema = Type.Object({ reason: text, message: text });
-
 /** What only the lead knows. */
 const activitySchema = Type.Object({
-  isVerifying: flag,
-  problem: Type.Optional(problemSchema),
-  /** Why the requested cutover has not begun. */
+  isVerifying: Type.Optional(flag),
+  /** What the snapshot of the copy, or the requested cutover, is waiting for. */
   waitingFor: Type.Optional(text),
   lagSeconds: Type.Optional(count),
   lagTransactions: Type.Optional(count),
@@ -58,9 +55,13 @@ export const migrationReportSchema = Type.Object({
   activity: Type.Optional(activitySchema),
 });
 
-export type SourceAccess = Static<typeof sourceSchema>;
+/** The lead reports it as the finding `MigrationBlocked`. */
+export interface MigrationProblem {
+  readonly reason: string;
+  readonly message: string;
+}
+
 export type MigrationSettings = Static<typeof settingsSchema>;
-export type MigrationProblem = Static<typeof problemSchema>;
 export type MigrationActivity = Static<typeof activitySchema>;
 export type MigrationReport = Static<typeof migrationReportSchema>;
 

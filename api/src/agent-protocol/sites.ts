@@ -70,6 +70,8 @@ export interface SiteAnswer {
 /** `MemberReport.site`. */
 export interface SiteReport {
   readonly role: SiteRole;
+  /** The other side is the source of a migration, and `MemberReport.migration` has the details. */
+  readonly migrates?: boolean;
   /** The name of the site that is active, as far as the cluster log knows. */
   readonly active: string;
   readonly term: number;
@@ -111,6 +113,7 @@ const statusSchema = Type.Object({
 
 export const siteReportSchema = Type.Object({
   role: roleSchema,
+  migrates: Type.Optional(flag),
   active: text,
   term: count,
   lead: textOrNull,

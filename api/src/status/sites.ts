@@ -40,6 +40,7 @@ export function sitesStatus(
   previous: SitesStatus | undefined,
 ): SitesStatus | undefined {
   const { site } = view;
+  if (site?.migrates) return undefined;
   if (site === null) {
     if (previous === undefined || view.log !== null) return undefined;
     const { role, active, term, loss, diverged } = previous;
