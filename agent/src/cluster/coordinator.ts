@@ -403,6 +403,7 @@ function parseAnswer(answer: PromiseAnswer): Promised {
     candidate: answer.candidate,
     live: answer.source === 'live',
     priority: answer.priority,
+    ...(answer.series !== undefined && { series: answer.series }),
   };
 }
 

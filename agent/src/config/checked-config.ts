@@ -91,6 +91,7 @@ export class CheckedConfig implements StartGuard {
       await this.#use(wanted);
       return await work();
     }
+    if (![this.#deps.version, ''].includes(lastGood.version)) return await this.#inNewSeries(work);
     let why = this.rejection;
     if (why === null) {
       await this.#use(wanted);
@@ -109,6 +110,18 @@ export class CheckedConfig implements StartGuard {
     // Only now are the settings known to be the cause.
     this.reject(wanted, why);
     return result;
+  }
+
+  /**
+   * mysqld upgrades the data before it reads all settings, so they are validated first. Those of
+   * another series are no fallback.
+   */
+  async #inNewSeries<T>(work: () => Promise<T>): Promise<T> {
+    await this.#use(this.wanted);
+    const why = await this.#deps.validate();
+    if (why === null) return await work();
+    const what = `MySQL ${this.#deps.version} rejects the settings`;
+    throw new MysqldStartError(what, 'Correct spec.mysql.config.', why.split('\n'));
   }
 
   async #fallBack<T>(config: Config, why: string, work: () => Promise<T>): Promise<T> {

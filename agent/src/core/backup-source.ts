@@ -9,14 +9,20 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api/gtid';
+import { seriesDiffer } from '@radondb/api/series';
 import type { Primaryship } from './cluster-log.ts';
 import { beyond } from './content.ts';
 
-/** The healthy replica that has applied the most, or null if there is none. */
-export function chooseDonor(replicas: readonly MemberHealth[]): string | null {
+/**
+ * The healthy replica that has applied the most, or null if there is none.
+ * @param series the cluster's, which the backup Job runs
+ */
+export function chooseDonor(replicas: readonly MemberHealth[], series?: string): string | null {
   const applied = ({ executed }: MemberHealth): number =>
     Number(countGtids(parseGtidSet(executed)));
-  const healthy = replicas.filter((it) => it.mysqld === 'up' && it.candidate && it.synced);
+  const healthy = replicas.filter(
+    (it) => it.mysqld === 'up' && it.candidate && it.synced && !seriesDiffer(it.series, series),
+  );
   return healthy.toSorted((a, b) => applied(b) - applied(a))[0]?.member ?? null;
 }
 

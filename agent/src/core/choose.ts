@@ -18,6 +18,7 @@ import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './clu
 import { skippedIn } from './content.ts';
 import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
+import { otherSeriesAmong } from './series.ts';
 import { peerOf, type SiteState } from './site.ts';
 import { slownessAmong, timeToOpenMs } from './time-to-open.ts';
 
@@ -212,7 +213,7 @@ function hasDataQuorum(state: ClusterState, voters: readonly Promised[], quorum:
   );
 }
 
-/** Among the equally safe: preferred, least often elected in vain, no last resort, binlogs that the others can still be served from, expected time to open, live, priority, least to apply, name. */
+/** Among the equally safe: preferred, least often elected in vain, no last resort, binlogs that the others can still be served from, MySQL series, expected time to open, live, priority, least to apply, name. */
 function order(
   eligible: readonly Promised[],
   voters: readonly Promised[],
@@ -223,12 +224,14 @@ function order(
     voters.filter((o) => o.member !== p.member && containsGtids(o.content, p.purged)).length >=
     state.config.w;
   const slowness = slownessAmong(eligible);
+  const otherSeries = otherSeriesAmong(state, eligible);
   const score = (p: Promised): readonly number[] => [
     p.member === preferences.prefer ? 0 : 1,
     electedInVain(state, p.member),
     // Without room, or with rows missing: one that must be started is better.
     p.priority < 0 ? 1 : 0,
     servable(p) ? 0 : 1,
+    otherSeries(p),
     slowness(p),
     p.live ? 0 : 1,
     -p.priority,

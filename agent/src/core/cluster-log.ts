@@ -3,6 +3,7 @@
  * the same entries in the same order and checks each in the same way; a refused entry changes nothing (X11).
  */
 import type { FailoverRecord } from '@radondb/api';
+import { newestSeries } from '@radondb/api/series';
 import type { History } from './history.ts';
 import type { Migrated } from './migration.ts';
 import {
@@ -50,6 +51,8 @@ export interface OpenEntry {
   readonly barrier: string;
   readonly atMs: number;
   readonly steps: readonly { readonly name: string; readonly atMs: number }[];
+  /** The MySQL series of its mysqld. It only orders candidates, so an older agent may ignore it. */
+  readonly series?: string;
 }
 
 /** What a cluster had when it was recovered from one disk: everything else is void (I4). */
@@ -161,6 +164,8 @@ export interface ClusterState {
   readonly site?: SiteState;
   /** The cluster began with a migration, which is complete. It is only reported. */
   readonly migrated?: Migrated;
+  /** U4: the newest MySQL series that a primary has opened with. Absent: none has said so. */
+  readonly series?: string;
 }
 
 export const FAILOVERS_KEPT = 50;
@@ -326,6 +331,7 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
   const steps = [...(state.failovers.at(-1)?.steps ?? []), ...entry.steps];
   const at = { clusterId: state.clusterId ?? '', epoch: state.epoch };
   const site = state.site && afterOpen(state.site, current.base, at);
+  const series = newestSeries([state.series, entry.series]);
   return {
     applied: true,
     state: afterMigration({
@@ -333,6 +339,7 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
       phase: 'open',
       lineage: [{ ...current, barrier: entry.barrier, ...ledBy(site) }],
       ...(site && { site }),
+      ...(series !== undefined && { series }),
       failovers: amendLast(state.failovers, { openedAtMs: entry.atMs, steps }),
     }),
   };

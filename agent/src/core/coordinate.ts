@@ -3,6 +3,7 @@
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
 import type { MemberHealth } from '@radondb/api';
+import { seriesDiffer } from '@radondb/api/series';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
 import {
   type ClusterState,
@@ -161,7 +162,9 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const awaited = expectedSoon(view, planned !== null || isSlow);
   const isTargetComing = planned !== null && awaited.includes(planned.to);
   const usualMs = isSlow ? Math.min(SLOW_PATIENCE_MS, Math.round(drainMs / 4)) : times.patienceMs;
-  const patience = isTargetComing ? times.targetPatienceMs : usualMs;
+  // U3: a primary of another series makes an upgrade irreversible, which is worth a short wait.
+  const changesSeries = seriesDiffer(chosen?.series, state.series);
+  const patience = isTargetComing || changesSeries ? times.targetPatienceMs : usualMs;
   if (awaited.length > 0 && waited < patience) {
     return {
       do: 'wait',

@@ -18,4 +18,6 @@ export interface Promised {
   readonly priority: number;
   /** The estimated time to apply `content` − `executed`. Absent: unknown. */
   readonly catchUpMs?: number;
+  /** The MySQL series of its mysqld. Absent: unknown. */
+  readonly series?: string;
 }

@@ -30,7 +30,7 @@ export async function offerDonor(
     { what: 'create the backup account', deadlineMs: ACCOUNT_MS, signal },
     (session) => ensureBackupAccount(session, credentials.replication.password),
   );
-  const replica = chooseDonor(healthOf(context, cluster.state.config.voters));
+  const replica = chooseDonor(healthOf(context, cluster.state.config.voters), cluster.state.series);
   if (replica !== null) {
     const executed = formatGtidSet((await server.sql.content()).executed);
     try {

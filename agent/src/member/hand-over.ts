@@ -17,7 +17,9 @@ export async function prepareToLeave(context: MemberContext, member: Member): Pr
     if (!isPrimary || config.peers.every(({ name }) => name === config.member)) return;
     try {
       const signal = AbortSignal.timeout(SWITCHOVER_MS);
-      const answer = await member.switchover({ to: null, timeoutMs: SWITCHOVER_MS }, signal);
+      // During an upgrade, a failover to the newer series would follow otherwise.
+      const request = { to: null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: true };
+      const answer = await member.switchover(request, signal);
       log.info({ ...answer }, 'handed over before stopping');
     } catch (error) {
       log.warn({ error: String(error) }, 'not handed over before stopping');

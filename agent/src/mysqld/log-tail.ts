@@ -31,6 +31,8 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
     'mysqld may not read or write its files: check their owner and mode.',
   ],
   [/corrupt|checksum mismatch|Assertion failure/iu, DAMAGED],
+  // A newer series has begun to upgrade the data, and the member was rolled back.
+  [/Invalid MySQL server downgrade/u, DAMAGED],
   [/unknown variable|unknown option/iu, 'my.cnf has a setting that this mysqld does not know.'],
   [/Can't open shared library/iu, 'A plugin is missing: is the plugin folder right?'],
 ];

@@ -37,6 +37,8 @@ export interface MemberHealth {
   readonly capabilities?: readonly string[];
   /** Absent on the primary, while mysqld does not answer, and from agents that do not measure it. */
   readonly backlog?: Backlog;
+  /** The MySQL series of its mysqld, also while that is down. Absent: unknown. */
+  readonly series?: string;
 }
 
 /** The raft leader asks every member to promise an epoch (I3). */
@@ -70,6 +72,8 @@ export interface PromiseAnswer {
   readonly priority: number;
   /** Index of the raft change that it came with, as far as it knows: one that was replaced answers for nobody. Left out: 0, it was there from the beginning. */
   readonly memberSince?: number;
+  /** The MySQL series of its mysqld. Absent: unknown. */
+  readonly series?: string;
 }
 
 const memberHealthSchema = Type.Object({
@@ -98,6 +102,7 @@ const memberHealthSchema = Type.Object({
   hungForMs: Type.Optional(count),
   capabilities: Type.Optional(Type.Array(text)),
   backlog: Type.Optional(backlogSchema),
+  series: Type.Optional(text),
 });
 
 const promiseRequestSchema = Type.Object({ epoch: count, clusterId: text, leaderTerm: count });
@@ -118,6 +123,7 @@ const promiseAnswerSchema = Type.Object({
   reason: textOrNull,
   priority: Type.Number(),
   memberSince: Type.Optional(count),
+  series: Type.Optional(text),
 });
 
 /** @throws ProtocolError listing everything that is wrong. */

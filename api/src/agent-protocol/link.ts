@@ -30,7 +30,11 @@ export interface LinkReport {
   /** Why the other site does not answer; null while the link is up. */
   readonly problem: { readonly reason: string; readonly message: string } | null;
   /** What the other site last said about itself. */
-  readonly peer: { readonly role: SiteRole | null; readonly term: number } | null;
+  readonly peer: {
+    readonly role: SiteRole | null;
+    readonly term: number;
+    readonly series?: string;
+  } | null;
   /** Null whenever it is unknown, and always while the link is down. */
   readonly lag: SiteLag | null;
   /** The two sites have different credentials for the application account. */
@@ -45,7 +49,7 @@ const roleSchema = Type.Union([Type.Literal('active'), Type.Literal('standby'), 
 
 export const linkReportSchema = Type.Object({
   problem: orNull(Type.Object({ reason: text, message: text })),
-  peer: orNull(Type.Object({ role: roleSchema, term: count })),
+  peer: orNull(Type.Object({ role: roleSchema, term: count, series: Type.Optional(text) })),
   lag: orNull(siteLagSchema),
   credentialsDiffer: flag,
   archive: Type.Optional(Type.Object({ applied: flag, error: Type.Optional(text) })),

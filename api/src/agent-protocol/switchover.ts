@@ -9,6 +9,8 @@ export interface SwitchoverRequest {
   readonly to: string | null;
   /** Milliseconds after which it is given up and taken back. */
   readonly timeoutMs: number;
+  /** The new primary may run a newer MySQL series, which makes an upgrade irreversible. */
+  readonly allowsNewerSeries?: boolean;
 }
 
 /** `POST /v1/applied`, from a primary to the member that is to take over: answered when that has applied all of it, or with an error when time is up. */
@@ -43,7 +45,11 @@ const timeoutMs = Type.Number({
   'x-radondb-message': 'must be more than 0 milliseconds',
 });
 
-const switchoverRequestSchema = Type.Object({ to: textOrNull, timeoutMs });
+const switchoverRequestSchema = Type.Object({
+  to: textOrNull,
+  timeoutMs,
+  allowsNewerSeries: Type.Optional(flag),
+});
 
 const appliedRequestSchema = Type.Object({
   executed: text,

@@ -1,0 +1,68 @@
+/**
+ * Decisions while members run different MySQL series (docs/design/upgrade.md). A replica of an
+ * older series may be unable to apply what a newer primary writes, and a clone works only within a
+ * series. An unknown series, as of an older agent, never changes a decision. Pure.
+ */
+import { isNewerSeries, seriesDiffer } from '@radondb/api/series';
+import type { ClusterState } from './cluster-log.ts';
+import type { Promised } from './promised.ts';
+
+/** After this long without a primary, a member whose mysqld cannot read its data may be needed. */
+const ELECTION_PATIENCE_MS = 10_000;
+
+/**
+ * U3, U4: a sort key for equally safe members. It is 1 for a member that does not run the cluster's
+ * series while another one does, unless only the other one would have to start mysqld first.
+ */
+export function otherSeriesAmong(
+  state: Pick<ClusterState, 'series'>,
+  eligible: readonly Promised[],
+): (promise: Promised) => number {
+  const known = eligible.flatMap(({ series }) => series ?? []);
+  const oldest = known.find((one) => !known.some((other) => isNewerSeries(one, other)));
+  const fits = ({ series }: Promised): boolean => !seriesDiffer(series, state.series ?? oldest);
+  return (promise) =>
+    !fits(promise) && eligible.some((it) => fits(it) && (it.live || !promise.live)) ? 1 : 0;
+}
+
+export interface SwitchoverSeries {
+  /** `ClusterState.series`, or the primary's own if the log has none. */
+  readonly cluster: string | undefined;
+  readonly primary: string | undefined;
+  /** Of every other voter; undefined for one that does not answer. */
+  readonly others: readonly (string | undefined)[];
+  readonly allowsNewer: boolean;
+}
+
+/** Why a switchover must not go to a member of the series `target`; null if it may. */
+export function whyNotSwitchTo(target: string | undefined, seen: SwitchoverSeries): string | null {
+  if (!seriesDiffer(target, seen.primary) || target === seen.cluster) return null;
+  if (isNewerSeries(seen.cluster, target))
+    return `it still runs MySQL ${target}, and the cluster has been upgraded to ${seen.cluster}`;
+  if (!seen.allowsNewer)
+    return `it runs MySQL ${target}, and promoting it would make the upgrade irreversible. The operator switches over when spec.upgrade.holdBeforePrimary allows it`;
+  if (seen.others.every((series) => series === target)) return null;
+  return `it runs MySQL ${target}, and not all other voters do yet`;
+}
+
+export interface MemberSeries {
+  /** Of its mysqld program. */
+  readonly program: string | undefined;
+  /** The series that last ran on its data. */
+  readonly data: string | undefined;
+  /** Of the member that it would clone; undefined unless it needs a clone now. */
+  readonly donor: string | undefined;
+  /** For how long no primary has been elected; 0 if there is one. */
+  readonly unelectedMs: number;
+}
+
+/** U5: the series that this member must be restarted with before it can do its part. */
+export function neededSeries({
+  program,
+  data,
+  donor,
+  unelectedMs,
+}: MemberSeries): string | undefined {
+  if (seriesDiffer(donor, program)) return donor;
+  return isNewerSeries(data, program) && unelectedMs > ELECTION_PATIENCE_MS ? data : undefined;
+}

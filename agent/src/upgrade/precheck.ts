@@ -1,0 +1,180 @@
+/** U1: finds on a server of MySQL 8.4 what an upgrade to 9.7 would break. It only reads. */
+import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
+import { MysqlStatementError } from '../mysqld/errors.ts';
+import { quoteAccount, quoteName } from '../mysqld/quote.ts';
+import type { Session } from '../mysqld/sessions.ts';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from './sql-text.ts';
+
+const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+const USE_SHA2 = 'Use SHA2(), or compute the hash in the application.';
+/** The program or its schema was dropped during the check. */
+const DROPPED: ReadonlySet<number> = new Set([1049, 1305, 1360, 1539]);
+const STATEMENT_LENGTH = 200;
+
+interface Expressions {
+  readonly kind: string;
+  /** A view of information_schema. */
+  readonly from: string;
+  /** The columns that name the object, beginning with its schema. */
+  readonly names: readonly string[];
+  readonly text: string;
+  readonly where?: string;
+  readonly fix: string;
+}
+
+const COLUMN = ['TABLE_SCHEMA', 'TABLE_NAME', 'COLUMN_NAME'];
+
+const EXPRESSIONS: readonly Expressions[] = [
+  {
+    kind: 'generated column',
+    from: 'COLUMNS',
+    names: COLUMN,
+    text: 'GENERATION_EXPRESSION',
+    fix: 'Change or drop the column. To keep the values of a STORED column, make it an ordinary one with ALTER TABLE ... MODIFY.',
+  },
+  {
+    kind: 'default of column',
+    from: 'COLUMNS',
+    names: COLUMN,
+    text: 'COLUMN_DEFAULT',
+    where: "EXTRA LIKE '%DEFAULT_GENERATED%'",
+    fix: 'Change the default, or remove it with ALTER TABLE ... ALTER COLUMN ... DROP DEFAULT.',
+  },
+  {
+    kind: 'index',
+    from: 'STATISTICS',
+    names: ['TABLE_SCHEMA', 'TABLE_NAME', 'INDEX_NAME'],
+    text: 'EXPRESSION',
+    fix: 'Replace the index, or remove it with DROP INDEX.',
+  },
+  {
+    kind: 'check constraint',
+    from: 'CHECK_CONSTRAINTS',
+    names: ['CONSTRAINT_SCHEMA', 'CONSTRAINT_NAME'],
+    text: 'CHECK_CLAUSE',
+    fix: 'Replace the constraint, or remove it with ALTER TABLE ... DROP CHECK.',
+  },
+  {
+    kind: 'view',
+    from: 'VIEWS',
+    names: ['TABLE_SCHEMA', 'TABLE_NAME'],
+    text: 'VIEW_DEFINITION',
+    fix: 'Change the view with ALTER VIEW, or drop it.',
+  },
+];
+
+const PROGRAMS = [
+  `SELECT ROUTINE_TYPE AS kind, ROUTINE_SCHEMA AS db, ROUTINE_NAME AS name
+    FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA ${NOT_SYSTEM} ORDER BY 2, 3`,
+  `SELECT 'TRIGGER' AS kind, TRIGGER_SCHEMA AS db, TRIGGER_NAME AS name
+    FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA ${NOT_SYSTEM} ORDER BY 2, 3`,
+  `SELECT 'EVENT' AS kind, EVENT_SCHEMA AS db, EVENT_NAME AS name
+    FROM information_schema.EVENTS WHERE EVENT_SCHEMA ${NOT_SYSTEM} ORDER BY 2, 3`,
+];
+
+const NATIVE_ACCOUNTS = `SELECT User AS user, Host AS host, account_locked AS locked FROM mysql.user
+  WHERE plugin = 'mysql_native_password' ORDER BY 1, 2`;
+
+const DIGESTS = `SELECT DISTINCT DIGEST_TEXT AS text
+  FROM performance_schema.events_statements_summary_by_digest
+  WHERE DIGEST_TEXT REGEXP 'md5|sha' AND DIGEST_TEXT NOT REGEXP '^(CREATE|ALTER) ' ORDER BY 1`;
+
+export async function precheck(session: Session): Promise<readonly UpgradeFinding[]> {
+  const findings = [await nativeAccounts(session)];
+  for (const place of EXPRESSIONS) findings.push(await expressions(session, place));
+  for (const query of PROGRAMS) {
+    for (const { kind, db, name } of await session.rows(query))
+      findings.push(await program(session, String(kind), qualified([db, name])));
+  }
+  return [...findings, await statements(session)].flat();
+}
+
+async function nativeAccounts(session: Session): Promise<readonly UpgradeFinding[]> {
+  return (await session.rows(NATIVE_ACCOUNTS)).map(({ user, host, locked }) => {
+    const account = quoteAccount(String(user), String(host));
+    return {
+      // A locked account, such as a definer, does not log in today either.
+      severity: locked === 'Y' ? 'warning' : 'error',
+      reason: 'NativePassword',
+      object: `account ${account}`,
+      problem: 'It uses mysql_native_password, which MySQL 9.7 lacks, so it could not log in.',
+      fix: `Run ALTER USER ${account} IDENTIFIED WITH caching_sha2_password BY '...', or drop the account.`,
+    };
+  });
+}
+
+async function expressions(
+  session: Session,
+  { kind, from, names, text, where = 'TRUE', fix }: Expressions,
+): Promise<readonly UpgradeFinding[]> {
+  const converted = `CONVERT(${text} USING utf8mb4)`;
+  const rows = await session.rows(
+    `SELECT ${names.join(', ')}, ${converted} AS expression FROM information_schema.${from}
+      WHERE ${names[0]} ${NOT_SYSTEM} AND ${where} AND LOWER(${converted}) REGEXP 'md5|sha'
+      ORDER BY ${names.join(', ')}`,
+  );
+  return rows.flatMap((row) => {
+    const object = `${kind} ${qualified(names.map((name) => row[name]))}`;
+    return removedFunction(object, String(row['expression']), fix);
+  });
+}
+
+/** information_schema unescapes the string literals of a program, so SHOW CREATE is read. */
+async function program(
+  session: Session,
+  kind: string,
+  name: string,
+): Promise<readonly UpgradeFinding[]> {
+  const [row] = await session.rows(`SHOW CREATE ${kind} ${name}`).catch((error: unknown) => {
+    if (error instanceof MysqlStatementError && DROPPED.has(error.errno)) return [];
+    throw error;
+  });
+  if (row === undefined) return [];
+  const column = Object.keys(row).find((key) => /^(Create \w+|SQL Original Statement)$/.test(key));
+  const { code, strings } = splitProgram(String(row[column ?? '']), String(row['sql_mode']));
+  const object = `${kind.toLowerCase()} ${name}`;
+  const recreate = `Drop and recreate the ${kind.toLowerCase()}.`;
+  const words = reservedWordsIn(code);
+  const reserved: UpgradeFinding = {
+    severity: 'error',
+    reason: 'ReservedWord',
+    object,
+    problem: `It uses ${words.join(' and ')} as a name. MySQL 9.7 reserves that word, and would not start.`,
+    fix: `${recreate} Quote the name with backticks.`,
+  };
+  const dynamic = removedFunction(object, strings, recreate).map((it) => ({
+    ...it,
+    severity: 'warning' as const,
+    problem: `A string in it may be executed as SQL. ${it.problem}`,
+  }));
+  return [
+    ...(words.length > 0 ? [reserved] : []),
+    ...removedFunction(object, code, recreate),
+    ...dynamic,
+  ];
+}
+
+/** Only warnings: the application may have been changed since it sent the statement. */
+async function statements(session: Session): Promise<readonly UpgradeFinding[]> {
+  return (await session.rows(DIGESTS)).flatMap(({ text }) => {
+    const object = `statement ${String(text).slice(0, STATEMENT_LENGTH)}`;
+    const fix = 'A client has sent it since mysqld started. Change the application.';
+    return removedFunction(object, String(text), fix).map((it) => ({
+      ...it,
+      severity: 'warning' as const,
+    }));
+  });
+}
+
+function removedFunction(object: string, text: string, fix: string): readonly UpgradeFinding[] {
+  const calls = removedFunctionsIn(text);
+  if (calls.length === 0) return [];
+  const problem = `It calls ${calls.join(' and ')}, which MySQL 9.7 lacks.`;
+  return [
+    { severity: 'error', reason: 'RemovedFunction', object, problem, fix: `${fix} ${USE_SHA2}` },
+  ];
+}
+
+function qualified(names: readonly unknown[]): string {
+  return names.map((name) => quoteName(String(name))).join('.');
+}

@@ -1,0 +1,45 @@
+/** Finds in SQL text what MySQL 9.7 no longer accepts. Pure. */
+
+const QUOTED_NAME = '`(?:[^`]|``)*`';
+const COMMENT = String.raw`/\*(?!!)[\s\S]*?\*/|(?:#|--(?=\s))[^\n]*`;
+/** A name in these positions is followed by a parenthesis without being a function. */
+const BEFORE_A_NAME = String.raw`\b(?:INTO|KEY|INDEX|TABLE|EXISTS|FUNCTION|PROCEDURE|CALL|REFERENCES)\s+`;
+const HASH_CALL = new RegExp(
+  String.raw`(?<![\p{L}\p{N}_$.@\x60]|\.\s|${BEFORE_A_NAME})\x60?(md5|sha1?)\x60?\s*\(`,
+  'giu',
+);
+const RESERVED =
+  /(?<![\p{L}\p{N}_$.@])(external|library|qualify|tablesample|cube(?!\s*\())(?![\p{L}\p{N}_$]|\.[\p{L}_$])/giu;
+
+/** The calls of MD5(), SHA() and SHA1(), such as `['MD5()']`. */
+export function removedFunctionsIn(text: string): readonly string[] {
+  return wordsOf(text, HASH_CALL).map((name) => `${name}()`);
+}
+
+/** The words of `code` that are reserved since 9.7 and are not quoted. */
+export function reservedWordsIn(code: string): readonly string[] {
+  return wordsOf(code.replaceAll(new RegExp(QUOTED_NAME, 'g'), '``'), RESERVED);
+}
+
+/** Separates the code of a stored program from its string literals, and drops its comments. */
+export function splitProgram(
+  text: string,
+  sqlMode: string,
+): { readonly code: string; readonly strings: string } {
+  const literal = (quote: string): string =>
+    sqlMode.includes('NO_BACKSLASH_ESCAPES')
+      ? `${quote}[^${quote}]*${quote}`
+      : String.raw`${quote}(?:[^${quote}\\]|\\[\s\S])*${quote}`;
+  const token = new RegExp([QUOTED_NAME, literal("'"), literal('"'), COMMENT].join('|'), 'g');
+  const strings: string[] = [];
+  const code = text.replaceAll(token, (found) => {
+    if (found.startsWith('`')) return found;
+    if (/^['"]/.test(found)) strings.push(found);
+    return ' ';
+  });
+  return { code, strings: strings.join(' ') };
+}
+
+function wordsOf(text: string, pattern: RegExp): readonly string[] {
+  return [...new Set([...text.matchAll(pattern)].map(([, word = '']) => word.toUpperCase()))];
+}

@@ -1,0 +1,62 @@
+/**
+ * `POST /v1/upgrade/check`. A member of an older series looks for what the series `to` would break.
+ * A member that already runs `to` opens every table.
+ */
+import { Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { count, flag, orNull, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+export interface UpgradeCheckRequest {
+  readonly to: string;
+  /** Discards the result of an earlier check. */
+  readonly fresh?: boolean;
+}
+
+export interface UpgradeFinding {
+  /** An error blocks the upgrade. */
+  readonly severity: 'error' | 'warning';
+  /** CamelCase, stable. */
+  readonly reason: string;
+  /** Such as ``column `shop`.`users`.`hash` ``. */
+  readonly object: string;
+  readonly problem: string;
+  readonly fix: string;
+}
+
+export interface UpgradeCheck {
+  /** Errors come first. */
+  readonly findings: readonly UpgradeFinding[];
+  /** The number of findings beyond the limit of the list. */
+  readonly omitted: number;
+}
+
+export interface UpgradeCheckAnswer {
+  /** Null while the check is running: ask again. */
+  readonly check: UpgradeCheck | null;
+}
+
+/** @throws ProtocolError listing everything that is wrong. */
+export const parseUpgradeCheckRequest: (value: unknown) => UpgradeCheckRequest = makeParser(
+  Type.Object({
+    to: Type.String({ pattern: '^\\d{1,3}\\.\\d{1,3}$' }),
+    fresh: Type.Optional(flag),
+  }),
+  refusing('UpgradeCheckRequest'),
+);
+
+const findingSchema = Type.Object({
+  severity: Type.Union([Type.Literal('error'), Type.Literal('warning')]),
+  reason: text,
+  object: text,
+  problem: text,
+  fix: text,
+});
+
+/** @throws ProtocolError listing everything that is wrong. */
+export const parseUpgradeCheckAnswer: (value: unknown) => UpgradeCheckAnswer = makeParser(
+  Type.Object({
+    check: orNull(Type.Object({ findings: Type.Array(findingSchema), omitted: count })),
+  }),
+  refusing('UpgradeCheckAnswer'),
+);
