@@ -1429,6 +1429,74 @@ spec:
                           additionalProperties:
                             type: string
                             maxLength: 16384
+                tls:
+                  type: object
+                  description: TLS for MySQL clients. Changes need no restart.
+                  x-kubernetes-validations:
+                    - rule: "!has(self.secretName) || !has(self.certManager)"
+                      message: "cannot be combined with secretName: remove one of the two"
+                      reason: FieldValueForbidden
+                      fieldPath: .certManager
+                  properties:
+                    mode:
+                      enum:
+                        - preferred
+                        - required
+                      type: string
+                      description: "preferred (default): clients choose whether to use TLS. required: unencrypted logins are rejected."
+                    extraNames:
+                      type: array
+                      maxItems: 32
+                      x-kubernetes-list-type: atomic
+                      description: Additional DNS names and IP addresses of the server certificate, such as those of a load balancer.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 253
+                    secretName:
+                      type: string
+                      maxLength: 253
+                      description: "Secret with the certificate that mysqld presents, in tls.crt and tls.key, and its root CA in ca.crt. Default: the operator issues the certificate."
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                          message: must be lower case letters, digits, "-" and "."
+                          reason: FieldValueInvalid
+                    certManager:
+                      type: object
+                      required:
+                        - issuerRef
+                      description: Requests the certificate of mysqld from cert-manager.
+                      properties:
+                        issuerRef:
+                          type: object
+                          required:
+                            - name
+                          description: The issuer. It must provide ca.crt, as the CA and Vault issuers do.
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 253
+                              description: Name of the issuer.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                  message: must be lower case letters, digits, "-" and "."
+                                  reason: FieldValueInvalid
+                            kind:
+                              type: string
+                              maxLength: 63
+                              description: Issuer (default), ClusterIssuer, or the kind of an external issuer.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[A-Z][A-Za-z0-9]*$")
+                                  message: must be a kind, such as Issuer or ClusterIssuer
+                                  reason: FieldValueInvalid
+                            group:
+                              type: string
+                              maxLength: 253
+                              description: "API group of the issuer. Default: cert-manager.io."
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                  message: must be lower case letters, digits, "-" and "."
+                                  reason: FieldValueInvalid
                 backup:
                   type: object
                   required:
@@ -3987,7 +4055,7 @@ spec:
                       operation:
                         type: string
                         maxLength: 63
-                        description: "Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover or force-apply."
+                        description: "Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover, force-apply or rotate-ca."
                       id:
                         type: string
                         maxLength: 63

@@ -16,6 +16,7 @@ import { Absence, routeOf } from './cluster/routing.ts';
 import type { AgentConfig, AgentCredentials } from './config/agent-config.ts';
 import type { PodIdentity } from './config/pod-settings.ts';
 import type { Settings } from './config/settings.ts';
+import { TlsReloader } from './config/tls-reloader.ts';
 import { currentPrimaryship, type RecoveredHistory } from './core/cluster-log.ts';
 import { isStandby } from './core/site.ts';
 import { spaceOf } from './disk/disk-space.ts';
@@ -26,6 +27,7 @@ import { listenHttp, listenHttps } from './http/listen.ts';
 import { createMetricsApp } from './http/metrics-app.ts';
 import { createPeerClient, type PeerClient } from './http/peer-client.ts';
 import { peersOf } from './http/peers-of.ts';
+import type { TlsFiles } from './http/tls-files.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { Link } from './links/link.ts';
@@ -61,6 +63,8 @@ export interface AgentParts {
   readonly cluster: Cluster;
   readonly raft: Raft;
   readonly server: MysqldServer;
+  /** The member's own certificate and the operator's CA. */
+  readonly tls: TlsFiles;
   /** Only where the cluster begins anew with this member's data. */
   readonly recovered?: RecoveredHistory | null;
   /** Only in a pod: what is applied without a restart. */
@@ -87,6 +91,7 @@ export class Agent {
   readonly #supervisor: Supervisor;
   readonly #taskHost: TaskHost;
   readonly #monitor: Monitor;
+  readonly #tlsReloader: TlsReloader;
   readonly #loops: readonly Task[];
   /** Where clients are sent, as this agent sees it. */
   readonly #routes = new RouteTable();
@@ -97,8 +102,9 @@ export class Agent {
   constructor(parts: AgentParts) {
     const { config, credentials, clock, log, cluster, raft, book } = parts;
     this.#parts = parts;
+    this.#tlsReloader = new TlsReloader(parts);
     this.#client = createPeerClient({
-      tls: config.tls,
+      tls: parts.tls,
       log,
       ...spokenFrom(config.listen.api),
       ...(book && { lookup: book.lookup }),
@@ -160,7 +166,7 @@ export class Agent {
       settings: parts.settings,
       findings: () => this.#findings(),
       tasks: () => this.#supervisor.statuses(),
-      reported: () => this.#taskHost.reported(),
+      reported: () => ({ ...this.#taskHost.reported(), tls: this.#tlsReloader.report }),
       proxies: () => this.#proxies,
       link: () => this.#link.report(),
     });
@@ -169,7 +175,7 @@ export class Agent {
 
   /** Resolves when the signal aborts and everything that listens is closed. */
   async run(signal: AbortSignal): Promise<void> {
-    const { config, raft, log, cluster, server, settings } = this.#parts;
+    const { config, raft, log, cluster, server, settings, tls } = this.#parts;
     const context = this.#context;
     this.#health.subscribe(() => this.#route());
     cluster.subscribe(() => context.lease.askNow());
@@ -187,7 +193,7 @@ export class Agent {
     });
     const api = createAgentApi(handlers, { routes: this.#routes, log });
     const listeners = [
-      await listenHttps(api, { ...config.listen.api, tls: config.tls, signal, log }),
+      await listenHttps(api, { ...config.listen.api, tls, signal, log }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
     const proxies = await startProxies(this.#parts, this.#routes);
@@ -203,6 +209,7 @@ export class Agent {
         backlog: (signal) => sampleBacklog(context, signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),
+      ...agentTasks(false, { tls: (signal) => this.#tlsReloader.run(signal) }),
       ...BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task)),
     ];
     await this.#supervisor.run([...this.#loops, ...this.#podTasks(), ...background], signal);

@@ -13,6 +13,7 @@ import { ConfigError, dropMallocSettings, readSettings, type Settings } from './
 import { openSettings } from './config/open-settings.ts';
 import { withSettings } from './config/settings.ts';
 import { MemberFile } from './disk/member-file.ts';
+import { TlsFiles } from './http/tls-files.ts';
 import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
@@ -81,13 +82,16 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   );
   const config = living === null ? told : withSettings(told, living);
   const book = await openAddressBook(join(directory, 'agent', 'addresses.json'));
+  const tls = new TlsFiles(config.tls, { log });
   const raft = await openRaft(config, cluster.stateMachine, {
     mayBegin: !file.record.hadData || founds !== null,
+    tls,
     ...{ logger: log, lookup: book.lookup },
   });
   const server = createMysqldServer(config, credentials, log, undefined, living?.guard);
   const agent = new Agent({
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
+    tls,
     identity: pod?.identity ?? null,
     ...(living === null ? {} : { settings: living }),
   });

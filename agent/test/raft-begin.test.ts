@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { openRaft } from '../src/cluster/raft-node.ts';
+import { TlsFiles } from '../src/http/tls-files.ts';
 import { Authority, NO_OPENSSL } from './http/certificates.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
@@ -21,10 +22,9 @@ test('a raft log is begun on a disk that never had data, and on no other: its vo
         ...config,
         clusterId: 'a8c5b9a0-51a1-4b7e-9e0c-0f7f6f1f2d11',
         peers: config.peers.map((peer, i) => ({ ...peer, raftPort: i + 1 })),
-        tls: authority.issue('member/A'),
       },
       STATE,
-      { mayBegin, logger: LOGGER },
+      { mayBegin, logger: LOGGER, tls: new TlsFiles(authority.issue('member/A')) },
     );
     const { members } = raft.status();
     await raft.close();

@@ -109,6 +109,8 @@ export interface ClusterConfig {
   readonly flowControl?: { readonly maxCatchUpMs: number };
   /** Absent: the default log settings. */
   readonly logs?: LogSettings;
+  /** Absent: clients may connect without TLS. */
+  readonly requireTls?: boolean;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
   /** Absent: the cluster has no `spec.primary`. */
@@ -201,6 +203,7 @@ const clusterConfigSchema = Type.Object({
   }),
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),
+  requireTls: Type.Optional(Type.Boolean()),
   logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
   election: Type.Optional(electionSettingsSchema),

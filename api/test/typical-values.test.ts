@@ -53,7 +53,7 @@ describe('settings', () => {
     [{ sync_binlog: 0 }, /write sync_binlog: "1"/],
     [{ gtid_mode: 1 }, /write gtid_mode: "ON"/],
     [{ skip_log_bin: true }, /set by the operator/],
-    [{ require_secure_transport: 'ON' }, /cannot be turned on yet.*spec\.tls\.require/],
+    [{ require_secure_transport: 'ON' }, /spec\.tls\.mode: required/],
   ])
     it(`refuses ${JSON.stringify(config)}`, () => assert.match(refusal({ config }), message));
 

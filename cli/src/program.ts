@@ -22,6 +22,7 @@ import { recoverCommand } from './commands/recover.ts';
 import { reportCommand } from './commands/report.ts';
 import { restartCommand } from './commands/restart.ts';
 import { restoreCommand } from './commands/restore.ts';
+import { rotateCaCommand } from './commands/rotate-ca.ts';
 import { scaleCommand } from './commands/scale.ts';
 import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
@@ -49,6 +50,7 @@ const COMMANDS = [
   restoreCommand,
   recoverCommand,
   forceApplyCommand,
+  rotateCaCommand,
   scaleCommand,
   siteCommand,
   fenceCommand,

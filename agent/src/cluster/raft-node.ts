@@ -1,10 +1,10 @@
 /** Opens the member's raft node: its log in `raft/`, its network with the cluster's certificates, the cluster log as state machine. */
-import { readFileSync } from 'node:fs';
 import type { LookupFunction } from 'node:net';
 import { join } from 'node:path';
 import { Raft, type StateMachine } from '@radondb/raft';
-import { FileLog, FileLogError, TcpTransport } from '@radondb/raft/node';
+import { FileLog, FileLogError, TcpTransport, type TlsIdentity } from '@radondb/raft/node';
 import type { AgentConfig } from '../config/agent-config.ts';
+import type { TlsFiles } from '../http/tls-files.ts';
 import { setRaftAside } from '../mysqld/earlier-disk.ts';
 import type { Logger } from '../ports.ts';
 import { spokenFrom } from './local-address.ts';
@@ -22,30 +22,32 @@ export async function openRaft(
     mayBegin,
     logger,
     lookup,
+    tls,
   }: {
     readonly mayBegin: boolean;
     readonly logger: Logger;
     readonly lookup?: LookupFunction;
+    readonly tls: TlsFiles;
   },
 ): Promise<Raft> {
   const log = await openLog(config, logger);
+  const checkPeer: NonNullable<TlsIdentity['checkPeer']> = (nodeId, certificate) => {
+    const name = String(certificate.subject.CN);
+    if (maySpeakFor(nodeId, name, config.peers)) return undefined;
+    return new Error(`certificate of ${name} may not speak for node ${nodeId}`);
+  };
   const transport = await TcpTransport.listen({
     host: config.listen.raft.host,
     port: config.listen.raft.port,
     ...advertised(config),
     ...spokenFrom(config.listen.raft),
     ...(lookup === undefined ? {} : { lookup }),
-    tls: {
-      key: readFileSync(config.tls.keyFile),
-      cert: readFileSync(config.tls.certFile),
-      ca: readFileSync(config.tls.caFile),
-      checkPeer: (nodeId, certificate) => {
-        const name = String(certificate.subject.CN);
-        if (maySpeakFor(nodeId, name, config.peers)) return undefined;
-        return new Error(`certificate of ${name} may not speak for node ${nodeId}`);
-      },
-    },
+    tls: { ...tls.current(), checkPeer },
   });
+  const reload = (): void => transport.reloadTls({ ...tls.current(), checkPeer });
+  tls.onChange(reload);
+  // The files may have changed while the port was being opened.
+  reload();
   const members = config.peers.map((p) => ({
     id: p.raftId,
     address: `${p.host}:${p.raftPort}`,

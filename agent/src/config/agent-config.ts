@@ -79,8 +79,10 @@ export interface AgentConfig {
     /** Plain HTTP with /healthz, /readyz and /metrics, read-only. */
     readonly metrics: ListenAddress;
   };
-  /** PEM files: the cluster's CA, and this member's certificate and key for raft, the API and mysqld. */
+  /** PEM files: the operator's CA, and this member's certificate and key. See also `mysqlTlsPaths`. */
   readonly tls: { readonly caFile: string; readonly certFile: string; readonly keyFile: string };
+  /** mysqld rejects unencrypted logins. It changes while the agent runs. */
+  readonly requireTls?: boolean | undefined;
   readonly mysqld: {
     readonly command: CommandSpec;
     /** Needed at every start of this installation, such as --lc-messages-dir. */

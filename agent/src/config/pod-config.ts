@@ -69,6 +69,7 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
     failover: cluster.failover,
     ...(cluster.maxLagMs === undefined ? {} : { maxLagMs: cluster.maxLagMs }),
     ...(cluster.flowControl && { flowControl: cluster.flowControl }),
+    ...(cluster.requireTls && { requireTls: true }),
     ...(cluster.backup && { backup: cluster.backup }),
     ...(cluster.sites && { sites: cluster.sites }),
     ...(place.link && { link: { ...place.link, listen: at(LINK_PORT) } }),

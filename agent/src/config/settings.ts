@@ -89,6 +89,7 @@ export class Settings {
       ...(flowControl && { flowControl }),
       ...(binlogRetention && { binlogRetention }),
       ...(logs && { logs }),
+      ...(deps.cluster.requireTls && { requireTls: true }),
     };
   }
 
@@ -195,6 +196,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
+    requireTls: { enumerable: true, get: () => settings.ha.requireTls },
     logs: { enumerable: true, get: () => settings.ha.logs },
     sites: { enumerable: true, get: () => settings.sites },
   });

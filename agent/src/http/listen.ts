@@ -2,7 +2,7 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import type { EventLog } from '../runtime/event-log.ts';
-import { type TlsFilePaths, TlsFiles } from './tls-files.ts';
+import { openTlsFiles, type TlsSource } from './tls-files.ts';
 
 export interface ListenOptions {
   readonly host: string;
@@ -13,7 +13,7 @@ export interface ListenOptions {
 }
 
 export interface HttpsListenOptions extends ListenOptions {
-  readonly tls: TlsFilePaths;
+  readonly tls: TlsSource;
   readonly log?: EventLog;
   /** Milliseconds between looks at the TLS files. */
   readonly tlsPollMs?: number;
@@ -28,7 +28,7 @@ export interface Listener {
 
 /** Mutual TLS 1.3: who has no certificate of the cluster's CA does not get past the handshake. @throws EADDRINUSE, … and what `TlsFiles` throws. */
 export function listenHttps(app: RequestListener, options: HttpsListenOptions): Promise<Listener> {
-  const files = new TlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
+  const files = openTlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
   const policy = {
     requestCert: true,
     rejectUnauthorized: true,

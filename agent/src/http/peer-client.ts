@@ -14,7 +14,7 @@ import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
 import { prepareParsers } from './prepare-parsers.ts';
 import { tlsForPeer } from './tls-client.ts';
-import { type TlsFilePaths, TlsFiles } from './tls-files.ts';
+import { openTlsFiles, type TlsFiles, type TlsSource } from './tls-files.ts';
 
 /**
  * Methods reject with PeerUnreachableError (no answer), PeerRefusedError (an error was the answer), ProtocolError (the
@@ -32,7 +32,7 @@ export interface PeerClient extends AgentClient<'member', PeerEndpoint, [options
 }
 
 export interface PeerClientOptions {
-  readonly tls: TlsFilePaths;
+  readonly tls: TlsSource;
   /** Address that connections come from. @default the system's choice */
   readonly localAddress?: string;
   /** Finds peers by name. @default the system's */
@@ -77,7 +77,7 @@ class PeerConnections {
   readonly #warm = new Map<string, { holders: number; answered: boolean; end: AbortController }>();
 
   constructor(options: PeerClientOptions) {
-    this.#files = new TlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
+    this.#files = openTlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
     const { localAddress, lookup } = options;
     this.#dialling = { ...(localAddress && { localAddress }), ...(lookup && { lookup }) };
     this.#log = options.log;

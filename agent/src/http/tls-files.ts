@@ -23,6 +23,13 @@ export interface TlsFilesOptions {
   readonly pollMs?: number | undefined;
 }
 
+/** Paths, or files that the process already watches. Whoever gets them closes them at its end. */
+export type TlsSource = TlsFilePaths | TlsFiles;
+
+export function openTlsFiles(source: TlsSource, options: TlsFilesOptions): TlsFiles {
+  return source instanceof TlsFiles ? source : new TlsFiles(source, options);
+}
+
 export class TlsFiles {
   readonly #paths: TlsFilePaths;
   readonly #log: EventLog | undefined;
@@ -54,13 +61,16 @@ export class TlsFiles {
     this.#listeners.add(listener);
   }
 
-  /** Looks now. Files that cannot be read or do not fit (a rotation under way) are told once and left for the next look. */
-  async refresh(): Promise<void> {
-    if (this.#looking) return;
+  /**
+   * Looks now. Files that cannot be read or do not match are logged once and left for the next look.
+   * @returns whether the files are in use
+   */
+  async refresh(): Promise<boolean> {
+    if (this.#looking) return false;
     this.#looking = true;
     try {
       const times = await this.#times();
-      if (times === this.#seen) return;
+      if (times === this.#seen) return true;
       const [ca, cert, key] = await Promise.all([
         readFile(this.#paths.caFile),
         readFile(this.#paths.certFile),
@@ -69,16 +79,18 @@ export class TlsFiles {
       const next = check({ ca, cert, key });
       this.#seen = times;
       this.#complained = '';
-      if (same(next, this.#material)) return;
+      if (same(next, this.#material)) return true;
       this.#material = next;
       this.#log?.info({ certFile: this.#paths.certFile }, 'TLS files were read again');
       for (const listener of this.#listeners) listener(next);
+      return true;
     } catch (error) {
       const why = String(error);
       if (why !== this.#complained) {
         this.#log?.warn({ why, certFile: this.#paths.certFile }, 'TLS files cannot be used yet');
       }
       this.#complained = why;
+      return false;
     } finally {
       this.#looking = false;
     }

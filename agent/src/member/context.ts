@@ -18,6 +18,7 @@ import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
 import { CommitDelay } from '../mysqld/commit-delay.ts';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type {
   Clock,
   Logger,
@@ -207,7 +208,7 @@ export function sourceOf(
     port: peer.mysqlPort,
     user,
     password,
-    caFile: context.config.tls.caFile,
+    caFile: mysqlTlsPaths(context.config.tls).caFile,
   };
 }
 

@@ -27,7 +27,7 @@ export interface MonitorParts {
   /** Findings from outside the member: the coordinator's and the background tasks'. */
   findings(): readonly Finding[];
   tasks(): readonly TaskStatus[];
-  reported(): TaskReport;
+  reported(): TaskReport & Pick<MemberReport, 'tls'>;
   proxies(): Proxies | null;
   link?(): LinkReport | undefined;
 }

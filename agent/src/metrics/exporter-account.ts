@@ -28,7 +28,8 @@ export async function writeExporterOptions(
   port: number,
 ): Promise<void> {
   const { user, password } = exporterAccount(await readFile(join(internalFolder, 'agent'), 'utf8'));
-  const options = `[client]\nuser=${user}\npassword=${password}\nhost=${HOST}\nport=${port}\n`;
+  // TLS can become required without a restart. Loopback traffic needs no verification.
+  const options = `[client]\nuser=${user}\npassword=${password}\nhost=${HOST}\nport=${port}\ntls=skip-verify\n`;
   await writeFile(file, options, { mode: 0o600 });
 }
 

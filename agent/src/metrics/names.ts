@@ -19,7 +19,7 @@ export const SERVER_METRICS = Object.freeze({
   ],
   certificateExpiry: [
     'radondb_certificate_expiry_timestamp_seconds',
-    'Expiry time of the certificate that this member started with.',
+    'Expiry time of the certificate that this member has from the CA of the operator.',
   ],
 } satisfies Record<string, readonly [name: string, help: string]>);
 

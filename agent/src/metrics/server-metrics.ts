@@ -3,8 +3,7 @@
  * No statement depends on the number of tables.
  */
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isMissing, readLogIndex } from '../binlog/log-index.ts';
 import type { AgentConfig } from '../config/agent-config.ts';
@@ -33,22 +32,28 @@ export interface ServerMetricsParts {
 
 export class ServerMetrics {
   readonly #parts: ServerMetricsParts;
-  readonly #certificate: Sample;
+  readonly #certificate = shared(async () => await this.#readCertificate());
   readonly #server = shared(async () => await this.#readServer());
   readonly #volume = shared(async () => await this.#readVolume());
 
   constructor(parts: ServerMetricsParts) {
     this.#parts = parts;
-    // Read once, as raft does: a renewed file takes effect only after a restart.
-    const { validToDate } = new X509Certificate(readFileSync(parts.config.tls.certFile));
-    this.#certificate = sampleOf('certificateExpiry', validToDate.getTime() / 1_000);
   }
 
   /** Never rejects. What cannot be read before the deadline is left out. */
   async text(): Promise<string> {
     const late = sleep(DEADLINE_MS, [], { ref: false });
-    const parts = await Promise.all([this.#server(), Promise.race([this.#volume(), late])]);
-    return exposition([...parts.flat(), this.#certificate]);
+    const files = [this.#volume(), this.#certificate()].map((it) => Promise.race([it, late]));
+    return exposition((await Promise.all([this.#server(), ...files])).flat());
+  }
+
+  async #readCertificate(): Promise<readonly Sample[]> {
+    try {
+      const { validToDate } = new X509Certificate(await readFile(this.#parts.config.tls.certFile));
+      return [sampleOf('certificateExpiry', validToDate.getTime() / 1_000)];
+    } catch {
+      return [];
+    }
   }
 
   async #readServer(): Promise<readonly Sample[]> {

@@ -1,5 +1,6 @@
 import type { AgentConfig } from '../config/agent-config.ts';
 import { BINLOG_INDEX, mysqldLayout, PID_FILE, RELAY_LOG_INDEX, SOCKET_FILE } from './layout.ts';
+import { mysqlTlsPaths } from './tls-paths.ts';
 
 /** What is not negotiable, whatever my.cnf says: I1, I5 and what reading the files of a stopped server needs. */
 const INVARIANT_ARGS = [
@@ -71,7 +72,8 @@ export function startArgs(
   mode: 'closed' | 'scratch',
   timeZoneArgs: readonly string[] = WITHOUT_NAMED_TIME_ZONE,
 ): readonly string[] {
-  const { listen, mysqld, tls } = config;
+  const { listen, mysqld } = config;
+  const tls = mysqlTlsPaths(config.tls);
   return [
     ...commonArgs(config, dataFolder),
     `--server-id=${mysqld.serverId}`,
@@ -86,6 +88,7 @@ export function startArgs(
     `--ssl-ca=${tls.caFile}`,
     `--ssl-cert=${tls.certFile}`,
     `--ssl-key=${tls.keyFile}`,
+    ...(config.requireTls ? ['--require-secure-transport=ON'] : []),
     ...timeZoneArgs,
     ...INVARIANT_ARGS,
     // A former primary that clones a lagging lead is sent its own transactions again.

@@ -13,6 +13,9 @@ const TRUSTED_MS = 1_000;
 const PARSE_ERROR = 1064;
 /** Each SET of offline_mode cuts off whoever is logging in, administrators too (fact 6). Two may come in a change of primary. */
 const MOST_DIALS = 4;
+const ER_SECURE_TRANSPORT_REQUIRED = 3159;
+/** Traffic that never leaves the pod needs no verification, and so no CA is loaded. */
+const LOOPBACK_TLS = { ca: [], rejectUnauthorized: false };
 const CUT_OFF = ['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'EPIPE'];
 
 /**
@@ -55,6 +58,8 @@ export class Sessions {
   /** One for each use under way. */
   readonly #giveUps = new Set<(reason: string) => void>();
   #closed = false;
+  /** The local server has demanded TLS (`spec.tls.mode`), which also applies to its admin port. */
+  #needsTls = false;
 
   /** @param setup the first statement of each session; the default needs the agent's privileges */
   constructor(target: SessionTarget, setup: string = SESSION_SETUP) {
@@ -159,6 +164,11 @@ export class Sessions {
       try {
         return await this.#dial(connectTimeout);
       } catch (error) {
+        const demandsTls = (error as { errno?: number }).errno === ER_SECURE_TRANSPORT_REQUIRED;
+        if (demandsTls && dial < MOST_DIALS && /^(127\.[\d.]+|::1)$/.test(this.#target.host)) {
+          this.#needsTls = true;
+          continue;
+        }
         // It has been asked nothing yet. Without this the target of a switchover took its healthy mysqld for a hung one and killed it.
         if (dial === MOST_DIALS || !wasCutOff(error) || this.#closed) throw error;
       }
@@ -167,6 +177,7 @@ export class Sessions {
 
   async #dial(connectTimeout: number): Promise<Connection> {
     const connection = await mysql.createConnection({
+      ...(this.#needsTls && { ssl: LOOPBACK_TLS }),
       ...this.#target,
       connectTimeout,
       supportBigNumbers: true,

@@ -1,6 +1,7 @@
 /** A member's two proxies: one to the primary, one to the replicas. */
 import { readFile } from 'node:fs/promises';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { EventLog } from '../runtime/event-log.ts';
 import type { KnownAccounts } from './known-accounts.ts';
 import { createProxy, type TcpProxy } from './proxy.ts';
@@ -17,7 +18,7 @@ export async function startProxies(
   // The passwords of all other accounts are known by their hashes only.
   const accounts: KnownAccounts = {
     passwordOf: async (name) => (name === user ? password : null),
-    authority: async () => await readFile(config.tls.caFile, 'utf8'),
+    authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
   };
   const { primaryProxy, replicasProxy } = config.listen;
   const primary = createProxy({ listen: primaryProxy, kind: 'primary', routes, log, accounts });

@@ -21,6 +21,8 @@ export interface HaSettings {
   readonly flowControl?: { readonly maxCatchUpMs: number };
   /** Absent: the default log settings. */
   readonly logs?: LogSettings;
+  /** Absent: clients may connect without TLS. */
+  readonly requireTls?: boolean;
   /** Absent: binlogs are never purged. */
   readonly binlogRetention?: BinlogRetention;
   /** Absent: the cluster has no `spec.primary`. */
@@ -48,6 +50,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
       Type.Object({
         failover: Type.Object({ enabled: flag, delayMs: count }),
         maxLagMs: count,
+        requireTls: Type.Optional(flag),
         logs: Type.Optional(logSettingsSchema),
         binlogRetention: Type.Optional(binlogRetentionSchema),
         election: Type.Optional(electionSettingsSchema),

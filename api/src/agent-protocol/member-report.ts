@@ -202,6 +202,8 @@ export interface MemberReport {
   readonly archive?: ArchiveReport;
   /** Absent: the agent has just started, or is too old to measure its volume. */
   readonly volume?: VolumeReport;
+  /** The certificates and the mode in use. Absent: the agent cannot reload certificates. */
+  readonly tls?: { readonly revision: string; readonly required: boolean };
   /** See `capabilities.ts`. Absent: the base capabilities only. */
   readonly capabilities?: readonly string[];
   /** Null: it has no restore. Absent: the agent cannot restore. */
@@ -338,6 +340,7 @@ const memberReportSchema = Type.Object({
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
   volume: Type.Optional(volumeReportSchema),
+  tls: Type.Optional(Type.Object({ revision: text, required: flag })),
   capabilities: Type.Optional(Type.Array(text)),
   restore: Type.Optional(orNull(restoreReportSchema)),
   rssBytes: amount,

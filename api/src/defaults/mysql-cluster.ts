@@ -14,6 +14,7 @@ import type { PrimarySpec } from '../v1/primary.ts';
 import type { Resources } from '../v1/resources.ts';
 import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
+import type { TlsSpec } from '../v1/tls.ts';
 import type { ConfigValue } from '../v1/values.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -88,6 +89,7 @@ export interface CompleteMysqlClusterSpec {
   readonly maintenance?: Maintenance;
   readonly monitoring?: MonitoringSpec;
   readonly logs?: LogsSpec;
+  readonly tls?: TlsSpec;
   readonly paused: boolean;
   readonly deletionProtection: boolean;
 }
@@ -179,6 +181,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
     ...(spec.sites && { sites: spec.sites }),
     ...(spec.primary && { primary: spec.primary }),
     ...(spec.maintenance && { maintenance: spec.maintenance }),
+    ...(spec.tls && { tls: spec.tls }),
     ...(spec.logs && { logs: spec.logs }),
     ...(spec.monitoring && { monitoring: spec.monitoring }),
     paused: spec.paused ?? top.paused,

@@ -90,7 +90,7 @@ function checkName(
 
 function forbiddenMessage({ modern }: VariableName, why: string): string {
   if (modern === 'require_secure_transport') {
-    return 'cannot be turned on yet: remove it. To require TLS for one account, set spec.tls.require: ssl in its MysqlUser';
+    return 'is set by the operator: remove it, and set spec.tls.mode: required to require TLS';
   }
   const own = OPERATOR_VALUES.get(modern);
   const advice = own === undefined ? 'remove it' : `remove it, or write ${modern}: "${own}"`;

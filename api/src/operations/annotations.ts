@@ -20,6 +20,8 @@ export const OPERATION_ANNOTATIONS = Object.freeze({
   forceApply: 'radondb.com/force-apply',
   /** `ID`: the pending changes are applied without waiting for the maintenance window. */
   maintenance: 'radondb.com/maintenance',
+  /** `ID [overlap=DURATION]`: the operator's CA is replaced without a restart, once for each ID. */
+  rotateCa: 'radondb.com/rotate-ca',
   /** `ID`: the application account gets a new password, and members restart in turn. */
   rotateCredentials: 'radondb.com/rotate-credentials',
   /** `MEMBER,MEMBER`: replicas that clients are kept out of and nobody elects, for as long as they stand there. */
@@ -30,3 +32,5 @@ export const OPERATION_ANNOTATIONS = Object.freeze({
 export const REMEMBERED_OPERATIONS = 16;
 /** Unless the request says otherwise. Milliseconds. */
 export const DEFAULT_SWITCHOVER_MS = 10_000;
+/** Long enough for the kubelet to update the CA bundle in the pods of applications. */
+export const DEFAULT_CA_OVERLAP_MS = 300_000;

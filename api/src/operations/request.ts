@@ -1,6 +1,6 @@
 /** What an annotation asks for, read and written in one place: the command line, Argo CD's actions and people write them, the controller reads them. */
 import { parseDurationMs } from '../duration.ts';
-import { DEFAULT_SWITCHOVER_MS } from './annotations.ts';
+import { DEFAULT_CA_OVERLAP_MS, DEFAULT_SWITCHOVER_MS } from './annotations.ts';
 
 /** The `key=value` words that follow the ID in an operation's annotation. */
 interface Syntax<Arguments> {
@@ -42,6 +42,18 @@ const SWITCHOVER: Syntax<{ readonly to: string | null; readonly timeoutMs: numbe
   ],
 };
 
+const ROTATE_CA: Syntax<{ readonly overlapMs: number }> = {
+  usage: 'ID, or ID overlap=24h',
+  keys: ['overlap'],
+  read(values) {
+    const text = values.get('overlap');
+    const overlapMs = text === undefined ? DEFAULT_CA_OVERLAP_MS : durationOf(text);
+    if (overlapMs !== null && overlapMs <= LONGEST_OVERLAP_MS) return { overlapMs };
+    return 'has an overlap that is not between 0s and 2160h (90 days)';
+  },
+  write: ({ overlapMs }) => (overlapMs === DEFAULT_CA_OVERLAP_MS ? [] : [`overlap=${overlapMs}ms`]),
+};
+
 /** Every operation. The annotation `radondb.com/NAME` requests it. */
 const SYNTAX = {
   switchover: SWITCHOVER,
@@ -50,6 +62,7 @@ const SYNTAX = {
   rebuild: ONE_MEMBER,
   recover: ONE_MEMBER,
   'force-apply': NO_ARGUMENTS,
+  'rotate-ca': ROTATE_CA,
   maintenance: NO_ARGUMENTS,
 } as const;
 
@@ -81,6 +94,7 @@ const LONGEST_ID = 63;
 const ID = /^[A-Za-z0-9][A-Za-z0-9._:+-]*$/;
 const MEMBER = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const LONGEST_TIMEOUT_MS = 600_000;
+const LONGEST_OVERLAP_MS = 2_160 * 3_600_000;
 
 /** @returns null when nothing is asked for: the annotation is absent or empty */
 export function readRequest(
@@ -124,9 +138,13 @@ function memberProblem(name: string): string | null {
 
 function timeoutOf(text: string | undefined): number | null {
   if (text === undefined) return DEFAULT_SWITCHOVER_MS;
+  const ms = durationOf(text) ?? 0;
+  return ms > 0 && ms <= LONGEST_TIMEOUT_MS ? ms : null;
+}
+
+function durationOf(text: string): number | null {
   try {
-    const ms = parseDurationMs(text);
-    return ms > 0 && ms <= LONGEST_TIMEOUT_MS ? ms : null;
+    return parseDurationMs(text);
   } catch {
     return null;
   }

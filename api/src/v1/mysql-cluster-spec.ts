@@ -16,6 +16,7 @@ import { routingSchema } from './routing.ts';
 import { STANDBY_KEEPS_SITES, sitesSchema } from './sites.ts';
 import { DEFAULT_STORAGE_SIZE, storageSchema } from './storage.ts';
 import { closed, rules } from './structural.ts';
+import { tlsSchema } from './tls.ts';
 import { configSchema, DURATION_PATTERN, durationSchema, MYSQL_VERSIONS } from './values.ts';
 
 const versionOf = (self: string): string =>
@@ -160,6 +161,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     maintenance: Type.Optional(maintenanceSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
+    tls: Type.Optional(tlsSchema),
     backup: Type.Optional(clusterBackupSchema),
     bootstrap: Type.Optional(bootstrapSchema),
     sites: Type.Optional(sitesSchema),

@@ -119,7 +119,7 @@ const operationSchema = Type.Object(
     operation: Type.String({
       maxLength: 63,
       description:
-        'Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover or force-apply.',
+        'Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover, force-apply or rotate-ca.',
     }),
     id: Type.String({
       maxLength: 63,

@@ -33,6 +33,7 @@ import {
   checkStorageSize,
   warnOfReplacement,
 } from './storage.ts';
+import { checkTls } from './tls.ts';
 
 const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,
@@ -57,6 +58,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkBackup,
   checkBootstrap,
   checkSites,
+  checkTls,
 ];
 const WARNING_RULES: readonly WarningRule[] = [
   warnOfEvenReplicas,

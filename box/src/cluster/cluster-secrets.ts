@@ -1,6 +1,7 @@
 /** What this machine needs of a cluster's Secrets, as files: commands read them also while nothing runs. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { TLS_FILES } from '@radondb/api/tls';
 import type { KubeObject } from '@radondb/controller/runtime/index';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -12,7 +13,10 @@ import type { ApplicationCredentials } from './credentials.ts';
 /** The parts of the Secrets `NAME-credentials`, `NAME-ca` and `NAME-tls`. */
 export interface ClusterSecrets {
   readonly application: ApplicationCredentials;
+  /** For the agents' API. */
   readonly caPem: string;
+  /** For MySQL connections. It can include a user's CA. */
+  readonly mysqlCaPem: string;
   readonly operator: { readonly certPem: string; readonly keyPem: string };
 }
 
@@ -26,12 +30,13 @@ export function readClusterSecrets(secrets: {
   const authority = texts(secrets.authority);
   const { username: user, password, database } = credentials;
   const { 'operator.crt': certPem, 'operator.key': keyPem } = authority;
-  const { 'ca.crt': caPem } = texts(secrets.tls);
+  const { [TLS_FILES.ca]: caPem, [TLS_FILES.mysqlCa]: mysqlCaPem } = texts(secrets.tls);
   const all = [user, password, certPem, keyPem, caPem];
   if (all.some((it) => it === undefined)) return null;
   return {
     application: { user: user ?? '', password: password ?? '', database: database || null },
     caPem: caPem ?? '',
+    mysqlCaPem: mysqlCaPem ?? caPem ?? '',
     operator: { certPem: certPem ?? '', keyPem: keyPem ?? '' },
   };
 }
@@ -49,18 +54,19 @@ export async function keepClusterSecrets(
   secrets: ClusterSecrets,
   primaryPort: number,
 ): Promise<TlsFiles> {
-  const { application, caPem, operator } = secrets;
+  const { application, caPem, mysqlCaPem, operator } = secrets;
   const folder = join(files.root, 'operator');
   await mkdir(folder, { recursive: true, mode: 0o700 });
   const tls = {
-    caFile: files.caFile,
+    caFile: join(folder, 'ca.crt'),
     certFile: join(folder, 'tls.crt'),
     keyFile: join(folder, 'tls.key'),
   };
   await writeFileAtomic(tls.caFile, caPem);
+  await writeFileAtomic(files.caFile, mysqlCaPem);
   await writeFileAtomic(tls.keyFile, operator.keyPem, { mode: 0o600 });
   await writeFileAtomic(tls.certFile, operator.certPem);
-  const login = { ...application, host: LOOPBACK, port: primaryPort, caFile: tls.caFile };
+  const login = { ...application, host: LOOPBACK, port: primaryPort, caFile: files.caFile };
   await writeFileAtomic(files.clientFile, clientCnf(login), { mode: 0o600 });
   await writeFileAtomic(files.credentialsFile, `${JSON.stringify(application, null, 2)}\n`, {
     mode: 0o600,

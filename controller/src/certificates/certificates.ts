@@ -1,5 +1,9 @@
-/** A cluster's certificates as they lie in its two Secrets: read, decided upon, written anew. */
-
+/**
+ * The certificates of a cluster. The Secret of the authority holds all state, and the members'
+ * Secret is derived from it, apart from the members' own certificates.
+ */
+import { randomBytes } from 'node:crypto';
+import { TLS_FILES } from '@radondb/api/tls';
 import {
   AUTHORITY_LIFETIME_MS,
   issueAuthority,
@@ -8,9 +12,10 @@ import {
   validFor,
 } from '@radondb/webhook/certificates/issue';
 import { contentDigest } from '../content-digest.ts';
-import { type CertificateDecision, decideCertificates } from './decide.ts';
+import { type AuthorityStep, type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';
-import { type Leaf, memberLeaf, OPERATOR_LEAF } from './names.ts';
+import { type ClusterNames, type Leaf, memberLeaf, OPERATOR_LEAF } from './names.ts';
+import { servedCertificate, serverTrust } from './server-step.ts';
 
 export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
 
@@ -18,39 +23,60 @@ export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
 export type SecretTexts = Readonly<Record<string, string>>;
 
 export interface CertificateSecrets {
-  /** `ca.crt` and `ca.key`, `operator.crt` and `operator.key`; while the authority changes `next.crt` and `next.key`, or `old.crt`. */
+  /**
+   * `ca.crt`, `ca.key`, `operator.crt` and `operator.key`; during a rotation `next.crt` and
+   * `next.key`, or `old.crt`; `STATE_KEYS`; and the keys of `server-step.ts`.
+   */
   readonly authority: SecretTexts;
-  /** `ca.crt`: everybody who is trusted; `NAME.crt` and `NAME.key` of each member. */
+  /** `TLS_FILES`, and `NAME.crt` and `NAME.key` of each member. */
   readonly members: SecretTexts;
 }
 
-interface Cluster {
-  readonly name: string;
-  readonly namespace: string;
+export const STATE_KEYS = Object.freeze({
+  /** `spec.tls` as last applied. It stays in force while the cluster is paused or stalled. */
+  settings: 'settings.json',
+  /** The last requested rotation that has begun. */
+  rotation: 'rotation',
+  /** When the next CA may begin to sign (RFC 3339). */
+  promoteAt: 'next.after',
+  /** Part of the pods' revision. It never changes, so that certificates restart nothing. */
+  podRevision: 'pod-revision',
+  /** Pods from before the last change whose agents may be unable to reload certificates. */
+  earlierPods: 'earlier-pods',
+});
+
+export interface Cluster extends ClusterNames {
   readonly members: readonly string[];
 }
 
-/** What has to be done. */
+export interface Rotation {
+  readonly id: string;
+  /** How long both CAs are published before the new one signs. */
+  readonly overlapMs: number;
+}
+
 export function planCertificates(
   cluster: Cluster,
   { authority, members }: CertificateSecrets,
   now: {
     readonly ms: number;
-    /** Whether every pod runs with what the Secrets say now; asked only while an authority is being changed. */
-    readonly isSettled: () => boolean;
+    /** Every member has loaded the members' Secret as it is now. */
+    readonly isSettled: boolean;
+    readonly rotation?: Rotation | undefined;
   },
 ): CertificateDecision {
   const signer = authority['ca.key'] === undefined ? undefined : authority['ca.crt'];
   const facts = (texts: SecretTexts, file: string) =>
     texts[`${file}.key`] === undefined ? null : readCertificate(texts[`${file}.crt`], signer);
-  const isChanging = authority['next.crt'] !== undefined || authority['old.crt'] !== undefined;
   return decideCertificates({
     nowMs: now.ms,
-    isSettled: isChanging && now.isSettled(),
+    isSettled: now.isSettled,
     authority: readCertificate(signer, signer),
     hasNext: authority['next.crt'] !== undefined,
     hasOld: authority['old.crt'] !== undefined,
-    bundleIsCurrent: members['ca.crt'] === bundleOf(authority),
+    promoteAtMs: Date.parse(authority[STATE_KEYS.promoteAt] ?? '') || 0,
+    rotation: now.rotation?.id === authority[STATE_KEYS.rotation] ? undefined : now.rotation,
+    bundleIsCurrent: isDerived({ authority, members }),
     leaves: [
       { leaf: OPERATOR_LEAF, facts: facts(authority, 'operator') },
       ...cluster.members.map((member) => ({
@@ -61,16 +87,28 @@ export function planCertificates(
   });
 }
 
-/** Does it: the Secrets' new content. What is issued is random; nothing else is. */
+/**
+ * The new content of both Secrets.
+ * @param more.changes further keys of the authority's Secret; an empty text removes a key
+ * @param more.pods UIDs of the pods whose agents are not known to reload certificates
+ */
 export async function renewCertificates(
   cluster: Cluster,
   secrets: CertificateSecrets,
   decision: CertificateDecision,
   nowMs: number,
+  more: { readonly changes?: SecretTexts; readonly pods?: readonly string[] } = {},
 ): Promise<CertificateSecrets> {
-  const authority = { ...(await stepped(cluster, secrets.authority, decision, nowMs)) };
-  const kept = new Set(['ca.crt', ...cluster.members.flatMap((it) => [`${it}.crt`, `${it}.key`])]);
-  const members: Record<string, string> = Object.fromEntries(
+  const { rotation } = decision;
+  const authority: Record<string, string> = {
+    ...secrets.authority,
+    ...more.changes,
+    ...(await authorityChanges(cluster, secrets.authority, decision.authority, nowMs)),
+    ...(rotation?.id !== undefined && { [STATE_KEYS.rotation]: rotation.id }),
+    ...(rotation && { [STATE_KEYS.promoteAt]: new Date(rotation.promoteAtMs).toISOString() }),
+  };
+  const kept = new Set(cluster.members.flatMap((it) => [`${it}.crt`, `${it}.key`]));
+  const leaves = Object.fromEntries(
     Object.entries(secrets.members).filter(([key]) => kept.has(key)),
   );
   const signer: KeyAndCertificate = {
@@ -81,17 +119,24 @@ export async function renewCertificates(
     const { key, certificate } = await issueLeaf(signer, leaf.commonName, leaf.names, {
       validity: validFor(LEAF_LIFETIME_MS, nowMs),
     });
-    const [into, file] = leaf === OPERATOR_LEAF ? [authority, 'operator'] : [members, fileOf(leaf)];
+    const [into, file] = leaf === OPERATOR_LEAF ? [authority, 'operator'] : [leaves, fileOf(leaf)];
     into[`${file}.key`] = key;
     into[`${file}.crt`] = certificate;
   }
-  members['ca.crt'] = bundleOf(authority);
-  return { authority, members };
+  const files = withoutEmpty({ ...leaves, ...sharedFiles(authority) });
+  const before = certificatesDigest(secrets.members);
+  authority[STATE_KEYS.podRevision] ??= before;
+  if (certificatesDigest(files) !== before)
+    authority[STATE_KEYS.earlierPods] = more.pods?.join(' ') ?? '';
+  return {
+    authority: withoutEmpty(authority),
+    members: { ...files, [TLS_FILES.revision]: contentDigest(files) },
+  };
 }
 
 /**
- * Digest of what pods read once: whom they trust, and the certificate of the first member. All are renewed together; a certificate
- * that is added for a new member is no reason to restart the others.
+ * Digest of what an agent that cannot reload reads once: whom it trusts, and the certificate of the
+ * first member. All are renewed together, and the certificate of a new member does not count.
  */
 export function certificatesDigest(members: SecretTexts): string {
   const [first] = Object.keys(members)
@@ -104,40 +149,61 @@ function fileOf({ commonName }: Leaf): string {
   return commonName.slice(commonName.indexOf('/') + 1);
 }
 
-function bundleOf(authority: SecretTexts): string {
-  return ['ca.crt', 'next.crt', 'old.crt']
+function isDerived({ authority, members }: CertificateSecrets): boolean {
+  const { [TLS_FILES.revision]: revision, ...files } = members;
+  return (
+    Object.entries(sharedFiles(authority)).every(([key, text]) => (members[key] ?? '') === text) &&
+    revision === contentDigest(files)
+  );
+}
+
+function sharedFiles(authority: SecretTexts): SecretTexts {
+  const ours = ['ca.crt', 'next.crt', 'old.crt']
     .map((file) => authority[file]?.trim() ?? '')
     .filter((pem) => pem !== '')
     .join('\n');
+  const served = servedCertificate(authority);
+  return {
+    [TLS_FILES.ca]: ours,
+    [TLS_FILES.mysqlCa]: `${ours}\n${serverTrust(authority)}`,
+    [TLS_FILES.serverCertificate]: served?.certificate ?? '',
+    [TLS_FILES.serverKey]: served?.key ?? '',
+  };
 }
 
-async function stepped(
-  cluster: Cluster,
+function withoutEmpty(texts: SecretTexts): SecretTexts {
+  return Object.fromEntries(Object.entries(texts).filter(([, text]) => text !== ''));
+}
+
+async function authorityChanges(
+  { namespace, name }: Cluster,
   authority: SecretTexts,
-  { authority: step }: CertificateDecision,
+  step: AuthorityStep,
   nowMs: number,
-): Promise<Record<string, string>> {
-  const { 'next.crt': nextCrt, 'next.key': nextKey, 'old.crt': _old, ...rest } = authority;
-  const commonName = `${cluster.namespace}/${cluster.name}`.slice(0, 64);
+): Promise<SecretTexts> {
+  // Verifiers look a CA up by its name, and try only the first one that they find.
+  const commonName = `${`${namespace}/${name}`.slice(0, 55)} ${randomBytes(4).toString('hex')}`;
+  const issue = () => issueAuthority(commonName, validFor(AUTHORITY_LIFETIME_MS, nowMs));
+  const noNext = { 'next.crt': '', 'next.key': '', [STATE_KEYS.promoteAt]: '' };
   switch (step) {
     case 'keep':
-      return { ...authority };
+      return {};
     case 'make': {
-      const made = await issueAuthority(commonName, validFor(AUTHORITY_LIFETIME_MS, nowMs));
-      return { 'ca.crt': made.certificate, 'ca.key': made.key };
+      const { certificate, key } = await issue();
+      return { ...noNext, 'old.crt': '', 'ca.crt': certificate, 'ca.key': key };
     }
     case 'add-next': {
-      const made = await issueAuthority(commonName, validFor(AUTHORITY_LIFETIME_MS, nowMs));
-      return { ...rest, 'next.crt': made.certificate, 'next.key': made.key };
+      const { certificate, key } = await issue();
+      return { 'next.crt': certificate, 'next.key': key };
     }
     case 'promote-next':
       return {
-        ...rest,
-        'ca.crt': nextCrt ?? '',
-        'ca.key': nextKey ?? '',
+        ...noNext,
+        'ca.crt': authority['next.crt'] ?? '',
+        'ca.key': authority['next.key'] ?? '',
         'old.crt': authority['ca.crt'] ?? '',
       };
     case 'drop-old':
-      return { ...rest };
+      return { 'old.crt': '' };
   }
 }

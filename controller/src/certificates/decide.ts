@@ -1,8 +1,9 @@
 /**
- * What has to be done to a cluster's certificates. Pure: facts in, decision out. raft and mysqld read their certificates when they
- * start, so every change is followed by a rolling restart, and an authority is changed in three steps, each when all pods run with
- * the one before: the next is trusted, then it signs, then the old is trusted no more.
+ * What has to be done to a cluster's certificates. Pure. A CA is replaced in three steps, each after
+ * all members have loaded the previous one: the next CA is trusted, then it signs, and then the old
+ * one is dropped.
  */
+import { LOOPBACK_ADDRESSES } from '@radondb/webhook/certificates/issue';
 import { type CertificateFacts, listed } from './facts.ts';
 import type { Leaf } from './names.ts';
 
@@ -21,8 +22,10 @@ export interface CertificateDecision {
   readonly authority: AuthorityStep;
   /** Leaves to issue, by the authority that signs after that step. */
   readonly leaves: readonly Leaf[];
-  /** The trust bundle that the members have is not the one of the authorities. */
+  /** The members' Secret does not have what follows from the authority's. */
   readonly writeBundle: boolean;
+  /** A rotation begins, or a request takes over an automatic one. `id` is absent if automatic. */
+  readonly rotation?: { readonly id?: string; readonly promoteAtMs: number };
 }
 
 export interface CertificateState {
@@ -30,19 +33,25 @@ export interface CertificateState {
   readonly authority: CertificateFacts | null;
   readonly hasNext: boolean;
   readonly hasOld: boolean;
+  /** The next CA must not sign before this time. */
+  readonly promoteAtMs: number;
+  /** A request that has not begun yet. */
+  readonly rotation: { readonly id: string; readonly overlapMs: number } | undefined;
   readonly bundleIsCurrent: boolean;
   /** Every certificate that should be there, with what is there. */
   readonly leaves: readonly { readonly leaf: Leaf; readonly facts: CertificateFacts | null }[];
-  /** Every pod runs with what the Secrets say now. */
+  /** Every member has loaded what the Secrets say now. */
   readonly isSettled: boolean;
 }
 
-/** Renewed when less than a third of the life is left: a restart has months to find its moment. */
+/** Renewed when less than a third of the lifetime is left. */
 const RENEW_AT = 1 / 3;
+/** In an automatic rotation, clients have this long to load the bundle with both CAs. */
+const AUTOMATIC_OVERLAP_MS = 30 * 24 * 3_600_000;
 
 export function decideCertificates(state: CertificateState): CertificateDecision {
   const authority = authorityStep(state);
-  // Renewed together: pods restart once for it, and a new member's leaf, which is no reason for a restart, can be told from that.
+  // All are renewed together, so that agents that cannot reload them restart only once.
   const isRenewal = state.leaves.some(
     ({ leaf, facts }) => facts !== null && isDue(leaf, facts, state.nowMs),
   );
@@ -51,30 +60,43 @@ export function decideCertificates(state: CertificateState): CertificateDecision
     .filter(({ leaf, facts }) => all || isDue(leaf, facts, state.nowMs))
     .map(({ leaf }) => leaf);
   const writeBundle = authority !== 'keep' || !state.bundleIsCurrent;
-  return { authority, leaves, writeBundle };
+  const rotation = rotationOf(state, authority);
+  return { authority, leaves, writeBundle, ...(rotation && { rotation }) };
+}
+
+function rotationOf(state: CertificateState, step: AuthorityStep): CertificateDecision['rotation'] {
+  const { rotation, nowMs, authority, hasNext } = state;
+  if (step !== 'add-next' && !(step === 'keep' && hasNext)) return undefined;
+  const halfOfRestMs = ((authority?.notAfterMs ?? nowMs) - nowMs) / 2;
+  const promoteAtMs = nowMs + Math.min(rotation?.overlapMs ?? AUTOMATIC_OVERLAP_MS, halfOfRestMs);
+  if (rotation !== undefined) return { id: rotation.id, promoteAtMs };
+  return step === 'add-next' ? { promoteAtMs } : undefined;
 }
 
 /** Nothing has to be written. */
-export function isNothing({ authority, leaves, writeBundle }: CertificateDecision): boolean {
-  return authority === 'keep' && leaves.length === 0 && !writeBundle;
+export function isNothing(decision: CertificateDecision): boolean {
+  const { authority, leaves, writeBundle, rotation } = decision;
+  return authority === 'keep' && leaves.length === 0 && !writeBundle && rotation === undefined;
 }
 
 function authorityStep(state: CertificateState): AuthorityStep {
   const { authority, nowMs, hasNext, hasOld, isSettled, bundleIsCurrent } = state;
   if (authority === null || nowMs >= authority.notAfterMs) return 'make';
   const isCalm = isSettled && bundleIsCurrent;
-  if (hasNext) return isCalm ? 'promote-next' : 'keep';
+  const isRequested = state.rotation !== undefined;
+  if (hasNext)
+    return isCalm && !isRequested && nowMs >= state.promoteAtMs ? 'promote-next' : 'keep';
   if (hasOld) {
     const all = state.leaves.every(({ facts }) => facts?.isCurrent === true);
     return isCalm && all ? 'drop-old' : 'keep';
   }
-  return isOld(authority, nowMs) ? 'add-next' : 'keep';
+  return isRequested || isOld(authority, nowMs) ? 'add-next' : 'keep';
 }
 
 function isDue(leaf: Leaf, facts: CertificateFacts | null, nowMs: number): boolean {
   if (facts === null || !facts.isCurrent || isOld(facts, nowMs)) return true;
   if (facts.commonName !== leaf.commonName) return true;
-  return !leaf.names.every((name) => facts.names.includes(listed([name])));
+  return facts.names !== listed([...leaf.names, ...LOOPBACK_ADDRESSES]);
 }
 
 function isOld({ notBeforeMs, notAfterMs }: CertificateFacts, nowMs: number): boolean {

@@ -1,12 +1,13 @@
 /** What a decision needs to know of a certificate. */
 import { hash } from 'node:crypto';
+import { SocketAddress } from 'node:net';
 import { readCertificate as parse } from '@radondb/webhook/certificates/pem';
 
 export interface CertificateFacts {
   readonly commonName: string;
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
-  /** DNS names, each between commas: `,a,b,`. One text, since thousands of certificates are remembered. */
+  /** DNS names and IP addresses, from `listed`. One text, since thousands of certificates are remembered. */
   readonly names: string;
   /** Whether the authority that signs now has signed it. */
   readonly isCurrent: boolean;
@@ -39,7 +40,7 @@ function read(pem: string | undefined, authority: string | undefined): Certifica
     notBeforeMs: Date.parse(certificate.validFrom),
     notAfterMs: Date.parse(certificate.validTo),
     names: listed(
-      [...(certificate.subjectAltName ?? '').matchAll(/DNS:([^,\s]+)/g)].map(
+      [...(certificate.subjectAltName ?? '').matchAll(/(?:DNS|IP Address):([^,\s]+)/g)].map(
         ([, name = '']) => name,
       ),
     ),
@@ -47,7 +48,9 @@ function read(pem: string | undefined, authority: string | undefined): Certifica
   };
 }
 
-/** A name has no comma. */
+/** The same text for the same set of names, however an IPv6 address is written. */
 export function listed(names: readonly string[]): string {
-  return `,${names.join(',')},`;
+  const normal = (name: string): string =>
+    name.includes(':') ? new SocketAddress({ address: name, family: 'ipv6' }).address : name;
+  return [...new Set(names.map(normal))].sort().join(',');
 }

@@ -15,25 +15,42 @@ export interface Leaf {
   readonly names: readonly string[];
 }
 
+export interface ClusterNames {
+  readonly name: string;
+  readonly namespace: string;
+  /** The DNS domain of the Kubernetes cluster. Default: cluster.local. */
+  readonly clusterDomain?: string | undefined;
+  /** `spec.tls.extraNames` */
+  readonly extraNames?: readonly string[] | undefined;
+}
+
+const SERVICES = [primaryServiceName, replicasServiceName, anyServiceName];
+
 /** A member serves under its own name and those of the Services that lead to it. */
-export function memberLeaf(
-  cluster: { readonly name: string; readonly namespace: string },
-  member: string,
-): Leaf {
-  const { name, namespace } = cluster;
-  const hosts = [
-    `${member}.${membersServiceName(name)}`,
-    primaryServiceName(name),
-    replicasServiceName(name),
-    anyServiceName(name),
-  ];
-  const names = hosts.flatMap((host) => [
-    host,
-    `${host}.${namespace}`,
-    `${host}.${namespace}.svc`,
-    `${host}.${namespace}.svc.cluster.local`,
-  ]);
-  return { commonName: `member/${member}`, names: [member, 'localhost', ...names] };
+export function memberLeaf(cluster: ClusterNames, member: string): Leaf {
+  const own = formsOf(`${member}.${membersServiceName(cluster.name)}`, cluster);
+  const names = new Set([member, 'localhost', ...own, ...serviceNames(cluster)]);
+  return { commonName: `member/${member}`, names: [...names] };
+}
+
+/** Every name that applications may connect to. */
+export function serviceNames(cluster: ClusterNames): readonly string[] {
+  const names = SERVICES.flatMap((nameOf) => formsOf(nameOf(cluster.name), cluster));
+  return [...new Set([...names, ...(cluster.extraNames ?? [])])];
+}
+
+/** What a user's certificate must cover: the hosts of the credentials Secret, and the extra names. */
+export function requiredNames({
+  name,
+  namespace,
+  extraNames = [],
+}: ClusterNames): readonly string[] {
+  return [...SERVICES.map((nameOf) => `${nameOf(name)}.${namespace}.svc`), ...extraNames];
+}
+
+function formsOf(host: string, { namespace, clusterDomain }: ClusterNames): readonly string[] {
+  const service = `${host}.${namespace}.svc`;
+  return [host, `${host}.${namespace}`, service, `${service}.${clusterDomain ?? 'cluster.local'}`];
 }
 
 export const OPERATOR_LEAF: Leaf = Object.freeze({

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { suite, test } from 'node:test';
 import { AUTHORITY_LIFETIME_MS } from '@radondb/webhook/certificates/issue';
 import {
@@ -13,22 +17,38 @@ import { isNothing } from '../../src/certificates/decide.ts';
 import { memberLeaf } from '../../src/certificates/names.ts';
 
 const NOW = Date.UTC(2026, 10, 22);
+const DAY_MS = 86_400_000;
 const CLUSTER = { name: 'demo', namespace: 'shop', members: ['demo-0', 'demo-1'] };
 const NONE: CertificateSecrets = { authority: {}, members: {} };
 
 const plan = (secrets: CertificateSecrets, ms: number, isSettled = true) =>
-  planCertificates(CLUSTER, secrets, { ms, isSettled: () => isSettled });
+  planCertificates(CLUSTER, secrets, { ms, isSettled });
 
 async function next(secrets: CertificateSecrets, ms: number, isSettled = true) {
   const decision = plan(secrets, ms, isSettled);
   return { decision, secrets: await renewCertificates(CLUSTER, secrets, decision, ms) };
 }
 
-const trusts = (bundle: string, certificate: string): boolean =>
-  bundle
-    .split(/(?<=-----END CERTIFICATE-----)/)
-    .filter((pem) => pem.includes('BEGIN'))
-    .some((pem) => new X509Certificate(certificate).verify(new X509Certificate(pem).publicKey));
+/** OpenSSL tries only the first CA of a name, and in strict mode requires key identifiers. */
+function trusts(bundle: string, certificate: string, atMs: number): boolean {
+  const folder = mkdtempSync(join(tmpdir(), 'radondb-bundle-'));
+  const file = join(folder, 'ca.crt');
+  writeFileSync(file, bundle);
+  const time = String(Math.floor(atMs / 1_000));
+  const args = [
+    'verify',
+    '-x509_strict',
+    '-purpose',
+    'sslserver',
+    '-attime',
+    time,
+    '-CAfile',
+    file,
+  ];
+  const { status } = spawnSync('openssl', args, { input: certificate });
+  rmSync(folder, { recursive: true });
+  return status === 0;
+}
 
 suite('certificates of a cluster', () => {
   test('are made whole, and then there is nothing to do', async () => {
@@ -60,6 +80,8 @@ suite('certificates of a cluster', () => {
       'demo-0.key',
       'demo-1.crt',
       'demo-1.key',
+      'mysql-ca.crt',
+      'revision',
     ]);
   });
 
@@ -91,8 +113,8 @@ suite('certificates of a cluster', () => {
 
   test('an authority is replaced in three steps, each only when all pods run with the one before', async () => {
     let { secrets } = await next(NONE, NOW);
-    const late = NOW + AUTHORITY_LIFETIME_MS * 0.7;
-    ({ secrets } = await next(secrets, NOW + AUTHORITY_LIFETIME_MS * 0.6));
+    let late = NOW + AUTHORITY_LIFETIME_MS * 0.67;
+    ({ secrets } = await next(secrets, NOW + AUTHORITY_LIFETIME_MS * 0.66));
     const first = secrets.members['demo-0.crt'] ?? '';
     const steps: string[] = [];
     for (let turn = 0; turn < 6; turn += 1) {
@@ -103,18 +125,26 @@ suite('certificates of a cluster', () => {
       const before = secrets.members;
       secrets = step.secrets;
       steps.push(step.decision.authority);
-      // During a rolling restart some run with the former files and some with these: they must trust each other.
+      if (step.decision.authority === 'add-next') {
+        assert.ok(isNothing(plan(secrets, late + 29 * DAY_MS)), 'clients get time to trust it');
+        late += 30 * DAY_MS;
+      }
+      // Members load the files at different times, and must trust each other meanwhile.
       const [was = '', is = ''] = [before['demo-0.crt'], secrets.members['demo-0.crt']];
       const [old = '', fresh = ''] = [before['ca.crt'], secrets.members['ca.crt']];
-      assert.ok(trusts(old, is) && trusts(fresh, was), `after ${step.decision.authority}`);
+      assert.ok(trusts(old, is, late) && trusts(fresh, was, late), step.decision.authority);
     }
     assert.deepEqual(steps, ['add-next', 'promote-next', 'drop-old']);
-    assert.ok(!trusts(secrets.members['ca.crt'] ?? '', first), 'the old authority is forgotten');
+    assert.ok(
+      !trusts(secrets.members['ca.crt'] ?? '', first, late),
+      'the old authority is forgotten',
+    );
     assert.deepEqual(Object.keys(secrets.authority).sort(), [
       'ca.crt',
       'ca.key',
       'operator.crt',
       'operator.key',
+      'pod-revision',
     ]);
   });
 

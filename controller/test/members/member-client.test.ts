@@ -25,7 +25,7 @@ const secretsOf = async (): Promise<CertificateSecrets> =>
   await renewCertificates(
     CLUSTER,
     NONE,
-    planCertificates(CLUSTER, NONE, { ms: now, isSettled: () => true }),
+    planCertificates(CLUSTER, NONE, { ms: now, isSettled: true }),
     now,
   );
 const secrets = await secretsOf();

@@ -6,7 +6,7 @@ import { type AddressInfo, connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { generate } from 'selfsigned';
+import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
 import { ApiUnreachableError, isNotFound } from '../../src/runtime/kube/api-error.ts';
 import { createKubeClient } from '../../src/runtime/kube/kube-client.ts';
 import {
@@ -43,14 +43,10 @@ describe('a connection by kubeconfig', () => {
 
   before(async () => {
     directory = await mkdtemp(join(tmpdir(), 'kubeconfig-'));
-    const names = [{ type: 7 as const, ip: '127.0.0.1' }];
-    const pems = await generate([{ name: 'commonName', value: '127.0.0.1' }], {
-      algorithm: 'sha256',
-      keySize: 2048,
-      extensions: [{ name: 'subjectAltName', altNames: names }],
-    });
-    caPem = pems.cert;
-    server = createServer({ key: pems.private, cert: pems.cert }, (request, response) => {
+    const authority = await issueAuthority('test');
+    const { key, certificate: cert } = await issueLeaf(authority, '127.0.0.1', []);
+    caPem = authority.certificate;
+    server = createServer({ key, cert }, (request, response) => {
       const { authorization } = request.headers;
       authorizations.push(authorization);
       response.statusCode = accepts(authorization) ? 404 : 401;

@@ -1,6 +1,7 @@
 /** Issues every certificate: those of the webhook, of the members and of the local runtime. */
+import { createPrivateKey, generateKeyPairSync, type KeyObject, subtle } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { CertificateExtension as Extension } from 'selfsigned';
+import type { Extension } from '@peculiar/x509';
 
 /** PEM texts. */
 export interface KeyAndCertificate {
@@ -14,6 +15,9 @@ export interface Validity {
   readonly notAfterMs: number;
 }
 
+export const LOOPBACK_ADDRESSES: readonly string[] = ['127.0.0.1', '::1'];
+
+const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' };
 const DAY_MS = 24 * 60 * 60 * 1_000;
 export const AUTHORITY_LIFETIME_MS = 10 * 365 * DAY_MS;
 
@@ -26,9 +30,10 @@ export async function issueAuthority(
   commonName: string,
   validity: Validity = validFor(AUTHORITY_LIFETIME_MS),
 ): Promise<KeyAndCertificate> {
+  const { BasicConstraintsExtension, KeyUsageFlags, KeyUsagesExtension } = await library();
   return await issue(commonName, validity, [
-    { name: 'basicConstraints', cA: true, pathLenConstraint: 0, critical: true },
-    { name: 'keyUsage', keyCertSign: true, cRLSign: true, critical: true },
+    new BasicConstraintsExtension(true, 0, true),
+    new KeyUsagesExtension(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign, true),
   ]);
 }
 
@@ -45,16 +50,23 @@ export async function issueLeaf(
   options: { readonly validity?: Validity; readonly isServerOnly?: boolean } = {},
 ): Promise<KeyAndCertificate> {
   const { validity = validFor(AUTHORITY_LIFETIME_MS), isServerOnly = false } = options;
-  const altNames = [...names, ...(isServerOnly ? [] : ['127.0.0.1', '::1'])].map((name) =>
-    isIP(name) === 0 ? ({ type: 2, value: name } as const) : ({ type: 7, ip: name } as const),
+  const x509 = await library();
+  const altNames = [...names, ...(isServerOnly ? [] : LOOPBACK_ADDRESSES)].map(
+    (value) => ({ type: isIP(value) === 0 ? 'dns' : 'ip', value }) as const,
   );
-  const extensions: readonly Extension[] = [
-    { name: 'basicConstraints', cA: false, critical: true },
-    { name: 'keyUsage', digitalSignature: true, critical: true },
-    { name: 'extKeyUsage', serverAuth: true, clientAuth: !isServerOnly },
-    { name: 'subjectAltName', altNames },
+  const { serverAuth, clientAuth } = x509.ExtendedKeyUsage;
+  const extensions = [
+    new x509.BasicConstraintsExtension(false, undefined, true),
+    new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
+    new x509.ExtendedKeyUsageExtension(isServerOnly ? [serverAuth] : [serverAuth, clientAuth]),
+    new x509.SubjectAlternativeNameExtension(altNames),
   ];
   return await issue(commonName, validity, extensions, authority);
+}
+
+/** Loaded when it is needed, which is every few weeks: it costs a tenth of a second and memory. */
+async function library() {
+  return await import('@peculiar/x509');
 }
 
 async function issue(
@@ -63,16 +75,33 @@ async function issue(
   extensions: readonly Extension[],
   authority?: KeyAndCertificate,
 ): Promise<KeyAndCertificate> {
-  // Loaded when it is needed, which is every few weeks: it costs a tenth of a second and memory.
-  const { generate } = await import('selfsigned');
-  const made = await generate([{ name: 'commonName', value: commonName }], {
-    keyType: 'ec',
-    curve: 'P-256',
-    algorithm: 'sha256',
-    notBeforeDate: new Date(notBeforeMs),
-    notAfterDate: new Date(notAfterMs),
-    extensions: [...extensions],
-    ...(authority && { ca: { key: authority.key, cert: authority.certificate } }),
+  const x509 = await library();
+  const pair = generateKeyPairSync('ec', { namedCurve: ALGORITHM.namedCurve });
+  const subject = new x509.Name([{ CN: [commonName] }]);
+  const publicKey = new x509.PublicKey(pair.publicKey.export({ type: 'spki', format: 'der' }));
+  const signer = authority && new x509.X509Certificate(authority.certificate);
+  const certificate = await x509.X509CertificateGenerator.create({
+    subject,
+    issuer: signer?.subjectName ?? subject,
+    publicKey,
+    signingKey: await forSigning(authority ? createPrivateKey(authority.key) : pair.privateKey),
+    signingAlgorithm: ALGORITHM,
+    notBefore: new Date(notBeforeMs),
+    notAfter: new Date(notAfterMs),
+    extensions: [
+      ...extensions,
+      // Strict verifiers, such as that of Python 3.13, require both key identifiers.
+      await x509.SubjectKeyIdentifierExtension.create(publicKey),
+      await x509.AuthorityKeyIdentifierExtension.create(signer?.publicKey ?? publicKey),
+    ],
   });
-  return { key: made.private, certificate: made.cert };
+  return {
+    key: pair.privateKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    certificate: `${certificate.toString('pem')}\n`,
+  };
+}
+
+async function forSigning(key: KeyObject) {
+  const der = key.export({ type: 'pkcs8', format: 'der' });
+  return await subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
 }

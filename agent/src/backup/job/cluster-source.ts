@@ -6,6 +6,7 @@ import { type PodPlace, podAgentConfig } from '../../config/pod-config.ts';
 import { createPeerClient } from '../../http/peer-client.ts';
 import { PeerRefusedError } from '../../http/peer-errors.ts';
 import type { PeerEndpoint } from '../../http/peer-request.ts';
+import { mysqlTlsPaths } from '../../mysqld/tls-paths.ts';
 import type { EventLog } from '../../runtime/event-log.ts';
 import { BackupError, codeOf, messageOf } from '../errors.ts';
 import type { BackupSource } from './job.ts';
@@ -57,7 +58,8 @@ export async function openClusterSource(options: {
       if (peer === undefined) {
         throw new BackupError('ClusterUnavailable', `The donor ${donor.member} is being removed`);
       }
-      return { ...donor, host: peer.host, port: peer.mysqlPort, caFile: tls.caFile };
+      const { caFile } = mysqlTlsPaths(tls);
+      return { ...donor, host: peer.host, port: peer.mysqlPort, caFile };
     },
     check: (donor, gtids, signal) =>
       ask((peer) => client.backupCheck(peer, { clusterId, donor, gtids }, { signal }), signal),

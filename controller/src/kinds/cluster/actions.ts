@@ -4,8 +4,9 @@ import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import type { SitesRequest } from '@radondb/api/agent-protocol/site-settings';
+import type { Cluster, SecretTexts } from '../../certificates/certificates.ts';
 import type { CertificateDecision } from '../../certificates/decide.ts';
-import type { ObjectToWrite, OwnerReference } from '../../runtime/kube-object.ts';
+import type { ObjectToWrite, OwnerReference, Resource } from '../../runtime/kube-object.ts';
 import type { StageOrder } from '../restore/stage.ts';
 import type { OperationOrder } from './operations/operation.ts';
 import type { DesiredObject } from './resources/model.ts';
@@ -89,8 +90,20 @@ export type Action =
   | {
       readonly do: 'renew-certificates';
       readonly owner: SecretOwner;
-      readonly members: readonly string[];
+      readonly cluster: Cluster;
       readonly decision: CertificateDecision;
+      /** Keys of the authority's Secret. They can hold a private key, so never log them. */
+      readonly changes: SecretTexts;
+      /** UIDs of the pods whose agents are not known to reload certificates. */
+      readonly pods: readonly string[];
+    }
+  /** Nothing waits for these two: a failure is left to the next plan. */
+  | { readonly do: 'publish'; readonly desired: DesiredObject }
+  | {
+      readonly do: 'publish-patch';
+      readonly resource: Resource;
+      readonly name: string;
+      readonly patch: Readonly<Record<string, unknown>>;
     }
   /** Whom a Secret goes with: the MysqlCluster, or nobody while the volumes are retained. Argo CD leaves it alone. */
   | {

@@ -79,6 +79,9 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return await rotate(action, step);
     case 'renew-certificates':
       return await renew(action, step);
+    case 'publish':
+    case 'publish-patch':
+      return await publish(action, step);
     case 'own-secret': {
       const name = { namespace, name: action.name };
       const ownerReferences = action.owners.length === 0 ? null : action.owners;
@@ -158,7 +161,9 @@ async function replace(step: Step, desired: DesiredObject): Promise<void> {
   const found = secretOf(step.observation, object.metadata.name);
   if (found === undefined) return await create(step, desired);
   const { resourceVersion, uid } = found.metadata;
-  const metadata = { ...object.metadata, uid, resourceVersion };
+  const labels = { ...found.metadata.labels, ...object.metadata.labels };
+  const annotations = { ...found.metadata.annotations, ...object.metadata.annotations };
+  const metadata = { ...object.metadata, labels, annotations, uid, resourceVersion };
   await step.deps.client.replace(
     SECRETS,
     { ...object, metadata },
@@ -172,28 +177,45 @@ async function rotate(
 ): Promise<void> {
   const kept = secretTexts(step.observation, credentialsSecretName(owner.name)) ?? {};
   const { username = 'app', database = 'app' } = kept;
-  const account = { username, database, password: newPassword(), rotation };
+  const account = { ...kept, username, database, password: newPassword(), rotation };
   await replace(step, credentialsSecret(owner, account));
 }
 
 async function renew(
-  { owner, members, decision }: Extract<Action, { do: 'renew-certificates' }>,
+  { owner, cluster, decision, changes, pods }: Extract<Action, { do: 'renew-certificates' }>,
   step: Step,
 ): Promise<void> {
   const { observation } = step;
-  const { name, namespace } = owner;
+  const { name } = owner;
   const made = await renewCertificates(
-    { name, namespace, members },
+    cluster,
     {
       authority: secretTexts(observation, authoritySecretName(name)) ?? {},
       members: secretTexts(observation, tlsSecretName(name)) ?? {},
     },
     decision,
     observation.nowMs,
+    { changes, pods },
   );
   // The authority first: what it has signed is worth nothing without it.
   await replace(step, authoritySecret(owner, made.authority));
   await replace(step, tlsSecret(owner, made.members));
+}
+
+async function publish(
+  action: Extract<Action, { do: 'publish' | 'publish-patch' }>,
+  step: Step,
+): Promise<void> {
+  const { deps, namespace, signal } = step;
+  try {
+    if (action.do === 'publish') return await apply(step, action.desired);
+    const patch = { type: 'merge', value: action.patch } as const;
+    const options = { signal, fieldManager: FIELD_MANAGER };
+    await deps.client.patch(action.resource, { namespace, name: action.name }, patch, options);
+  } catch {
+    // `apply` has recorded a refusal as an event, and the plan's outcome shows what is repeated.
+    signal.throwIfAborted();
+  }
 }
 
 async function apply(step: Step, desired: DesiredObject): Promise<void> {

@@ -7,6 +7,7 @@ import type { SecretTexts } from '../../certificates/certificates.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import type { ResolvedSource, SourceError } from '../restore/source.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
+import type { ServerSource } from './tls/source.ts';
 
 export interface Observation {
   readonly nowMs: number;
@@ -19,6 +20,8 @@ export interface Observation {
   /** What the members say; null: asked, and no answer. Only of pods that exist. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
+  /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */
+  readonly serverSource?: ServerSource;
   /** The in-place Restores of this cluster. */
   readonly restores?: readonly Restore[];
   /** Only while `spec.bootstrap.restore` has not been carried out. */

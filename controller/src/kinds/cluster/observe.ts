@@ -16,6 +16,7 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import { linkServiceName } from '@radondb/api/sites';
+import { caBundleName } from '@radondb/api/tls';
 import type { Restore } from '@radondb/api/v1/restore';
 import type {
   MemberClient,
@@ -32,6 +33,7 @@ import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { observeServerSource } from './tls/observe.ts';
 
 /** A stopped agent (SIGSTOP) takes the connection and never answers. Milliseconds. */
 const ANSWER_WITHIN_MS = 1_500;
@@ -63,6 +65,7 @@ export async function observe(
     operator: { ...deps.operator, agentImage },
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
+    ...(await observeServerSource(deps.client, { cluster, objects, nowMs }, signal)),
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
   const reports = await Promise.all(
@@ -120,7 +123,7 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
     [resources.POD_DISRUPTION_BUDGETS, [set]],
     [resources.NETWORK_POLICIES, [set, backupPolicyName(name)]],
     [resources.STATEFUL_SETS, [set, readersSetName(name)]],
-    [resources.CONFIG_MAPS, [configMapName(name)]],
+    [resources.CONFIG_MAPS, [configMapName(name), caBundleName(name)]],
     [
       resources.SERVICES,
       [

@@ -3,7 +3,7 @@ import { isReaderName, type MysqlCluster } from '@radondb/api';
 import { type ClusterView, viewCluster } from '@radondb/api/status/view';
 import { type Kept, namesOf } from './kept.ts';
 import type { Observation } from './observation.ts';
-import { type ObjectsPlan, planObjects } from './plan-objects.ts';
+import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts } from './pod-facts.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { nextReaderStep, nextRolloutStep, type RolloutStep } from './rollout.ts';
@@ -39,19 +39,6 @@ export function isCurrent(
   { voters, readers, cluster }: ObjectsPlan,
 ): boolean {
   return revision === (isReaderName(cluster, name) ? readers : voters)?.revision;
-}
-
-/** No pod runs with anything but the present revision, and all that should run are there. */
-export function isSettled(
-  observation: Observation,
-  model: ClusterModel,
-  pods: readonly PodFacts[],
-): boolean {
-  const objects = planObjects(observation, model);
-  const current = pods.filter((pod) => isCurrent(pod, objects) && !pod.isTerminating);
-  const isSeen = objects.voters.isTemplateSeen && objects.readers?.isTemplateSeen !== false;
-  const running = model.running + (model.readers?.running ?? 0);
-  return isSeen && current.length === pods.length && pods.length === running;
 }
 
 /** Of as many members as there are, whatever the spec asks for. */

@@ -1,4 +1,4 @@
-/** What is generated: passwords and certificates. They are made once and kept. Pure: how they are made is the shell's. */
+/** The generated passwords. They are made once and kept. Pure: how they are made is the shell's. */
 import { createHmac } from 'node:crypto';
 import {
   type CompleteMysqlCluster,
@@ -6,11 +6,9 @@ import {
   internalSecretName,
   tlsSecretName,
 } from '@radondb/api';
-import { certificatesDigest, planCertificates } from '../../certificates/certificates.ts';
-import { isNothing } from '../../certificates/decide.ts';
 import { contentDigest } from '../../content-digest.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
-import { type Observation, objectKey, secretTexts, staying } from './observation.ts';
+import { type Observation, objectKey, secretTexts } from './observation.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED, ownerReference } from './resources/metadata.ts';
 import type { ClusterModel } from './resources/model.ts';
@@ -22,13 +20,11 @@ export interface SecretsPlan {
   readonly digests: ClusterModel['secrets'] | null;
 }
 
+/** @param tlsRevision from `planTls` */
 export function planSecrets(
   observation: Observation,
   cluster: CompleteMysqlCluster,
-  pods: {
-    readonly members: readonly string[];
-    readonly isSettled: (digests: ClusterModel['secrets']) => boolean;
-  },
+  tlsRevision: string | null,
 ): SecretsPlan {
   const { name } = cluster.metadata;
   const owner: SecretOwner = {
@@ -46,23 +42,9 @@ export function planSecrets(
   else if (rotation !== '' && rotation !== rotationOf(observation, name)) {
     actions.push({ do: 'rotate-credentials', owner, rotation });
   }
-  const authority = secretTexts(observation, authoritySecretName(name));
-  // They are being stopped (spec-problems.ts), and trust no other authority: a new one waits for that.
-  const isStopping = authority === null && staying(observation, 'Pod').length > 0;
-  const members = secretTexts(observation, tlsSecretName(name)) ?? (isStopping ? {} : null);
-  const digests = digestsOf(internal, credentials, members);
-  const isSettled = (): boolean => digests !== null && pods.isSettled(digests);
-  const decision = planCertificates(
-    { name, namespace: owner.namespace, members: pods.members },
-    { authority: authority ?? {}, members: members ?? {} },
-    { ms: observation.nowMs, isSettled },
-  );
-  if (!isNothing(decision) && !isStopping) {
-    actions.push({ do: 'renew-certificates', owner, members: pods.members, decision });
-  }
   return {
     actions: [...actions, ...told(actions), ...ownership(observation, owner)],
-    digests: actions.length > 0 ? null : digests,
+    digests: actions.length > 0 ? null : digestsOf(internal, credentials, tlsRevision),
   };
 }
 
@@ -84,15 +66,15 @@ function ownership({ objects }: Observation, owner: SecretOwner): readonly Actio
 function digestsOf(
   internal: Readonly<Record<string, string>> | null,
   credentials: Readonly<Record<string, string>> | null,
-  members: Readonly<Record<string, string>> | null,
+  tls: string | null,
 ): ClusterModel['secrets'] | null {
-  if (internal === null || credentials === null || members === null) return null;
+  if (internal === null || credentials === null || tls === null) return null;
   // Keyed: a password that a person chose must not be guessed from a digest that stands on the pods.
   const { username, password, database } = credentials;
   const keyed = createHmac('sha256', internal['agent'] ?? '')
     .update(JSON.stringify([username, password, database]))
     .digest('hex');
-  return { tls: certificatesDigest(members), credentials: contentDigest(keyed) };
+  return { tls, credentials: contentDigest(keyed) };
 }
 
 function rotationOf({ objects }: Observation, name: string): string {
@@ -120,11 +102,6 @@ function told(actions: readonly Action[]): readonly Action[] {
     if (action.do === 'rotate-credentials') {
       const note = 'The new password takes effect after a rolling restart';
       return [event('credentialsRotated', 'Rotate', note)];
-    }
-    if (action.do === 'renew-certificates') {
-      const { authority, leaves } = action.decision;
-      const note = `${leaves.length} certificates issued; authority: ${authority}`;
-      return [event('certificatesRenewed', 'Renew', note)];
     }
     return [];
   });

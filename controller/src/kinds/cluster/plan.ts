@@ -23,7 +23,7 @@ import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
 import { planBootstrap } from './plan-bootstrap.ts';
 import { planClaims, planObjects } from './plan-objects.ts';
-import { isCurrent, isSettled, planRollout, viewOf } from './plan-rollout.ts';
+import { isCurrent, planRollout, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
 import { planSites } from './plan-sites.ts';
 import { planVoters } from './plan-voters.ts';
@@ -35,6 +35,8 @@ import { selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
+import { tlsStatus } from './tls/condition.ts';
+import { planTls, type TlsPlan } from './tls/plan.ts';
 
 /** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
 const SOON_MS = 1_000;
@@ -64,21 +66,24 @@ export function planMysqlCluster(observation: Observation): Plan {
   const kept = keptDecisions(observation, cluster?.spec ?? null);
   const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, kept))];
   const isPaused = cluster?.spec.paused === true;
+  const inForce = specInForce(cluster, all);
+  const { voters, members } = namesOf(kept);
+  const tls = planTls(observation, inForce, members);
   const work: Work =
-    cluster === null || kept === null || all.length > 0 || isPaused
+    inForce === null || kept === null
       ? { actions: [], claims: [], rollout: null, pods: [], unset: [] }
-      : planWork(observation, cluster, kept);
+      : planWork(observation, inForce, kept, tls);
   const { parts, pending } = work.automatic ?? keepAutomatic(observation);
   const decided = parts.flatMap((part) => part.events);
   const events = [...changes(observation, all), ...decided].map(
     (event): Action => ({ do: 'event', event }),
   );
-  const { voters, members } = namesOf(kept);
   const seen: OperationsInput = {
     ...{ cluster: observation.cluster, nowMs: observation.nowMs, now: observation.now },
     ...{ members, voters, view: viewOf(observation, kept) },
     ...{ pods: podFacts(observation, members), rollout: work.rollout, isPaused },
     isValid: all.length === 0,
+    tls,
     pending,
     recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
   };
@@ -93,7 +98,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     rollout: work.rollout,
     pods: work.pods,
     unset: work.unset,
-    parts,
+    parts: [...parts, tlsStatus(observation, inForce, tls)],
   });
   const { records, order } = operations;
   const asked: readonly Action[] =
@@ -107,12 +112,13 @@ export function planMysqlCluster(observation: Observation): Plan {
   const changesPrimary = order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
   const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
-  const steps = [...others, ...asked, ...calls, ...restoring];
+  const steps = [...tls.actions, ...others, ...asked, ...calls, ...restoring];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
-  const actions = [...steps, ...events, ...work.claims];
+  const actions = [...steps, ...events, ...tls.publications, ...work.claims];
   const isBusy =
     steps.length + decided.length > 0 ||
     operations.isBusy ||
+    tls.behind.length > tls.outdated.length ||
     (work.rollout !== null && work.rollout.kind !== 'done');
   const isReady = status.conditions?.some(
     ({ type, status: is }) => type === 'Ready' && is === 'True',
@@ -125,13 +131,21 @@ export function planMysqlCluster(observation: Observation): Plan {
       ...{
         problems: all,
         isPaused,
-        actions: [...steps, ...work.claims],
+        actions: [...steps, ...tls.publications, ...work.claims],
         rollout: work.rollout,
       },
     }),
     // Who is primary now is to be seen as soon as it is said that a switchover is done.
     requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : steadyMs,
   };
+}
+
+/** Null while the cluster is stalled or paused. */
+function specInForce(
+  cluster: CompleteMysqlCluster | null,
+  problems: readonly FieldProblem[],
+): CompleteMysqlCluster | null {
+  return problems.length > 0 || cluster?.spec.paused === true ? null : cluster;
 }
 
 function leavesPrimaryAlone(action: Action): boolean {
@@ -152,17 +166,15 @@ interface Work {
 }
 
 /** Secrets, then objects, then pods: each stage waits for the one before it. */
-function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept: Kept): Work {
+function planWork(
+  observation: Observation,
+  cluster: CompleteMysqlCluster,
+  kept: Kept,
+  tls: TlsPlan,
+): Work {
   const { members } = namesOf(kept);
   const pods = podFacts(observation, members);
-  // The rollout that the Secrets' present content asks for: certificates change only when it is done.
-  const secrets = planSecrets(observation, cluster, {
-    members,
-    isSettled: (digests) => {
-      const model = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
-      return isSettled(observation, model, pods);
-    },
-  });
+  const secrets = planSecrets(observation, cluster, tls.podRevision);
   if (secrets.digests === null)
     return { actions: secrets.actions, claims: [], rollout: null, pods, unset: [] };
   const { digests } = secrets;
@@ -178,7 +190,9 @@ function planWork(observation: Observation, cluster: CompleteMysqlCluster, kept:
   const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
   const asked = askedToRestart(observation.cluster);
-  const read = pods.map((pod) => withWhatItRead(observation, pod, restartRevision));
+  const read = pods
+    .map((pod) => withWhatItRead(observation, pod, restartRevision))
+    .map((pod) => (tls.outdated.includes(pod.name) ? { ...pod, revision: '' } : pod));
   const gated = gateRestarts({ observation, gate, kept, model, objects, pods: read });
   const started = gated.pods.map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
   const due = started.filter((pod) => !isCurrent(pod, objects));

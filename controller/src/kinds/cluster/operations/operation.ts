@@ -5,6 +5,7 @@ import type { MemberClient, MemberTarget } from '../../../agent-client/member-cl
 import type { KubeObject } from '../../../runtime/kube-object.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import type { RolloutStep } from '../rollout.ts';
+import type { TlsState } from '../tls/state.ts';
 
 export interface OperationsInput {
   readonly cluster: KubeObject;
@@ -20,6 +21,7 @@ export interface OperationsInput {
   readonly rollout: RolloutStep | null;
   /** The unfinished changes that need the maintenance window. Absent: unknown. */
   readonly pending?: readonly string[] | undefined;
+  readonly tls: TlsState;
   readonly isPaused: boolean;
   readonly isValid: boolean;
   /** ID of the recovery that this incarnation of the cluster began with; null: none, or it is about to begin. */

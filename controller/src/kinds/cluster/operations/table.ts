@@ -6,6 +6,7 @@ import type { Operation, RequestOf } from './operation.ts';
 import { rebuild } from './rebuild.ts';
 import { recover } from './recover.ts';
 import { restart, restartMember } from './restart.ts';
+import { rotateCa } from './rotate-ca.ts';
 import { switchover } from './switchover.ts';
 
 const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = {
@@ -15,6 +16,7 @@ const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = 
   rebuild,
   recover,
   'force-apply': forceApply,
+  'rotate-ca': rotateCa,
   maintenance,
 };
 

@@ -41,6 +41,8 @@ export interface KeptDecisions {
 export interface OperatorSettings extends OperatorModel {
   /** Image with mysqld for each series, where the spec names none. */
   readonly mysqlImages: Readonly<Record<'9.7' | '8.4', string>>;
+  /** The DNS domain of the Kubernetes cluster, for certificates. Default: cluster.local. */
+  readonly clusterDomain?: string;
 }
 
 /** The model of a cluster. `replicas: 0` keeps the members and runs none of them. */
@@ -89,6 +91,7 @@ export function modelOf(options: {
     },
     durability: spec.ha.durability,
     logs: logSettingsOf(config, spec.logs),
+    requireTls: spec.tls?.mode === 'required',
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
     binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),

@@ -62,6 +62,7 @@ export interface ClusterModel {
   readonly maxLagMs: number;
   /** Absent: the default log settings. */
   readonly logs?: LogSettings | undefined;
+  readonly requireTls?: boolean;
   /** Null: writes are never throttled. */
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
   /** Null: binlogs are never purged. */

@@ -4,6 +4,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   configApplied: 'ConfigApplied',
   /** Some member runs with an older configuration, image or certificate. */
   pendingRestart: 'PendingRestart',
+  /** The members use the certificate and the mode of spec.tls. */
+  certificatesReady: 'CertificatesReady',
   /** The operator changes nothing. */
   paused: 'Paused',
   /** A change waits for the maintenance window. */
@@ -35,6 +37,16 @@ export const CONTROLLER_REASONS = Object.freeze({
   hibernated: 'Hibernated',
   /** Ready: the Service for writes does not find the primary. */
   primaryNotLabelled: 'PrimaryNotLabelled',
+  /** CertificatesReady. */
+  certificatesCurrent: 'CertificatesCurrent',
+  rotatingCa: 'RotatingCA',
+  applyingTls: 'ApplyingTls',
+  tlsNeedsRestart: 'TlsNeedsRestart',
+  certificateSecretNotFound: 'CertificateSecretNotFound',
+  certificateExpired: 'CertificateExpired',
+  certificateKeyMismatch: 'CertificateKeyMismatch',
+  certificateNameMissing: 'CertificateNameMissing',
+  certificateInvalid: 'CertificateInvalid',
   /** MaintenancePending, ConfigApplied, PendingRestart, PrimaryPlaced. */
   waitingForWindow: 'WaitingForWindow',
   /** MaintenancePending. */

@@ -1,0 +1,109 @@
+/** Applies new certificates and `spec.tls.mode` without a restart, and reports what is in use. */
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MemberReport } from '@radondb/api';
+import { TLS_FILES } from '@radondb/api/tls';
+import type { TlsFiles } from '../http/tls-files.ts';
+import { MysqlUnreachableError } from '../mysqld/errors.ts';
+import { quote } from '../mysqld/quote.ts';
+import { Sessions } from '../mysqld/sessions.ts';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
+import type { Logger, MysqldServer } from '../ports.ts';
+import type { AgentConfig, AgentCredentials } from './agent-config.ts';
+
+const INTERVAL_MS = 1_000;
+/** mysqld first waits for the handshakes that are in progress. */
+const RELOAD_MS = 30_000;
+
+type TlsReport = NonNullable<MemberReport['tls']>;
+
+export interface TlsReloaderParts {
+  readonly config: Pick<AgentConfig, 'tls' | 'listen' | 'requireTls'>;
+  readonly credentials: Pick<AgentCredentials, 'agent'>;
+  /** Shared by raft, the API server and the client for the other agents. */
+  readonly tls: TlsFiles;
+  readonly server: Pick<MysqldServer, 'state'>;
+  readonly log: Logger;
+}
+
+export class TlsReloader {
+  readonly #parts: TlsReloaderParts;
+  readonly #revisionFile: string;
+  #report: TlsReport;
+  /** Something has changed since mysqld was last known to be current. */
+  #isServerStale = false;
+  #wanted: TlsReport;
+
+  /** Must be called before mysqld starts, which then reads this revision or a later one. */
+  constructor(parts: TlsReloaderParts) {
+    this.#parts = parts;
+    this.#revisionFile = join(dirname(parts.config.tls.caFile), TLS_FILES.revision);
+    const required = parts.config.requireTls === true;
+    this.#wanted = { revision: readOrEmpty(this.#revisionFile), required };
+    this.#report = { revision: '', required };
+  }
+
+  /** The controller takes the next step of a CA rotation when all members report the last one. */
+  get report(): TlsReport {
+    return this.#report;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.check(signal);
+      await sleep(INTERVAL_MS, undefined, { signal });
+    }
+  }
+
+  /** @throws MysqlStatementError if mysqld rejects the files; it then keeps its certificate */
+  async check(signal: AbortSignal): Promise<void> {
+    const { config, tls, server } = this.#parts;
+    // Read first: the kubelet replaces all files at once, so the others are at least as new.
+    const revision = await readFile(this.#revisionFile, 'utf8').catch(() => '');
+    const required = config.requireTls === true;
+    if (revision !== this.#wanted.revision || required !== this.#wanted.required) {
+      this.#wanted = { revision, required };
+      this.#isServerStale = true;
+    }
+    if (revision !== this.#report.revision && !(await tls.refresh())) return;
+    // A server that is down or starting serves nobody, and must not hold up a rotation.
+    if (this.#isServerStale && server.state === 'up') {
+      if (!(await this.#reloadServer(required, signal))) return;
+      this.#isServerStale = false;
+    }
+    this.#report = this.#wanted;
+  }
+
+  /** @returns false if mysqld does not answer */
+  async #reloadServer(required: boolean, signal: AbortSignal): Promise<boolean> {
+    const { config, credentials, log } = this.#parts;
+    const { caFile, certFile, keyFile } = mysqlTlsPaths(config.tls);
+    const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+    try {
+      await sessions.use({ what: 'reload TLS', deadlineMs: RELOAD_MS, signal }, async (session) => {
+        await session.execute(
+          `SET GLOBAL ssl_ca=${quote(caFile)}, GLOBAL ssl_cert=${quote(certFile)}, GLOBAL ssl_key=${quote(keyFile)}`,
+        );
+        await session.execute('ALTER INSTANCE RELOAD TLS');
+        await session.execute(`SET GLOBAL require_secure_transport=${required ? 'ON' : 'OFF'}`);
+      });
+    } catch (error) {
+      if (error instanceof MysqlUnreachableError) return false;
+      throw error;
+    } finally {
+      sessions.close();
+    }
+    log.info({ certFile, required }, 'mysqld has reloaded its TLS settings');
+    return true;
+  }
+}
+
+function readOrEmpty(file: string): string {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}

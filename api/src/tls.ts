@@ -1,0 +1,30 @@
+/** The names of the objects and files that hold the certificates of a cluster. */
+import type { TlsSpec } from './v1/tls.ts';
+
+/** Keys of the Secret `NAME-tls`, beside `MEMBER.crt` and `MEMBER.key`. */
+export const TLS_FILES = Object.freeze({
+  /** The operator's CAs. Raft and the agents' API trust nothing else. */
+  ca: 'ca.crt',
+  /** What a MySQL client must trust: the operator's CAs and those of `spec.tls`. */
+  mysqlCa: 'mysql-ca.crt',
+  /** Present only while mysqld has a certificate from a user's Secret or from cert-manager. */
+  serverCertificate: 'server.crt',
+  serverKey: 'server.key',
+  /** A digest of the other keys. Each agent reports the one that it has loaded. */
+  revision: 'revision',
+});
+
+/** The ConfigMap whose `ca.crt` applications mount. */
+export function caBundleName(cluster: string): string {
+  return `${cluster}-ca-bundle`;
+}
+
+/** The name of cert-manager's Certificate, and of the Secret that it writes. */
+export function certManagerName(cluster: string): string {
+  return `${cluster}-server-tls`;
+}
+
+/** The Secret that mysqld's certificate comes from; null if the operator issues it. */
+export function serverSecretName(cluster: string, tls: TlsSpec | undefined): string | null {
+  return tls?.secretName ?? (tls?.certManager === undefined ? null : certManagerName(cluster));
+}

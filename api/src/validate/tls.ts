@@ -1,0 +1,33 @@
+import { isIP } from '../ip.ts';
+import type { FieldProblem } from '../schema/field-problem.ts';
+import { ONE_CERTIFICATE_SOURCE } from '../v1/tls.ts';
+import type { ProblemRule } from './rule.ts';
+
+const LABEL = '[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?';
+/** A last label of digits would be a mistyped IP address. */
+const DNS_NAME = new RegExp(`^(?:\\*\\.${LABEL}\\.)?(?:${LABEL}\\.)*(?!\\d+$)${LABEL}$`);
+
+export const checkTls: ProblemRule = ({ metadata, spec: { tls = {} } }) => {
+  const problems: FieldProblem[] = [];
+  const add = (field: string, reason: FieldProblem['reason'], message: string): void => {
+    problems.push({ field: `spec.tls.${field}`, reason, message });
+  };
+  if (tls.secretName !== undefined && tls.certManager !== undefined)
+    add('certManager', 'FieldValueForbidden', ONE_CERTIFICATE_SOURCE);
+  const generated = ['tls', 'ca', 'internal', 'credentials'].map((it) => `${metadata.name}-${it}`);
+  if (generated.includes(tls.secretName ?? ''))
+    add(
+      'secretName',
+      'FieldValueInvalid',
+      'is a Secret that the operator generates: use another name',
+    );
+  for (const [index, name] of (tls.extraNames ?? []).entries()) {
+    if (isIP(name) || DNS_NAME.test(name)) continue;
+    add(
+      `extraNames[${index}]`,
+      'FieldValueInvalid',
+      'must be a lowercase DNS name or an IP address, without a port, such as db.example.com',
+    );
+  }
+  return problems;
+};

@@ -1,0 +1,41 @@
+import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
+import { Command } from 'commander';
+import type { Context } from '../context.ts';
+import { durationOption } from '../duration-option.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { newRequestId, operate } from '../kube/operation.ts';
+import { withAccess } from '../kube/with-access.ts';
+
+interface Options extends KubeOptions {
+  readonly overlap: number;
+  readonly timeout: number;
+}
+
+export function rotateCaCommand(context: Context): Command {
+  return withKubeOptions(
+    new Command('rotate-ca')
+      .description("Replace the operator's CA of a cluster and its certificates, without a restart")
+      .argument('<name>', 'name of the cluster')
+      .addOption(
+        durationOption(
+          '--overlap <duration>',
+          'time for clients to load the new CA bundle before the servers change certificates',
+          DEFAULT_CA_OVERLAP_MS,
+        ),
+      )
+      .addOption(
+        durationOption(
+          '--timeout <duration>',
+          'how long to wait; the operation continues after the timeout',
+          1_200_000,
+        ),
+      ),
+  ).action(async (name: string, options: Options) => {
+    await withAccess(context, options, async (access) => {
+      const { overlap: overlapMs, timeout: waitMs } = options;
+      const request = { operation: 'rotate-ca', id: newRequestId(), overlapMs } as const;
+      const { message } = await operate(access, context.terminal, { name, request, waitMs });
+      context.terminal.out(`${name}: ${message}\n`);
+    });
+  });
+}

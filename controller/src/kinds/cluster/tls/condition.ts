@@ -1,0 +1,82 @@
+/** The condition `CertificatesReady`, for a cluster with `spec.tls` or with a rotation. Pure. */
+import type { CompleteMysqlCluster } from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status/view';
+import { certManagerName, serverSecretName } from '@radondb/api/tls';
+import { STATE_KEYS } from '../../../certificates/certificates.ts';
+import { servedCertificate } from '../../../certificates/server-step.ts';
+import { type Observation, recordOf } from '../observation.ts';
+import { rotationProgress } from '../operations/rotate-ca.ts';
+import { NO_PART, type StatusPart } from '../status/part.ts';
+import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';
+import type { TlsPlan } from './plan.ts';
+import { storedSettings } from './settings.ts';
+import type { ServerSource } from './source.ts';
+
+/** @param cluster null while its spec is not in force */
+export function tlsStatus(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+  plan: TlsPlan,
+): StatusPart {
+  return { ...NO_PART, conditions: conditionsOf(observation, cluster, plan) };
+}
+
+function conditionsOf(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+  plan: TlsPlan,
+): readonly ConditionDraft[] {
+  const { authority, behind, unable } = plan;
+  const { name } = observation.cluster.metadata;
+  const { serverSource: source, reports } = observation;
+  const tls = cluster?.spec.tls;
+  const rotation = rotationProgress(plan, observation.nowMs);
+  if (tls === undefined && authority[STATE_KEYS.settings] === undefined && rotation === null)
+    return [];
+  const say = (status: 'True' | 'False', reason: string, message: string) => [
+    { type: CONTROLLER_CONDITIONS.certificatesReady, status, reason, message },
+  ];
+  const served = servedCertificate(authority);
+  const inUse =
+    served === null
+      ? "mysqld presents a certificate of the operator's CA."
+      : `mysqld presents a certificate that is valid until ${served.expires}.`;
+  const settings = storedSettings(authority);
+  if (source !== undefined && 'reason' in source.found) {
+    const more = settings.certManager === undefined ? '' : ` ${issuance(name, source)}`;
+    const message = `The Secret ${source.secretName} ${source.found.message}.${more} Meanwhile, ${inUse}`;
+    return say('False', source.found.reason, message);
+  }
+  const isRequired = tls?.mode === 'required';
+  if (unable.length > 0 && (isRequired || serverSecretName(name, settings) !== null)) {
+    const message = `The agent of ${unable.join(', ')} is too old to apply spec.tls: restart the members (kubectl radondb restart ${name}).`;
+    return say('False', R.tlsNeedsRestart, message);
+  }
+  const pending = [...reports].flatMap(([member, report]) => {
+    const hasOtherMode = cluster !== null && report?.tls?.required === !isRequired;
+    return hasOtherMode || (report !== null && behind.includes(member)) ? [member] : [];
+  });
+  const isServed = source === undefined || isSame(source.found, served);
+  const hasMode = !isRequired || [...reports.values()].every((it) => it?.tls?.required !== false);
+  if (rotation !== null && isServed && hasMode) return say('True', R.rotatingCa, rotation);
+  if (pending.length > 0 || !isServed || plan.actions.length > 0) {
+    const names = [...new Set([...pending, ...behind])].join(', ') || 'the members';
+    return say('False', R.applyingTls, `Waiting for ${names} to load the new TLS settings.`);
+  }
+  return say('True', R.certificatesCurrent, inUse);
+}
+
+function isSame(found: ServerSource['found'], served: ReturnType<typeof servedCertificate>) {
+  return 'certificate' in found && found.certificate === served?.certificate;
+}
+
+function issuance(cluster: string, { certificate }: ServerSource): string {
+  const name = `The Certificate ${certManagerName(cluster)}`;
+  if (certificate === null)
+    return `${name} does not exist: check that cert-manager is installed, and see the events.`;
+  const { conditions } = recordOf(certificate['status']);
+  const ready = (Array.isArray(conditions) ? conditions : [])
+    .map(recordOf)
+    .find(({ type }) => type === 'Ready')?.['message'];
+  return `${name} reports: ${typeof ready === 'string' ? ready.slice(0, 300) : 'no status yet'}.`;
+}

@@ -1,0 +1,166 @@
+/** Issues, renews and rotates certificates, also while the cluster is paused or stalled. Pure. */
+import { type CompleteMysqlCluster, readRequest, tlsSecretName } from '@radondb/api';
+import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
+import { serverSecretName, TLS_FILES } from '@radondb/api/tls';
+import {
+  type Cluster,
+  certificatesDigest,
+  planCertificates,
+  type Rotation,
+  type SecretTexts,
+  STATE_KEYS,
+} from '../../../certificates/certificates.ts';
+import { type CertificateDecision, isNothing } from '../../../certificates/decide.ts';
+import {
+  decideServer,
+  type ServerStep,
+  serverChanges,
+  targetOf,
+  type WantedServer,
+} from '../../../certificates/server-step.ts';
+import { type Action, EVENT_REASONS } from '../actions.ts';
+import { type Observation, objectKey, secretTexts, staying } from '../observation.ts';
+import { recordsOf } from '../operations/plan.ts';
+import { rotationIdOf } from '../operations/rotate-ca.ts';
+import { podFacts } from '../pod-facts.ts';
+import { authoritySecretName, type SecretOwner } from '../resources/secrets.ts';
+import { planPublication } from './publish.ts';
+import { formatSettings, storedSettings } from './settings.ts';
+import type { TlsState } from './state.ts';
+
+export interface TlsPlan extends TlsState {
+  /** They come first, because pods need the Secrets. */
+  readonly actions: readonly Action[];
+  /** They come last, and a failure holds up nothing. */
+  readonly publications: readonly Action[];
+  /** Part of the pods' revision. Null while a Secret is missing. */
+  readonly podRevision: string | null;
+}
+
+/** @param cluster null while it is paused or stalled; the stored settings then stay in force */
+export function planTls(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+  members: readonly string[],
+): TlsPlan {
+  const { name, namespace = 'default' } = observation.cluster.metadata;
+  const authority = secretTexts(observation, authoritySecretName(name));
+  const files = secretTexts(observation, tlsSecretName(name));
+  const state = stateOf(observation, members, authority ?? {}, files ?? {});
+  const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
+  // Running members trust no other CA, so a new one waits until they stop (spec-problems.ts).
+  const mayNotCreate = cluster === null || staying(observation, 'Pod').length > 0;
+  if (members.length === 0 || (authority === null && mayNotCreate))
+    return { ...state, actions: [], publications: [], podRevision };
+  const settings = cluster === null ? storedSettings(authority) : (cluster.spec.tls ?? {});
+  const { clusterDomain } = observation.operator;
+  const names: Cluster = {
+    name,
+    namespace,
+    members,
+    clusterDomain,
+    extraNames: settings.extraNames,
+  };
+  const secrets = { authority: authority ?? {}, members: files ?? {} };
+  const decision = planCertificates(names, secrets, {
+    ms: observation.nowMs,
+    isSettled: state.behind.length === 0,
+    rotation: requestedRotation(observation),
+  });
+  const settingsText = formatSettings(settings);
+  const isStored = settingsText === (authority?.[STATE_KEYS.settings] ?? '');
+  // The observation shows the source of the stored settings.
+  const wanted = isStored
+    ? wantedServer(observation, serverSecretName(name, settings))
+    : 'last-good';
+  const target = targetOf(state.authority, wanted, observation.nowMs);
+  const isLoaded = !decision.writeBundle && state.behind.length + state.unable.length === 0;
+  const server = decideServer(state.authority, target, isLoaded);
+  const owner = ownerOf(observation, cluster);
+  const renewal: Action = {
+    do: 'renew-certificates',
+    owner,
+    cluster: names,
+    decision,
+    changes: {
+      [STATE_KEYS.settings]: settingsText,
+      ...serverChanges(state.authority, target, server),
+    },
+    pods: podFacts(observation, members)
+      .filter((pod) => observation.reports.get(pod.name)?.tls === undefined)
+      .map(({ uid }) => uid),
+  };
+  const isDue = !isNothing(decision) || !isStored || server !== 'keep';
+  return {
+    ...state,
+    actions: isDue ? [renewal, ...eventsOf(decision, server)] : [],
+    publications: isDue ? [] : planPublication(observation, owner, names, state),
+    podRevision: authority === null || files === null ? null : podRevision,
+  };
+}
+
+function stateOf(
+  observation: Observation,
+  members: readonly string[],
+  authority: SecretTexts,
+  files: SecretTexts,
+): TlsState {
+  const earlier = authority[STATE_KEYS.earlierPods]?.split(' ') ?? [];
+  const pods = podFacts(observation, members).filter((it) => it.isPlaced && !it.isTerminating);
+  const reportOf = (name: string) => observation.reports.get(name) ?? null;
+  const unable = pods.filter(({ name }) => reportOf(name) !== null && !reportOf(name)?.tls);
+  const outdated = unable.filter(({ uid }) => earlier.includes(uid));
+  const behind = pods.filter((pod) =>
+    unable.includes(pod)
+      ? outdated.includes(pod)
+      : reportOf(pod.name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
+  );
+  return {
+    authority,
+    behind: behind.map(({ name }) => name),
+    unable: unable.map(({ name }) => name),
+    outdated: outdated.map(({ name }) => name),
+  };
+}
+
+function wantedServer({ serverSource }: Observation, secretName: string | null): WantedServer {
+  if (secretName === null) return null;
+  return serverSource === undefined || 'reason' in serverSource.found
+    ? 'last-good'
+    : serverSource.found;
+}
+
+function requestedRotation({ cluster }: Observation): Rotation | undefined {
+  const record = recordsOf(cluster).find(
+    ({ operation, state }) => operation === 'rotate-ca' && state === 'Running',
+  );
+  if (record === undefined) return undefined;
+  const request = readRequest('rotate-ca', cluster.metadata.annotations);
+  const isSame = request?.id === record.id && 'overlapMs' in request;
+  return {
+    id: rotationIdOf(record),
+    overlapMs: isSame ? request.overlapMs : DEFAULT_CA_OVERLAP_MS,
+  };
+}
+
+/** Without a spec in force, the Secrets keep the owner that they have. */
+function ownerOf(observation: Observation, cluster: CompleteMysqlCluster | null): SecretOwner {
+  const { name, namespace = 'default', uid } = observation.cluster.metadata;
+  const secret = observation.objects.get(objectKey('Secret', authoritySecretName(name)));
+  const isOwned = secret?.metadata.ownerReferences?.some((it) => it.uid === uid) === true;
+  const reclaimPolicy = cluster?.spec.storage.reclaimPolicy ?? (isOwned ? 'Delete' : 'Retain');
+  return { name, namespace, uid, storage: { size: '', className: null, reclaimPolicy } };
+}
+
+function eventsOf({ authority, leaves }: CertificateDecision, server: ServerStep): Action[] {
+  const notes = [
+    ...(leaves.length > 0 || authority !== 'keep'
+      ? [`${leaves.length} certificates issued; authority: ${authority}`]
+      : []),
+    ...(server === 'serve' ? ['mysqld changes to another server certificate'] : []),
+  ];
+  return notes.map((note) => ({
+    do: 'event',
+    event: { type: 'Normal', reason: EVENT_REASONS.certificatesRenewed, action: 'Renew', note },
+  }));
+}

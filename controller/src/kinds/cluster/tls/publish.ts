@@ -1,0 +1,99 @@
+/** What follows from the certificates for applications, for kubelets and for cert-manager. Pure. */
+import { isIP } from 'node:net';
+import { anyServiceName, credentialsSecretName, tlsSecretName } from '@radondb/api';
+import { caBundleName, certManagerName, TLS_FILES } from '@radondb/api/tls';
+import { type ClusterNames, serviceNames } from '../../../certificates/names.ts';
+import type { KubeObject } from '../../../runtime/kube-object.ts';
+import { CONFIG_MAPS, PODS, SECRETS } from '../../../runtime/resources.ts';
+import type { Action } from '../actions.ts';
+import { type Observation, objectKey, secretTexts } from '../observation.ts';
+import { covers } from '../resources/covers.ts';
+import { APPLIED_ANNOTATION, objectOf } from '../resources/metadata.ts';
+import type { DesiredObject } from '../resources/model.ts';
+import type { SecretOwner } from '../resources/secrets.ts';
+import { storedSettings, type TlsSettings } from './settings.ts';
+import { CERTIFICATES } from './source.ts';
+import type { TlsState } from './state.ts';
+
+/** A change of a pod makes the kubelet refresh its volumes at once instead of within a minute. */
+const REFRESH_ANNOTATION = 'radondb.com/tls-revision';
+
+export function planPublication(
+  observation: Observation,
+  owner: SecretOwner,
+  names: ClusterNames,
+  state: TlsState,
+): readonly Action[] {
+  const { objects, reports, serverSource } = observation;
+  const files = secretTexts(observation, tlsSecretName(owner.name)) ?? {};
+  const bundle = { 'ca.crt': files[TLS_FILES.mysqlCa] ?? '' };
+  const name = caBundleName(owner.name);
+  const configMap = objectOf({
+    resource: CONFIG_MAPS,
+    model: owner,
+    name,
+    fields: { data: bundle },
+  });
+  const { certManager } = storedSettings(state.authority);
+  const annotations = { [REFRESH_ANNOTATION]: files[TLS_FILES.revision] ?? '' };
+  const refreshes = state.behind.flatMap((member): Action[] => {
+    const pod = objects.get(objectKey('Pod', member));
+    // An agent that has just started has not reported its first revision yet.
+    const isWaiting = Boolean(reports.get(member)?.tls?.revision);
+    if (!isWaiting || covers(pod?.metadata.annotations, annotations)) return [];
+    return [
+      { do: 'publish-patch', resource: PODS, name: member, patch: { metadata: { annotations } } },
+    ];
+  });
+  return [
+    ...publish(configMap, objects.get(objectKey('ConfigMap', name))),
+    ...completeCredentials(observation, owner, bundle),
+    ...(certManager
+      ? publish(certificate(owner, names, certManager), serverSource?.certificate)
+      : []),
+    ...refreshes,
+  ];
+}
+
+function publish(desired: DesiredObject, found: KubeObject | null | undefined): Action[] {
+  const applied = desired.object.metadata.annotations?.[APPLIED_ANNOTATION];
+  const isSame =
+    found?.metadata.annotations?.[APPLIED_ANNOTATION] === applied && covers(found, desired.object);
+  return isSame ? [] : [{ do: 'publish', desired }];
+}
+
+/** These keys are not part of the pods' revision. */
+function completeCredentials(
+  observation: Observation,
+  { name: cluster, namespace }: SecretOwner,
+  bundle: Readonly<Record<string, string>>,
+): Action[] {
+  const name = credentialsSecretName(cluster);
+  const found = secretTexts(observation, name);
+  const wanted = { 'any-host': `${anyServiceName(cluster)}.${namespace}.svc`, ...bundle };
+  const isImmutable = observation.objects.get(objectKey('Secret', name))?.['immutable'] === true;
+  if (found === null || isImmutable || covers(found, wanted)) return [];
+  const data = Object.fromEntries(
+    Object.entries(wanted).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  return [{ do: 'publish-patch', resource: SECRETS, name, patch: { data } }];
+}
+
+function certificate(
+  owner: SecretOwner,
+  names: ClusterNames,
+  { issuerRef }: NonNullable<TlsSettings['certManager']>,
+): DesiredObject {
+  const name = certManagerName(owner.name);
+  const all = serviceNames(names);
+  const ipAddresses = all.filter((it) => isIP(it) !== 0);
+  const spec = {
+    secretName: name,
+    issuerRef,
+    dnsNames: all.filter((it) => isIP(it) === 0),
+    ...(ipAddresses.length > 0 && { ipAddresses }),
+    usages: ['digital signature', 'key encipherment', 'server auth'],
+    privateKey: { rotationPolicy: 'Always' },
+  };
+  return objectOf({ resource: CERTIFICATES, model: owner, name, fields: { spec } });
+}

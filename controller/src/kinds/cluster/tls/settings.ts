@@ -1,0 +1,24 @@
+/** The part of `spec.tls` that certificates depend on. Pure. */
+import type { TlsSpec } from '@radondb/api/v1/tls';
+import { type SecretTexts, STATE_KEYS } from '../../../certificates/certificates.ts';
+
+export type TlsSettings = Omit<TlsSpec, 'mode'>;
+
+/** Empty for the defaults. */
+export function formatSettings({ extraNames = [], secretName, certManager }: TlsSpec = {}): string {
+  const text = JSON.stringify({
+    ...(extraNames.length > 0 && { extraNames }),
+    secretName,
+    certManager,
+  });
+  return text === '{}' ? '' : text;
+}
+
+export function storedSettings(authority: SecretTexts | null): TlsSettings {
+  try {
+    return { ...JSON.parse(authority?.[STATE_KEYS.settings] ?? '{}') };
+  } catch {
+    // It is written again from the spec.
+    return {};
+  }
+}
