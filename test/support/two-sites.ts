@@ -16,6 +16,8 @@ type SiteName = 'east' | 'west';
 /** Stands in for a site's link Service. While it is cut, bytes vanish and nothing is reset. */
 class Relay {
   isCut = false;
+  /** Asked before each chunk passes. */
+  cutsWhen: (() => boolean) | null = null;
   hosts: readonly string[] = [];
   readonly #sockets = new Set<Socket>();
   #turn = 0;
@@ -27,7 +29,10 @@ class Relay {
       [to, from],
     ] as const) {
       this.#sockets.add(a);
-      a.on('data', (bytes) => this.isCut || b.write(bytes));
+      a.on('data', (bytes) => {
+        this.isCut ||= this.cutsWhen?.() === true;
+        if (!this.isCut) b.write(bytes);
+      });
       a.on('error', () => {});
       a.on('close', () => {
         this.#sockets.delete(a);
@@ -44,6 +49,7 @@ class Relay {
   /** Connections that have lost bytes cannot go on. */
   mend(): void {
     this.isCut = false;
+    this.cutsWhen = null;
     for (const socket of this.#sockets) socket.destroy();
   }
 
@@ -99,6 +105,14 @@ export class Site {
     }
   }
 
+  /** Points the relay at the members, whose addresses change when they are created again. */
+  async aimRelay(): Promise<void> {
+    const { members = [] } = await this.until('its members have addresses', (status) =>
+      status.members?.every(({ local }) => local?.mysqlAddress),
+    );
+    this.relay.hosts = members.map(({ local }) => local!.mysqlAddress!.split(':')[0]!);
+  }
+
   /** A status that still names a killed process is out of date. */
   async whole() {
     return await this.until('all members are ready', ({ members = [], replicas }) => {
@@ -116,8 +130,8 @@ export class TwoSites {
   readonly #boxes: readonly DemoCluster[];
 
   /** @param areApart each site has a data folder, an API server and a controller of its own */
-  constructor(areApart: boolean) {
-    this.#boxes = areApart ? [new DemoCluster(), new DemoCluster()] : [new DemoCluster()];
+  constructor(areApart: boolean, env: NodeJS.ProcessEnv = {}) {
+    this.#boxes = Array.from({ length: areApart ? 2 : 1 }, () => new DemoCluster(env));
     this.active = new Site('east', this.#boxes[0]!);
     this.standby = new Site('west', this.#boxes.at(-1)!);
   }
@@ -159,8 +173,8 @@ export class TwoSites {
       ]);
     }
     for (const site of [east, west]) {
-      const { members = [] } = await site.whole();
-      site.relay.hosts = members.map(({ local }) => local!.mysqlAddress!.split(':')[0]!);
+      await site.whole();
+      await site.aimRelay();
     }
     await pair('--address', await east.relay.listen(), '--peer-address', await west.relay.listen());
   }
@@ -186,8 +200,12 @@ export class TwoSites {
     for (const { relay } of [this.active, this.standby]) relay.isCut = true;
   }
 
-  mendLink(): void {
-    for (const { relay } of [this.active, this.standby]) relay.mend();
+  /** @param cutsWhen cuts the link again as soon as it holds */
+  mendLink(cutsWhen: (() => boolean) | null = null): void {
+    for (const { relay } of [this.active, this.standby]) {
+      relay.mend();
+      relay.cutsWhen = cutsWhen;
+    }
   }
 
   /** For a pair without clients: until every member of both sites has executed the same. */
