@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
-import { linkedSites, serveTunnels } from '../../test/support/linked-sites.ts';
+import { linkedSites, serveTunnels, WRITER } from '../../test/support/linked-sites.ts';
 import {
   eventually,
   findRealMysqld,
@@ -15,7 +15,11 @@ import { WideArea } from './wide-area.ts';
 type ReplicationSource = SandboxMember['source'];
 
 const { values } = parseArgs({
-  options: { seconds: { type: 'string', default: '4' }, pairs: { type: 'string', default: '5' } },
+  options: {
+    seconds: { type: 'string', default: '4' },
+    pairs: { type: 'string', default: '5' },
+    only: { type: 'string' },
+  },
 });
 const SAMPLE_MS = Number(values.seconds) * 1_000;
 const BACKLOG = 1_000;
@@ -24,6 +28,9 @@ const CLIENTS = 4;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const percentile = (all: readonly number[], share: number): number =>
   all.toSorted((a, b) => a - b)[Math.ceil(all.length * share) - 1] ?? Number.NaN;
+const summary = (ratios: readonly number[]): string =>
+  `median ${percentile(ratios, 0.5).toFixed(2)} (${ratios.map((it) => it.toFixed(2)).join(' ')})`;
+const isChosen = (part: string): boolean => (values.only ?? part) === part;
 
 class Bench {
   readonly #primary: SandboxMember;
@@ -106,11 +113,10 @@ class Bench {
     return ratios;
   }
 
-  async commitRate(): Promise<string> {
+  async commitRate(): Promise<number> {
     const endMs = performance.now() + SAMPLE_MS / 2;
     const { size } = await this.write(20_000, () => performance.now() < endMs);
-    const buffers = (process.memoryUsage().arrayBuffers / 2 ** 20).toFixed(1);
-    return `${Math.round((size * 2_000) / SAMPLE_MS)} commits/s, ${buffers} MiB of buffers`;
+    return Math.round((size * 2_000) / SAMPLE_MS);
   }
 }
 
@@ -140,11 +146,12 @@ try {
   const bench = new Bench(primary, standby, clients);
   await bench.catchUp(gate);
 
-  const ratios = await bench.throughputRatios(gate);
-  const ratio = percentile(ratios, 0.5);
-  print(
-    `gate / direct: median ${ratio.toFixed(2)} (${ratios.map((it) => it.toFixed(2)).join(' ')})`,
-  );
+  let isMet = true;
+  if (isChosen('throughput')) {
+    const ratios = await bench.throughputRatios(gate);
+    print(`gate / direct: ${summary(ratios)}`);
+    isMet &&= percentile(ratios, 0.5) >= 0.8;
+  }
 
   await bench.stop();
   west.config.sites.peer.address = `127.0.0.1:${await network.open(east.port)}`;
@@ -154,21 +161,43 @@ try {
     return (await bench.catchUp(gate)) < 500;
   };
   await eventually('the standby streams', isStreaming);
-  const { lagsMs, perSecond } = await bench.lags(await standby.client(agent.user, agent.password));
-  const [p50, p99 = 0] = [0.5, 0.99].map((share) => Math.round(percentile(lagsMs, share)));
-  print(`lag at ${Math.round(perSecond)} writes/s: p50 ${p50} ms, p99 ${p99} ms`);
-
-  for (const [state, pauseMs] of [
-    ['slow', 64],
-    ['frozen', 3_600_000],
-  ] as const) {
-    network.pauseMs = pauseMs;
-    print(`${state} link: ${await bench.commitRate()}`);
+  if (isChosen('lag')) {
+    const reader = await standby.client(agent.user, agent.password);
+    const { lagsMs, perSecond } = await bench.lags(reader);
+    const [p50, p99 = 0] = [0.5, 0.99].map((share) => Math.round(percentile(lagsMs, share)));
+    print(`lag at ${Math.round(perSecond)} writes/s: p50 ${p50} ms, p99 ${p99} ms`);
+    isMet &&= p99 <= 1_000;
   }
-  west.link.closeTunnel();
-  network.cut();
-  print(`no standby: ${await bench.commitRate()}`);
-  process.exitCode = ratio >= 0.8 && p99 <= 1_000 ? 0 : 1;
+
+  const withoutStandby = async (): Promise<number> => {
+    west.link.closeTunnel();
+    network.cut();
+    return await bench.commitRate();
+  };
+  const withBadLink = async (): Promise<{ slow: number; frozen: number }> => {
+    west.link.closeTunnel();
+    network.cut();
+    network.pauseMs = 64;
+    await bench.stop();
+    await standby.server.sql.follow(await west.link.openTunnel(WRITER), { acknowledge: false });
+    const receives = async () => (await standby.server.sql.observe()).receiver === 'ON';
+    await eventually('the standby has connected', receives);
+    const slow = await bench.commitRate();
+    network.pauseMs = 3_600_000;
+    return { slow, frozen: await bench.commitRate() };
+  };
+  const rounds: { none: number; slow: number; frozen: number }[] = [];
+  while (isChosen('isolation') && rounds.length < Number(values.pairs)) {
+    const first = rounds.length % 2 === 0 ? await withoutStandby() : null;
+    const bad = await withBadLink();
+    const buffers = (process.memoryUsage().arrayBuffers / 2 ** 20).toFixed(1);
+    const round = { ...bad, none: first ?? (await withoutStandby()) };
+    print(`commits/s: ${JSON.stringify(round)}, ${buffers} MiB of buffers while frozen`);
+    rounds.push(round);
+  }
+  for (const state of rounds.length > 0 ? (['slow', 'frozen'] as const) : [])
+    print(`${state} link / no standby: ${summary(rounds.map((it) => it[state] / it.none))}`);
+  process.exitCode = isMet ? 0 : 1;
 } finally {
   network.close();
   await closeLinks();

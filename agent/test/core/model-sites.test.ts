@@ -18,6 +18,8 @@ for (const [name, world, expected] of [
   ['forced promotions', { forces: true }, ['force', 'fence', 'discard']],
   ['sites that are re-created', { forces: true, recreates: true }, ['force', 'discard']],
   ['data folders that vanish', { forces: true, destroys: true }, ['take-over', 'force']],
+  ['the archive', { archives: true }, ['take-over', 'archived transaction', 'archived writer']],
+  ['the archive and forced promotions', { archives: true, forces: true }, ['force', 'discard']],
 ] as const) {
   test(`${name}: no write is lost without a discard, and one site ends up active`, (t) => {
     const counts = new Map<string, number>();

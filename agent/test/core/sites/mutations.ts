@@ -1,8 +1,10 @@
 /** Each rule of docs/design/sites.md switched off: the model must notice every one. */
+import { followArchive } from '../../../src/archiver/chain.ts';
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { applyEntry } from '../../../src/core/cluster-log.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
 import { nextSiteStep } from '../../../src/core/site-step.ts';
+import { planCatchUp } from '../../../src/links/archive-plan.ts';
 import type { SitesOptions } from './run.ts';
 
 export interface SiteMutation {
@@ -42,6 +44,21 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     noticed: /a writer that is not in its log/,
     pinned: 2,
     world: { rules: { aTunnelEndsWithItsEpoch: false } },
+  },
+  {
+    rule: 'D3',
+    what: 'the archive of a later primary is applied before the log names it',
+    noticed: /replays .* of a writer that is not in its log/,
+    pinned: 1,
+    world: {
+      archives: true,
+      rules: {
+        planCatchUp: (archive, executed, writer) => ({
+          ...planCatchUp(archive, executed, writer),
+          spans: followArchive(executed, archive).spans,
+        }),
+      },
+    },
   },
   {
     rule: 'D4',

@@ -16,6 +16,8 @@ export interface SitesOptions {
   readonly recreates?: boolean;
   /** Data folders may vanish; the end of such a run is not judged. */
   readonly destroys?: boolean;
+  /** The active site archives its binlog, and the standby may apply that at any time. */
+  readonly archives?: boolean;
   readonly traced?: boolean;
 }
 
@@ -101,11 +103,13 @@ class Pair {
 
   #happen(site: SiteWorld): void {
     const { between } = this;
-    const { forces, recreates } = this.#options;
+    const { forces, recreates, archives } = this.#options;
     const random = this.#random;
     const index = this.#sites.indexOf(site);
     const node = random.pick(site.nodes);
     const fate = random.next();
+    if (archives) site.archive.upload(node);
+    if (archives && random.chance(0.3)) site.applyArchive(node);
     if (fate < 0.35) site.poll(node);
     else if (fate < 0.75) site.decide(node);
     else if (fate < 0.92) site.wanted.set(node, this.#wanted(index));

@@ -13,6 +13,7 @@ import { outsideOf } from '../../../src/core/history.ts';
 import { isStandby, type SiteChange, upstreamOf } from '../../../src/core/site.ts';
 import { isSameWriter, statusOf, writerOf } from '../../../src/core/site-status.ts';
 import { foundingSite, nextSiteStep } from '../../../src/core/site-step.ts';
+import { planCatchUp } from '../../../src/links/archive-plan.ts';
 import { nameOf, Violation } from '../model/checks.ts';
 import type { JobOf } from '../model/job-of.ts';
 import type { Tx } from '../model/mysql.ts';
@@ -20,10 +21,12 @@ import type { Memory, Node } from '../model/node.ts';
 import { type Rules, SOUND } from '../model/rules.ts';
 import { revert } from '../model/switchover.ts';
 import { type Shape, World } from '../model/world.ts';
+import { ModelArchive } from './archive.ts';
 
 export interface SiteRules extends Rules {
   readonly nextSiteStep: typeof nextSiteStep;
   readonly foundingSite: typeof foundingSite;
+  readonly planCatchUp: typeof planCatchUp;
   readonly onlyCommittedLeave: boolean;
   readonly aTunnelEndsWithItsEpoch: boolean;
   readonly aProposedHandOverIsFinal: boolean;
@@ -34,6 +37,7 @@ export const SOUND_SITES: SiteRules = {
   ...SOUND,
   nextSiteStep,
   foundingSite,
+  planCatchUp,
   onlyCommittedLeave: true,
   aTunnelEndsWithItsEpoch: true,
   aProposedHandOverIsFinal: true,
@@ -51,7 +55,7 @@ export interface Between {
   /** A site was forced or re-created: both may then write, and one may diverge. */
   isDisturbed: boolean;
   readonly tokens: SiteToken[];
-  readonly changes: SiteChange['kind'][];
+  readonly changes: (SiteChange['kind'] | 'archived transaction' | 'archived writer')[];
   readonly trace: string[] | null;
 }
 
@@ -63,6 +67,7 @@ export class SiteWorld extends World {
   other: SiteWorld = this;
   /** Each member's copy of `spec.sites`. */
   readonly wanted = new Map<Node, Wanted>();
+  readonly archive = new ModelArchive();
   readonly #name: string;
   readonly #heard = new WeakMap<Memory, { readonly status: SiteStatus; readonly at: number }>();
 
@@ -127,7 +132,7 @@ export class SiteWorld extends World {
     if (step.do === 'note') this.propose(node, { kind: 'site', site: step.note });
     if (step.do === 'revoke') this.#revoke(node, step.change);
     const leads = state.phase === 'open' && node.holdsNow(memory.prepared) === state.epoch;
-    if (step.do === 'force' && leads)
+    if (step.do === 'force' && leads && !this.applyArchive(node))
       this.#revoke(node, { kind: 'force', term: step.term, heard: null });
     if (step.do !== 'hand-over' || node.job !== null) return;
     if (node.holdsNow(memory.serving) !== state.epoch) return;
@@ -140,6 +145,30 @@ export class SiteWorld extends World {
       proceed: () => this.#handOver(node, job, step.term),
     };
     node.job = job;
+  }
+
+  /** As member/site/lead.ts. @returns whether it has offered a later writer */
+  applyArchive(node: Node): boolean {
+    const { state, memory, mysql } = node;
+    const { archive, truth } = this.other;
+    const writer = upstreamOf(state);
+    const leads = state.phase === 'open' && node.holdsNow(memory.prepared) === state.epoch;
+    if (!node.running || !leads || node.job !== null || mysql.frozen) return false;
+    if (writer?.clusterId !== truth.clusterId) return false;
+    const stored = { spans: archive.spans, marker: null };
+    const { spans, newerWriter } = this.rules.planCatchUp(stored, mysql.executed, writer);
+    for (const tx of spans.flatMap((span) => archive.transactionsOf(span))) {
+      if (mysql.committed.has(tx)) continue;
+      if (!isEmptyGtids(outsideOf(writer, collectGtids([tx]))))
+        throw new Violation(`${node.name} replays ${nameOf(tx)} of a writer that is not in its log`);
+      mysql.binlog.push(tx);
+      mysql.committed.add(tx);
+      this.between.changes.push('archived transaction');
+    }
+    if (newerWriter === null) return false;
+    this.between.changes.push('archived writer');
+    this.#revoke(node, { kind: 'follow', writer: newerWriter });
+    return true;
   }
 
   #revoke(node: Node, site: SiteChange): void {
