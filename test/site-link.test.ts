@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { LinkKeys } from '@radondb/agent/links/keys';
+import { splice } from '@radondb/agent/links/splice';
 import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
 import fc from 'fast-check';
 import { aLink, linkedSites, WRITER } from './support/linked-sites.ts';
@@ -91,6 +92,21 @@ test('a tunnel is forwarded once, and its refusal reaches mysqld as an error', a
   primary.config.peers.push({ name: 'east-0', host: '127.0.0.1' });
   primary.member.end = { kind: 'forward', member: 'east-0' };
   assert.match(await tunnelError(west), /the primary is changing/);
+});
+
+test('a tunnel tries the address again when the member behind it is down', async (t) => {
+  const { east, west } = await twoSites(t);
+  let connections = 0;
+  const service = createServer((from) => {
+    connections += 1;
+    if (connections <= 2) from.resetAndDestroy();
+    else splice(from, connect({ host: '127.0.0.1', port: east.port }));
+  });
+  await once(service.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => void service.close());
+  west.config.sites.peer.address = `127.0.0.1:${service.address().port}`;
+  assert.match(await tunnelError(west), /east refused the request: there is no primary/);
+  assert.equal(connections, 3);
 });
 
 test('a token opens only unchanged and with the key of its pair', async () => {

@@ -19,6 +19,9 @@ import {
 } from './protocol.ts';
 
 const OPEN_TUNNEL_MS = 5_000;
+/** The link Service also leads to members that are down, and one failed connection ends a clone. */
+const TUNNEL_ATTEMPTS = 5;
+const MEMBER_IS_DOWN = /^ECONN(REFUSED|RESET)$/;
 /** Codes of OpenSSL for a certificate that one of the two sides does not trust. */
 const UNTRUSTED = /CERT|SIGNATURE|UNKNOWN_CA|DECRYPT_ERROR/;
 
@@ -54,6 +57,17 @@ export class LinkClient {
 
   /** @returns a connection to the mysqld of `writer`, behind its gate. @throws LinkError */
   async tunnel(writer: WriterId, signal: AbortSignal): Promise<Socket> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.#tunnel(writer, signal);
+      } catch (error) {
+        const isDown = error instanceof LinkError && MEMBER_IS_DOWN.test(codeOf(error.cause));
+        if (!isDown || attempt === TUNNEL_ATTEMPTS) throw error;
+      }
+    }
+  }
+
+  async #tunnel(writer: WriterId, signal: AbortSignal): Promise<Socket> {
     const { clusterId, term, epoch } = writer;
     const outgoing = this.#request(TUNNEL_PATH, false, {
       connection: 'upgrade',
@@ -140,7 +154,7 @@ export class LinkClient {
   #explain(cause: unknown): LinkError {
     if (cause instanceof LinkError) return cause;
     const { site, host, port } = this.#target;
-    const code = String((cause as { readonly code?: unknown }).code ?? '');
+    const code = codeOf(cause);
     if (UNTRUSTED.test(code))
       return new LinkError(
         LINK_REASONS.keysDiffer,
@@ -153,6 +167,10 @@ export class LinkClient {
       { cause },
     );
   }
+}
+
+function codeOf(error: unknown): string {
+  return String((error as { readonly code?: unknown } | undefined)?.code ?? '');
 }
 
 async function answerOf(response: IncomingMessage): Promise<unknown> {
