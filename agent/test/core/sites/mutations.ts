@@ -49,7 +49,7 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     rule: 'D3',
     what: 'the archive of a later primary is applied before the log names it',
     noticed: /replays .* of a writer that is not in its log/,
-    pinned: 1,
+    pinned: 2,
     world: {
       archives: true,
       rules: {
