@@ -82,6 +82,11 @@ data:
       return {status = "Progressing", message = "Waiting for the condition Ready"}
     end
     if ready.status == "True" then
+      -- Any other status would hold up the later sync waves until the window opens.
+      local maintenance = condition("MaintenancePending")
+      if maintenance ~= nil and maintenance.status == "True" then
+        return {status = "Healthy", message = maintenance.message}
+      end
       return {status = "Healthy", message = ready.message}
     end
     if ready.reason == "ApplierStopped" then

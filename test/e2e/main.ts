@@ -15,6 +15,7 @@ import { saveWitness } from '../nodes/witness.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 import { type Outcome, runScenario } from './run-scenario.ts';
 import type { Scenario } from './scenario.ts';
+import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
@@ -32,6 +33,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...NODE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,
+  ...AUTOSCALE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,
   ...SITE_SCENARIOS,

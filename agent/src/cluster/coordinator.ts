@@ -206,6 +206,7 @@ export class Coordinator {
       unopenedEpochs: cluster.unopenedEpochs,
       founding: { clusterId: config.clusterId, voters: config.peers.map((p) => p.name) },
       failover: config.failover,
+      election: config.election,
     };
   }
 

@@ -38,7 +38,9 @@ export function routeOf(view: {
   const current = currentPrimaryship(state);
   const target = (name: string): RouteTarget | null => {
     const peer = peers.find((p) => p.name === name);
-    return peer === undefined ? null : { member: peer.name, host: peer.host, port: peer.mysqlPort };
+    if (peer === undefined) return null;
+    const { draining } = health.of(name)?.health ?? {};
+    return { member: name, host: peer.host, port: peer.mysqlPort, ...(draining && { draining }) };
   };
   const primary = current === null ? null : health.of(current.primary);
   const isHeard = primary !== null && nowMs - primary.heardAtMs < PRIMARY_HEARD_WITHIN_MS + lateMs;

@@ -1,5 +1,6 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import type { AutoscaleSettings, ElectionSettings } from '@radondb/api/agent-protocol/roles';
 import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 import type { BackupConfig } from '@radondb/api/backup-config';
 import type { LogSettings } from '@radondb/api/logs/settings';
@@ -110,6 +111,9 @@ export interface AgentConfig {
   readonly binlogRetention?: BinlogRetention | undefined;
   /** It changes while the agent runs. Absent: the default log settings. */
   readonly logs?: LogSettings | undefined;
+  /** Both change while the agent runs. */
+  readonly election?: ElectionSettings | undefined;
+  readonly autoscale?: AutoscaleSettings | undefined;
   readonly times: HaTimes;
 }
 

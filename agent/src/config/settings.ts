@@ -78,7 +78,7 @@ export class Settings {
 
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
-    const { binlogRetention, logs } = deps.cluster;
+    const { binlogRetention, logs, election, autoscale } = deps.cluster;
     this.#deps = deps;
     this.sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
@@ -89,6 +89,8 @@ export class Settings {
       ...(flowControl && { flowControl }),
       ...(binlogRetention && { binlogRetention }),
       ...(logs && { logs }),
+      ...(election && { election }),
+      ...(autoscale && { autoscale }),
       ...(deps.cluster.requireTls && { requireTls: true }),
     };
   }
@@ -198,6 +200,8 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
     requireTls: { enumerable: true, get: () => settings.ha.requireTls },
     logs: { enumerable: true, get: () => settings.ha.logs },
+    election: { enumerable: true, get: () => settings.ha.election },
+    autoscale: { enumerable: true, get: () => settings.ha.autoscale },
     sites: { enumerable: true, get: () => settings.sites },
   });
 }

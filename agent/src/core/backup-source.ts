@@ -21,7 +21,12 @@ export function chooseDonor(replicas: readonly MemberHealth[], series?: string):
   const applied = ({ executed }: MemberHealth): number =>
     Number(countGtids(parseGtidSet(executed)));
   const healthy = replicas.filter(
-    (it) => it.mysqld === 'up' && it.candidate && it.synced && !seriesDiffer(it.series, series),
+    (it) =>
+      it.mysqld === 'up' &&
+      it.candidate &&
+      it.synced &&
+      !it.draining &&
+      !seriesDiffer(it.series, series),
   );
   return healthy.toSorted((a, b) => applied(b) - applied(a))[0]?.member ?? null;
 }

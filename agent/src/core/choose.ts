@@ -13,11 +13,13 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
+import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol/roles';
 import { chooseLead } from './choose-lead.ts';
 import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './cluster-log.ts';
 import { skippedIn } from './content.ts';
 import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
+import { isAvoided } from './roles.ts';
 import { otherSeriesAmong } from './series.ts';
 import { peerOf, type SiteState } from './site.ts';
 import { slownessAmong, timeToOpenMs } from './time-to-open.ts';
@@ -43,6 +45,7 @@ export interface ChoosePreferences {
   /** A switchover's target, or the only one allowed when automatic failover is off. */
   readonly prefer: string | null;
   readonly only: string | null;
+  readonly election?: ElectionSettings | undefined;
 }
 
 const NO_PREFERENCES: ChoosePreferences = { prefer: null, only: null };
@@ -232,8 +235,10 @@ function order(
     p.priority < 0 ? 1 : 0,
     servable(p) ? 0 : 1,
     otherSeries(p),
+    isAvoided(p, eligible, preferences.election) ? 1 : 0,
     slowness(p),
     p.live ? 0 : 1,
+    rankOf(preferences.election, p.member),
     -p.priority,
     countGtids(subtractGtids(p.content, p.executed)),
   ];

@@ -3,6 +3,7 @@
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
 import type { MemberHealth } from '@radondb/api';
+import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
 import { seriesDiffer } from '@radondb/api/series';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
 import {
@@ -13,6 +14,7 @@ import {
   quorumOf,
 } from './cluster-log.ts';
 import { patienceWith } from './lateness.ts';
+import { NON_PROMOTABLE_PATIENCE_MS } from './roles.ts';
 import { isMigrating, isStandby } from './site.ts';
 import { SIGNIFICANT_MS, soonerThan, timeToOpenMs, withCatchUp } from './time-to-open.ts';
 
@@ -53,6 +55,7 @@ export interface LeaderView {
   readonly unopenedEpochs: number;
   readonly founding: { readonly clusterId: string; readonly voters: readonly string[] };
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
+  readonly election?: ElectionSettings | undefined;
 }
 
 export type LeaderDecision =
@@ -149,6 +152,7 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const choice = choosePrimary(state, promises, {
     prefer: planned?.to ?? sticky,
     only: sticky,
+    election: view.election,
   });
   if (choice.kind !== 'elect')
     return { do: 'wait', reason: choice.reason, message: choice.message };
@@ -161,7 +165,9 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   const isSlow = drainMs > SIGNIFICANT_MS;
   const awaited = expectedSoon(view, planned !== null || isSlow);
   const isTargetComing = planned !== null && awaited.includes(planned.to);
-  const usualMs = isSlow ? Math.min(SLOW_PATIENCE_MS, Math.round(drainMs / 4)) : times.patienceMs;
+  const isNonPromotable = view.election?.nonPromotable.includes(choice.member) === true;
+  const briefMs = isNonPromotable ? NON_PROMOTABLE_PATIENCE_MS : times.patienceMs;
+  const usualMs = isSlow ? Math.min(SLOW_PATIENCE_MS, Math.round(drainMs / 4)) : briefMs;
   // U3: a primary of another series makes an upgrade irreversible, which is worth a short wait.
   const changesSeries = seriesDiffer(chosen?.series, state.series);
   const patience = isTargetComing || changesSeries ? times.targetPatienceMs : usualMs;

@@ -47,6 +47,7 @@ export function describeHealth(
     serving: memory.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
     ...(memory.clones ? { clones: true } : {}),
+    ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { hangs: true } : {}),
     ...(memory.hung && memory.hungSinceMs !== null
       ? { hungForMs: Math.round(context.clock.monotonicMs() - memory.hungSinceMs) }
@@ -74,6 +75,11 @@ export function isReadable(context: MemberContext): boolean {
   const { config, cluster, memory } = context;
   if (holdsNow(memory.readable, context) === null || memory.hung) return false;
   return delayOf(cluster.state, config.member) > 0 || isFreshEnough(context);
+}
+
+/** This reader is about to be removed. Its clients may stay, and no new ones are sent here. */
+export function isDraining({ config }: MemberContext): boolean {
+  return config.autoscale?.draining.includes(config.member) === true;
 }
 
 const isEnding = (context: MemberContext): boolean =>
@@ -153,6 +159,7 @@ export function describeMember(
     rebuild: rebuildReport(context),
     ...silentBefore(context),
     ...(memory.leaving ? { leaving: true } : {}),
+    ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { commitsHang: true } : {}),
     ...backlogField(context),
     ...(memory.flow.isActive ? { throttleDelayMs: memory.flow.delayMs } : {}),

@@ -14,7 +14,7 @@ import type { RouteSource } from '../proxy/route-table.ts';
 import type { TaskStatus } from '../runtime/supervisor.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import type { MemberContext } from './context.ts';
-import { describeMember, isReadable } from './describe.ts';
+import { describeMember, isDraining, isReadable } from './describe.ts';
 import type { Member } from './member.ts';
 
 export interface MonitorParts {
@@ -83,7 +83,7 @@ export class Monitor implements MetricsAppDeps {
     const ready = (memory.serving !== null && !memory.hung) || isReadable(context);
     return {
       live: true,
-      ready: ready && server.state === 'up' && cluster.caughtUp,
+      ready: ready && !isDraining(context) && server.state === 'up' && cluster.caughtUp,
       why: member.why,
     };
   }

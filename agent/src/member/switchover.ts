@@ -12,6 +12,7 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
+import { rankOf } from '@radondb/api/agent-protocol/roles';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { everyOne } from '../runtime/every-one.ts';
 import { holdsNow, type MemberContext, shutOut } from './context.ts';
@@ -26,6 +27,8 @@ const WAIT_SLICE_MS = 200;
 const NEAR_MS = 40;
 /** Younger ones are cut off and rolled back like any other: on a busy machine a second is nothing. */
 const LONG_TRANSACTION_SECONDS = 10;
+const ROLE_LAG_MS = 2_000;
+const LAGGING_RANK = 3;
 
 /** The switchover was not begun, or was taken back: the old primary serves on. */
 export class SwitchoverRefusedError extends Error {
@@ -90,7 +93,12 @@ export async function planSwitchover(
     problems.push('no other voter is in sync: see `radondb status`');
   if (problems.length > 0)
     throw new SwitchoverRefusedError(`switchover refused: ${problems.join('; ')}`, problems);
-  const byLag = [...fit].sort((a, b) => lacksRows(a) - lacksRows(b) || lagOf(a) - lagOf(b));
+  // A role counts only while the member is near enough to take over in time.
+  const rank = (report: MemberReport | null): number =>
+    lagOf(report) > ROLE_LAG_MS ? LAGGING_RANK : rankOf(config.election, report?.member ?? '');
+  const byLag = [...fit].sort(
+    (a, b) => lacksRows(a) - lacksRows(b) || rank(a) - rank(b) || lagOf(a) - lagOf(b),
+  );
   const to = request.to ?? byLag[0]?.member ?? others[0] ?? '';
   await prepareWhileOpen(context, to, Math.min(PREPARE_DEADLINE_MS, request.timeoutMs / 2));
   return to;

@@ -21,6 +21,7 @@ export function viewOf(context: MemberContext, isStopping: () => boolean): Membe
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
     observation: () => memory.observation,
+    mysqldPid: () => server.pid,
     peerSite: () => heardSite(context),
     watermark: () => readWatermark(context),
   };

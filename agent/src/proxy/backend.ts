@@ -19,8 +19,9 @@ export function backendKey(backend: Omit<Backend, 'role' | 'epoch'>): string {
 
 /** Servers that a new connection may go to; empty while there is none and the client has to wait. */
 export function backendsFor(kind: ProxyKind, route: Route): readonly Backend[] {
-  if (kind === 'replicas' && route.replicas.length > 0) {
-    return route.replicas.map(({ member, host, port }) => ({
+  const replicas = kind === 'replicas' ? route.replicas.filter((it) => !it.draining) : [];
+  if (replicas.length > 0) {
+    return replicas.map(({ member, host, port }) => ({
       role: 'replica',
       member,
       host,

@@ -5,6 +5,7 @@ import { archiveFill } from './archive-fill.ts';
 import { binlogRetention } from './binlog-retention.ts';
 import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
+import { measureLoad } from './load.ts';
 import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
 import { volumeUsage } from './volume-usage.ts';
@@ -21,5 +22,6 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   archive,
   archiveFill,
   binlogRetention,
+  measureLoad,
   volumeUsage,
 ];

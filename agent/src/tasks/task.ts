@@ -2,6 +2,7 @@
 
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { Load } from '@radondb/api/agent-protocol/roles';
 import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
@@ -33,6 +34,8 @@ export interface MemberView {
   health(member: string): { readonly health: MemberHealth; readonly ageMs: number } | null;
   /** The agent's latest periodic reading of its mysqld. */
   observation(): MysqlObservation | null;
+  /** Null while mysqld does not run. */
+  mysqldPid(): number | null;
   /** The last status of the other site; null if there is none, or it has not answered yet. */
   peerSite(): HeardSite | null;
   /** Reads the transactions that no failover can undo; null unless this is the open primary. */
@@ -42,6 +45,7 @@ export interface MemberView {
 /** The fields of the member's report that background tasks fill. */
 export interface TaskReport {
   readonly archive?: ArchiveReport;
+  readonly load?: Load;
   readonly volume?: VolumeReport;
 }
 

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MUTATIONS } from './model/mutations.ts';
+import { changingRoles } from './model/roles.ts';
 import { run } from './model/run.ts';
 import { mutationsAreNoticed, worldsHold } from './model/suites.ts';
 
@@ -12,6 +13,7 @@ worldsHold([
   { name: 'one voter', world: { voters: 1 } },
   { name: 'three voters', world: { voters: 3 } },
   { name: 'three voters and a reader', world: { voters: 3, readers: 1 } },
+  { name: 'three voters with roles', world: { voters: 3, rules: { election: changingRoles } } },
   { name: 'four voters', world: { voters: 4 } },
   { name: 'five voters', world: { voters: 5 } },
   { name: 'three voters whose data folders may vanish', world: { voters: 3, destroys: true } },

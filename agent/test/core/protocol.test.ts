@@ -1,5 +1,5 @@
 /**
- * The whole protocol on the real raft core (protocol/): seeded runs under virtual time in nine worlds, and each rule switched off. A failing run names its seed;
+ * The whole protocol on the real raft core (protocol/): seeded runs under virtual time in ten worlds, and each rule switched off. A failing run names its seed;
  * `npm run simulate -- --seed 291 --world five` tells it as a story, `npm run simulate` runs 10⁶ faults.
  */
 import assert from 'node:assert/strict';

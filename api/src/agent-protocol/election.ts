@@ -25,6 +25,8 @@ export interface MemberHealth {
   readonly executed: string;
   readonly retrieved: string;
   readonly synced: boolean;
+  /** It is a reader that gets no new connections. */
+  readonly draining?: boolean;
   /** How long this agent was late at worst, lately: it waited for a processor or a disk. Milliseconds; left out: hardly. */
   readonly lateMs?: number;
   /** It takes a clone. Left out: it does not. */
@@ -96,6 +98,7 @@ const memberHealthSchema = Type.Object({
   executed: text,
   retrieved: text,
   synced: flag,
+  draining: Type.Optional(flag),
   lateMs: Type.Optional(Type.Number({ minimum: 0 })),
   clones: Type.Optional(flag),
   hangs: Type.Optional(flag),

@@ -8,6 +8,8 @@ export interface RouteTarget {
   readonly member: string;
   readonly host: string;
   readonly port: number;
+  /** A reader that keeps its connections and gets no new ones. */
+  readonly draining?: boolean;
 }
 
 /**
@@ -27,7 +29,7 @@ export interface Route {
   readonly replicas: readonly RouteTarget[];
 }
 
-const targetSchema = Type.Object({ member: text, host: text, port });
+const targetSchema = Type.Object({ member: text, host: text, port, draining: Type.Optional(flag) });
 
 const routeSchema = Type.Object({
   epoch: count,

@@ -11,6 +11,7 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { readerCount } from '@radondb/api/reader-count';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';
@@ -169,8 +170,9 @@ export class LocalCluster {
     const { history, endpoints } = this.#parts;
     history.add(this.#reports().flatMap((it) => it.failovers));
     const { status: stored, ...object } = this.#object;
+    const readers = { ...object.spec.readers, replicas: readerCount(this.#object) };
     const status = computeStatus({
-      cluster: object,
+      cluster: { ...object, spec: { ...object.spec, readers } },
       reports: new Map(members.map(({ name }) => [name, this.#poller.report(name)])),
       now: new Date().toISOString(),
       previous: this.#seen.status,
@@ -183,6 +185,9 @@ export class LocalCluster {
       ...withPorts(status, portOf),
       ...(operations && { operations }),
       ...(quorumLoss && { quorumLoss }),
+      ...(stored?.maintenance && { maintenance: stored.maintenance }),
+      ...(stored?.placement && { placement: stored.placement }),
+      ...(stored?.autoscale && { autoscale: stored.autoscale }),
       ...(stored?.recoverable && { recoverable: stored.recoverable }),
       ...(stored?.backupRequest && { backupRequest: stored.backupRequest }),
       conditions: conditionsOf(status, this.#object),
@@ -261,7 +266,10 @@ function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) 
   const { generation } = metadata as { readonly generation?: number };
   const isCurrent =
     stored?.observedGeneration === generation &&
-    stored?.conditions?.some(({ type, status }) => type === 'ConfigApplied' && status === 'True');
+    stored?.conditions?.some(
+      ({ type, status, reason }) =>
+        type === 'ConfigApplied' && (status === 'True' || reason === 'WaitingForWindow'),
+    );
   const own = (seen.conditions ?? []).map((it) =>
     it.type === 'Ready' && it.status === 'True' && isCurrent !== true ? { ...it, ...PENDING } : it,
   );

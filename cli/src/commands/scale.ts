@@ -1,4 +1,5 @@
 import { applyDefaults, type MysqlCluster } from '@radondb/api';
+import { readerCount } from '@radondb/api/reader-count';
 import { warnOfEvenReplicas } from '@radondb/api/validate/even-replicas';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
@@ -52,7 +53,7 @@ function outcomeOf(cluster: MysqlCluster, replicas: number): string | null {
   const ready = conditionOf(cluster, 'Ready');
   if (ready === null) return null;
   if (replicas === 0) return ready.reason === 'Hibernated' ? ready.message : null;
-  const all = replicas + applyDefaults(cluster).spec.readers.replicas;
+  const all = replicas + readerCount(cluster);
   if (ready.status !== 'True' || cluster.status?.readyMembers !== `${all}/${all}`) return null;
   return `${replicas} ${replicas === 1 ? 'member' : 'members'}, all of them ready; primary ${cluster.status.primary ?? 'none'}`;
 }

@@ -52,6 +52,9 @@ async function byAgent(context: Context, name: string, options: Options): Promis
   const layout = layoutOf(context, options);
   await requireCluster(layout, name);
   const client = await requireBox(layout);
+  // Only the controller can refuse a non-promotable voter, and hold back the switch back.
+  const cluster = (await client.clusters()).find(({ metadata }) => metadata.name === name);
+  if (cluster?.spec.primary !== undefined) return await byController(context, name, options);
   const order = { to: options.to ?? null, timeoutMs: options.timeout };
   const { from, to, epoch, writesShutMs } = await client.switchover(name, order);
   return `${from} → ${to}, epoch ${epoch}, writes were paused for ${Math.round(writesShutMs)} ms`;

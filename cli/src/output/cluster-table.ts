@@ -1,4 +1,5 @@
 import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
+import { needsAttention } from '@radondb/api/status/polarity';
 import { isSiteCondition } from '@radondb/api/status/sites';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import { siteSummary } from '../sites/status-lines.ts';
@@ -8,6 +9,8 @@ import { recoverableOf } from './recoverable.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
+/** Conditions that are worth knowing although the cluster is healthy. */
+const NOTICES = ['MaintenancePending', 'PrimaryPlaced', 'Autoscaling'];
 
 /** A cluster as lines of text: its members, and what is not well with it. */
 export function clusterLines(
@@ -104,13 +107,18 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
       (type === 'Available' && reason === 'NoCandidate'),
   );
+  const notices = (view.cluster.status?.conditions ?? [])
+    .filter((it) => NOTICES.includes(it.type) && needsAttention(it))
+    .map((it) => terminal.paint('yellow', it.message));
   const reasons = members.map((it) => `${it.name}: ${whyNot(it, viewOf(view, it))}`);
   // A member that has failed has said it already.
   const more = telling
     .filter((it) => !members.some(({ why }) => why !== '' && it.message.includes(why)))
     .map((it) => terminal.paint('red', it.message));
   // What mysqld's log said comes in several lines.
-  return [...reasons, ...more].flatMap((it) => it.split('\n')).map((line) => `  ${line}`);
+  return [...reasons, ...more, ...notices]
+    .flatMap((it) => it.split('\n'))
+    .map((line) => `  ${line}`);
 }
 
 /** `siteSummary` shows those. */

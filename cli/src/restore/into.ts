@@ -10,7 +10,15 @@ import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { type Call, conditionOf, follow } from './follow.ts';
 import { getIfExists, type Source } from './source.ts';
 
-const NOT_COPIED = ['sites', 'routing', 'readers', 'paused', 'deletionProtection', 'replicas'];
+const NOT_COPIED = [
+  'sites',
+  'routing',
+  'readers',
+  'primary',
+  'paused',
+  'deletionProtection',
+  'replicas',
+];
 
 export interface NewCluster {
   readonly name: string;

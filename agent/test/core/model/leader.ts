@@ -87,7 +87,8 @@ export function chooseAndPropose(world: World, leader: Node): string {
     .map((a) => a.promised);
   if (promises.length === 0) return 'NoFenceQuorum';
   const prefer = state.revoke?.planned?.to ?? null;
-  const choice = world.rules.choosePrimary(state, promises, { prefer, only: null });
+  const election = world.rules.election?.(state.epoch, leader.name);
+  const choice = world.rules.choosePrimary(state, promises, { prefer, only: null, election });
   if (choice.kind === 'stop')
     throw new Violation(`stop in epoch ${state.epoch}: ${choice.message}`);
   if (choice.kind === 'wait') return choice.reason;

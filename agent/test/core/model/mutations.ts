@@ -9,6 +9,7 @@ import {
 } from '../../../src/core/cluster-log.ts';
 import { planFollow } from '../../../src/core/content.ts';
 import { decideRewind } from '../../../src/core/rewind.ts';
+import { neverElectingB } from './roles.ts';
 import type { Rules } from './rules.ts';
 import type { RunOptions } from './run.ts';
 
@@ -73,6 +74,12 @@ export const MUTATIONS: readonly Mutation[] = [
     rules: { choosePrimary: mostTransactions },
     seeds: 5_000,
     pinned: 368,
+  },
+  {
+    rule: 'I4',
+    what: 'a non-promotable voter is passed over although it alone has every write',
+    rules: { choosePrimary: neverElectingB },
+    seeds: 500,
   },
   {
     rule: 'I4',

@@ -1,5 +1,6 @@
 /** The rules that a run obeys. SOUND are the agent's own functions and the order of its steps; a mutation replaces some. */
 
+import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
 import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
@@ -12,6 +13,8 @@ import { amnesiaAfterBoot, boundByLog } from '../../../src/disk/member-file.ts';
 export interface Rules {
   readonly applyEntry: typeof applyEntry;
   readonly choosePrimary: typeof choosePrimary;
+  /** What a leader knows of `spec.primary`. */
+  readonly election?: (epoch: number, leader: string) => ElectionSettings | undefined;
   readonly planFollow: typeof planFollow;
   readonly isWholeAgain: typeof isWholeAgain;
   readonly nextMemberStep: typeof nextMemberStep;

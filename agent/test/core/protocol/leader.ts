@@ -132,6 +132,7 @@ function viewOf(world: ProtocolWorld, node: Node): LeaderView {
     unopenedEpochs: agent.unopened,
     founding: { clusterId: 'model', voters: world.founders },
     failover: { enabled: true, delayMs: 0 },
+    election: world.rules.election?.(state.epoch, node.name),
   };
 }
 

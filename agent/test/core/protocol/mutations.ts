@@ -65,6 +65,10 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'I3: a promise leaves the receiver running': { from: 25, within: 300 },
   'I4: the one with the most transactions is elected': { from: 90, within: 300 },
+  'I4: a non-promotable voter is passed over although it alone has every write': {
+    from: 1,
+    within: 300,
+  },
   'I4: the elected does not look whether it has base': {
     world: { voters: 3, faults: ELECTED_FAILS },
     from: 512,

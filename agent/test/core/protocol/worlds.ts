@@ -1,7 +1,8 @@
 /** The worlds that seeds are run in: 1 to 5 voters, some that join and leave, some whose data vanish. */
+import { changingRoles } from '../model/roles.ts';
 import type { ProtocolOptions } from './run.ts';
 
-export type ProtocolWorldOptions = Omit<ProtocolOptions, 'seed' | 'rules' | 'traced'>;
+export type ProtocolWorldOptions = Omit<ProtocolOptions, 'seed' | 'traced'>;
 
 const CHANGES = { 'other voters': 3 };
 
@@ -15,6 +16,7 @@ export const WORLDS = {
   'three that change': { voters: 3, spares: 2, faults: CHANGES },
   'five that change': { voters: 5, spares: 1, faults: CHANGES },
   'three whose data vanish': { voters: 3, faults: { 'data destroyed': 1.5 } },
+  'three with roles': { voters: 3, rules: { election: changingRoles } },
 } satisfies Readonly<Record<string, ProtocolWorldOptions>>;
 
 export type WorldName = keyof typeof WORLDS;

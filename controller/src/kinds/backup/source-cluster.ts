@@ -94,6 +94,7 @@ export function whyNotAvailable(
   const restart = conditionOf(status, 'PendingRestart');
   const isRestarting =
     restart?.status === 'True' &&
+    restart.reason !== 'WaitingForWindow' &&
     nowMs - Date.parse(restart.lastTransitionTime) < RESTART_PATIENCE_MS;
   return isRestarting ? waiting('a rolling restart is in progress.') : null;
 }

@@ -65,19 +65,12 @@ export function decideReaders(
     step,
     state: { readers, loadPercent, measuredAt: now, ...change },
   });
-  const isSurplus = readers > policy.max;
-
   if (drainingSince !== undefined) {
-    const isNeeded = readers <= policy.min || measured.demand > (1 + TOLERANCE) * (capacity - 1);
-    if (isNeeded && !isSurplus) return decided('cancel-drain');
-    const drainsMs = nowMs - Date.parse(drainingSince);
-    if (drainsMs < MIN_DRAIN_MS) return decided('none', { drainingSince });
-    if (measured.isDrained) return decided('drained', { readers: readers - 1 });
-    if (drainsMs >= policy.drainTimeoutMs)
-      return decided('drain-timeout', { readers: readers - 1 });
-    return decided('none', { drainingSince });
+    const step = drainStep(readers, measured, policy, nowMs - Date.parse(drainingSince));
+    if (step === 'none') return decided(step, { drainingSince });
+    return decided(step, step === 'cancel-drain' ? {} : { readers: readers - 1 });
   }
-  if (isSurplus) return decided('start-drain', { drainingSince: now });
+  if (readers > policy.max) return decided('start-drain', { drainingSince: now });
 
   const wanted = wantedReaders(readers, measured, policy);
   if (wanted === null) return decided('none');
@@ -89,6 +82,19 @@ export function decideReaders(
   if (wanted === readers) return decided('at-maximum', { trend });
   if (measured.isReaderStarting) return decided('none', { trend });
   return decided('scale-out', { readers: trend.readers });
+}
+
+function drainStep(
+  readers: number,
+  { demand, voters, isDrained }: Measurement,
+  policy: Policy,
+  drainsForMs: number,
+): ScaleStep {
+  const isNeeded = readers <= policy.min || demand > (1 + TOLERANCE) * (voters + readers - 1);
+  if (isNeeded && readers <= policy.max) return 'cancel-drain';
+  if (drainsForMs < MIN_DRAIN_MS) return 'none';
+  if (isDrained) return 'drained';
+  return drainsForMs >= policy.drainTimeoutMs ? 'drain-timeout' : 'none';
 }
 
 /** Null: the number is right. The current number: more are needed, and it is the maximum. */

@@ -4,8 +4,8 @@ import type { ConditionDraft } from '@radondb/api/status/view';
 import { EVENT_REASONS } from '../actions.ts';
 import { type StatusPart, storedReason } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
+import type { PlacementContext } from './context.ts';
 import type { Placement } from './decide.ts';
-import type { PlacementContext } from './plan.ts';
 import { ZONE_LABEL } from './select.ts';
 
 type Verdict = Omit<ConditionDraft, 'type'>;

@@ -1,30 +1,16 @@
 /** Moves the primary to where `spec.primary` wants it, and reports where it is. Pure. */
-import { type CompleteMysqlCluster, memberNames, parseDurationMs } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
+import { memberNames, parseDurationMs } from '@radondb/api';
 import { DEFAULT_SWITCH_BACK_DELAY } from '@radondb/api/v1/primary';
 import type { Action } from '../actions.ts';
 import { isCatchingUp } from '../catching-up.ts';
-import { isRequested, type MaintenanceGate } from '../maintenance/gate.ts';
-import type { Observation } from '../observation.ts';
-import type { RolloutStep } from '../rollout.ts';
+import { isRequested } from '../maintenance/gate.ts';
 import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import type { PlacementContext } from './context.ts';
 import { decidePlacement, type Placement } from './decide.ts';
 import { describePlacement } from './describe.ts';
-import type { Roles } from './select.ts';
 
 /** Findings of a member that would make it a poor primary. */
 const IMPAIRMENTS: readonly string[] = ['DiskSpace', 'DataSound', 'TablesEmptied'];
-
-export interface PlacementContext {
-  readonly observation: Observation;
-  readonly cluster: CompleteMysqlCluster;
-  readonly roles: Roles;
-  readonly view: ClusterView;
-  readonly gate: MaintenanceGate;
-  readonly rollout: RolloutStep;
-  /** Members that are about to be restarted or replaced. */
-  readonly leaving: readonly string[];
-}
 
 export interface PlacementPlan {
   readonly actions: readonly Action[];

@@ -59,3 +59,7 @@ tests:
       status: Progressing
       message: "Waiting for an answer from east."
     inputPath: testdata/standby_seeding.yaml
+  - healthStatus:
+      status: Healthy
+      message: "Waiting for the maintenance window at 2026-11-28T02:00:00Z: restart of demo-0."
+    inputPath: testdata/waiting_for_window.yaml

@@ -1,0 +1,42 @@
+/** Measures the load of a replica while the cluster has `spec.readers.autoscale`. */
+import { readFile } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../core/load.ts';
+import { isClient } from '../mysqld/observe.ts';
+import { only } from '../mysqld/sessions.ts';
+import type { BackgroundTask } from './task.ts';
+
+const INTERVAL_MS = 1_000;
+const QUERY_MS = 30_000;
+
+/** The operator's own accounts and readers of the binlog are not load that a reader could take. */
+const SESSIONS = `SELECT COUNT(*) AS connections,
+  COUNT(IF(p.COMMAND IN ('Query', 'Execute', 'Fetch'), 1, NULL)) AS active
+  FROM performance_schema.processlist p
+  WHERE ${isClient(['unauthenticated user'])} AND LEFT(p.USER, 8) <> 'radondb_'
+  AND p.COMMAND NOT LIKE 'Binlog Dump%'`;
+
+export const measureLoad: BackgroundTask = {
+  name: 'load',
+  runsOn: 'replica',
+  async run(signal, { config, clock, sql, view, setReport }) {
+    const use = { what: 'measure the load', deadlineMs: QUERY_MS, signal };
+    let samples: readonly LoadSample[] = [];
+    while (!signal.aborted) {
+      const pid = view.mysqldPid();
+      if (config.autoscale === undefined || pid === null) samples = [];
+      else {
+        const row = only(await sql.use(use, (session) => session.rows(SESSIONS)), use.what);
+        samples = withLoadSample(samples, {
+          cpuMs: cpuMsOf(await readFile(`/proc/${pid}/stat`, 'utf8')),
+          atMs: clock.monotonicMs(),
+          activeSessions: Number(row['active']),
+          connections: Number(row['connections']),
+        });
+      }
+      const load = loadOf(samples);
+      setReport(load === null ? {} : { load });
+      await sleep(INTERVAL_MS, undefined, { signal });
+    }
+  },
+};

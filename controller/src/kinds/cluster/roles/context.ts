@@ -1,0 +1,17 @@
+import type { CompleteMysqlCluster } from '@radondb/api';
+import type { ClusterView } from '@radondb/api/status/view';
+import type { MaintenanceGate } from '../maintenance/gate.ts';
+import type { Observation } from '../observation.ts';
+import type { RolloutStep } from '../rollout.ts';
+import type { Roles } from './select.ts';
+
+export interface PlacementContext {
+  readonly observation: Observation;
+  readonly cluster: CompleteMysqlCluster;
+  readonly roles: Roles;
+  readonly view: ClusterView;
+  readonly gate: MaintenanceGate;
+  readonly rollout: RolloutStep;
+  /** Members that are about to be restarted or replaced. */
+  readonly leaving: readonly string[];
+}

@@ -1,0 +1,140 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
+import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
+import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
+import { dataOf, type World } from './world.ts';
+
+const MINUTE = 60_000;
+const CLOSED = { schedule: '0 2 * * *', duration: '1h' };
+const prefer = (member: string) => ({ primary: { preferred: { members: [member] } } });
+const placed = (world: World) => condition(statusOf(world), 'PrimaryPlaced');
+const told = (world: World) =>
+  JSON.parse(dataOf(world.get(CONFIG_MAPS, 'demo-config'), 'cluster.json')).election;
+
+/** demo-0 is the primary when the spec changes. */
+async function withSpec(spec: Record<string, unknown>): Promise<World> {
+  const world = await aRunningCluster();
+  reporting(world, () => ({}));
+  world.spec(spec);
+  return world;
+}
+
+function failOver(world: World, to: string): void {
+  world.primary = to;
+  world.epoch += 1;
+}
+
+test('the primary moves to a preferred voter that has stayed healthy for the delay', async () => {
+  const world = await withSpec(prefer('demo-2'));
+  await pass(world, 4, MINUTE);
+  assert.equal(placed(world), 'False SwitchBackPending');
+  world.behind.set('demo-2', 'receives');
+  await pass(world, 1, MINUTE);
+  assert.equal(placed(world), 'False PreferredUnavailable');
+  world.behind.clear();
+  await pass(world, 5, MINUTE);
+  assert.deepEqual(restarts(world), []);
+  await pass(world, 3, MINUTE);
+  assert.deepEqual(restarts(world), ['switchover from demo-0 to demo-2']);
+  assert.match(notesOf(world, 'Switchover').join(), /because demo-2 is preferred and healthy/);
+  assert.equal(placed(world), 'True AsPreferred');
+});
+
+test('the switch back waits for the window, unless that is overridden', async () => {
+  const world = await withSpec({ ...prefer('demo-2'), maintenance: CLOSED });
+  await pass(world, 8, MINUTE);
+  assert.equal(placed(world), 'False WaitingForWindow');
+  assert.deepEqual(statusOf(world).maintenance?.pending, ['switchover to demo-2']);
+  ask(world, 'maintenance', 'now');
+  await pass(world, 3);
+  assert.equal(world.primary, 'demo-2');
+  assert.equal(operations(world)[0]?.state, 'Done');
+});
+
+test('each further failure of the preferred voter doubles the delay', async () => {
+  const world = await withSpec(prefer('demo-2'));
+  const failure = { kind: 'failover', from: 'demo-2', noticedAtMs: world.nowMs, steps: [] };
+  const failovers = [1, 2, 3].map((epoch) => ({ ...failure, epoch, to: null, openedAtMs: null }));
+  reporting(world, () => ({ failovers }));
+  await pass(world, 4, 5 * MINUTE);
+  assert.equal(world.primary, 'demo-0');
+  await pass(world, 1);
+  assert.equal(world.primary, 'demo-2');
+});
+
+test('a manual switchover lasts until the next change of primary or of the selectors', async () => {
+  const world = await withSpec(prefer('demo-0'));
+  await pass(world, 2);
+  for (const release of [() => failOver(world, 'demo-2'), () => world.spec(prefer('demo-2'))]) {
+    ask(world, 'switchover', `at-${world.epoch} to=demo-1`);
+    await pass(world, 4, 10 * MINUTE);
+    assert.equal(world.primary, 'demo-1');
+    assert.equal(placed(world), 'False ManualSwitchover');
+    release();
+    await pass(world, 3, 10 * MINUTE);
+    assert.equal(placed(world), 'True AsPreferred');
+  }
+  assert.equal(world.primary, 'demo-2');
+});
+
+test('a non-promotable primary hands over at once, also outside the window', async () => {
+  const primary = { nonPromotable: { members: ['demo-1'] } };
+  const world = await withSpec({ primary, maintenance: CLOSED });
+  await pass(world, 2);
+  failOver(world, 'demo-1');
+  for (const name of ['demo-0', 'demo-2']) world.behind.set(name, 'receives');
+  await pass(world, 2);
+  assert.equal(placed(world), 'False NonPromotablePrimary');
+  assert.equal(notesOf(world, 'NonPromotablePrimary').length, 1);
+  world.behind.delete('demo-2');
+  await pass(world, 1);
+  assert.deepEqual(restarts(world), ['switchover from demo-1 to demo-2']);
+
+  ask(world, 'switchover', 'one to=demo-1');
+  await pass(world, 1);
+  assert.match(operations(world)[0]?.message ?? '', /nonPromotable selects demo-1/);
+});
+
+test('a rollout with a single promotable voter takes two switchovers', async () => {
+  const world = await withSpec({ primary: { nonPromotable: { members: ['demo-1', 'demo-2'] } } });
+  world.spec({ mysql: { config: { table_open_cache: 1_000 } } });
+  await pass(world, 10);
+  assert.deepEqual(restarts(world).slice(2), [
+    'switchover from demo-0',
+    'delete Pod demo-0',
+    'switchover from demo-1 to demo-0',
+  ]);
+});
+
+test('zones select voters, which keep their role while their pod is away', async () => {
+  const primary = { preferred: { zones: ['b'] }, nonPromotable: { zones: ['c'] } };
+  const world = await withSpec({ primary });
+  await pass(world, 2);
+  assert.equal(placed(world), 'False ZoneUnknown');
+  const place = (zones: string) => {
+    for (const [i, zone] of zones.split('').entries()) {
+      const labels = { 'topology.kubernetes.io/zone': zone };
+      world.edit(PODS, `demo-${i}`, { metadata: { labels } });
+    }
+  };
+  place('abc');
+  await pass(world, 1);
+  world.remove(PODS, 'demo-2');
+  await pass(world, 1);
+  assert.deepEqual(told(world), { preferred: ['demo-1'], nonPromotable: ['demo-2'] });
+
+  place('ccc');
+  await pass(world, 2);
+  assert.equal(placed(world), 'False NoPromotableVoter');
+  assert.equal(condition(statusOf(world), 'Ready'), 'True AllMembersReady');
+  assert.deepEqual(restarts(world), []);
+});
+
+test('older agents are reported, and the controller places their primary all the same', async () => {
+  const world = await aRunningCluster();
+  world.spec({ primary: { nonPromotable: { members: ['demo-0'] } } });
+  await pass(world, 3);
+  assert.deepEqual(restarts(world), ['switchover from demo-0 to demo-1']);
+  assert.equal(placed(world), 'False AgentTooOld');
+});
