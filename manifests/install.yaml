@@ -1073,6 +1073,38 @@ spec:
                             - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                               message: must be an amount of bytes like 500Mi or 20Gi
                               reason: FieldValueInvalid
+                    labels:
+                      type: object
+                      maxProperties: 64
+                      description: Additional labels for the claims.
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                          reason: FieldValueInvalid
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                          message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                          reason: FieldValueForbidden
+                      additionalProperties:
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                            reason: FieldValueInvalid
+                    annotations:
+                      type: object
+                      maxProperties: 64
+                      description: Annotations for the claims.
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                          reason: FieldValueInvalid
+                        - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                          message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                          reason: FieldValueForbidden
+                      additionalProperties:
+                        type: string
+                        maxLength: 16384
                     reclaimPolicy:
                       enum:
                         - Retain
@@ -1429,6 +1461,794 @@ spec:
                           additionalProperties:
                             type: string
                             maxLength: 16384
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                            - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                              message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                              reason: FieldValueForbidden
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Networks that the load balancer admits.
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                            description: A network such as 10.0.0.0/16.
+                        loadBalancerClass:
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                          description: The load balancer implementation.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                              message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                        externalTrafficPolicy:
+                          enum:
+                            - Cluster
+                            - Local
+                          type: string
+                          description: Local preserves client addresses.
+                    primary:
+                      type: object
+                      description: The Service NAME-primary. Its fields override those of routing.service, and labels and annotations are merged.
+                      properties:
+                        type:
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          type: string
+                          description: Type of this Service.
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for this Service.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                            - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                              message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                              reason: FieldValueForbidden
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Networks that the load balancer admits.
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                            description: A network such as 10.0.0.0/16.
+                        loadBalancerClass:
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                          description: The load balancer implementation.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                              message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                        externalTrafficPolicy:
+                          enum:
+                            - Cluster
+                            - Local
+                          type: string
+                          description: Local preserves client addresses.
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          description: Node port for port 3306.
+                    replicas:
+                      type: object
+                      description: The Service NAME-replicas. Its fields override those of routing.service, and labels and annotations are merged.
+                      properties:
+                        type:
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          type: string
+                          description: Type of this Service.
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for this Service.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                            - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                              message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                              reason: FieldValueForbidden
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Networks that the load balancer admits.
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                            description: A network such as 10.0.0.0/16.
+                        loadBalancerClass:
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                          description: The load balancer implementation.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                              message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                        externalTrafficPolicy:
+                          enum:
+                            - Cluster
+                            - Local
+                          type: string
+                          description: Local preserves client addresses.
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          description: Node port for port 3306.
+                    any:
+                      type: object
+                      description: The Service NAME-any. Its fields override those of routing.service, and labels and annotations are merged.
+                      properties:
+                        type:
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          type: string
+                          description: Type of this Service.
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for this Service.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                            - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                              message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                              reason: FieldValueForbidden
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Networks that the load balancer admits.
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                            description: A network such as 10.0.0.0/16.
+                        loadBalancerClass:
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                          description: The load balancer implementation.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                              message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                        externalTrafficPolicy:
+                          enum:
+                            - Cluster
+                            - Local
+                          type: string
+                          description: Local preserves client addresses.
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          description: Node port for port 3306.
+                networkPolicy:
+                  type: object
+                  description: A NetworkPolicy that admits the members, the operator, backup Jobs and the sources listed here. Without this field, a new cluster has no policy.
+                  properties:
+                    enabled:
+                      type: boolean
+                      description: Whether the operator maintains the policy. Defaults to true.
+                    clients:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: Who may connect to MySQL. By default, nobody is allowed.
+                      items:
+                        type: object
+                        description: A source of connections, as in a NetworkPolicy.
+                        properties:
+                          podSelector:
+                            type: object
+                            description: Pods, in the cluster's namespace unless namespaceSelector is set.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          namespaceSelector:
+                            type: object
+                            description: Namespaces. {} selects all.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          ipBlock:
+                            type: object
+                            required:
+                              - cidr
+                            description: A network. It cannot be combined with selectors.
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 49
+                                pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                description: A network such as 10.0.0.0/16.
+                              except:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Networks within it to exclude.
+                                items:
+                                  type: string
+                                  maxLength: 49
+                                  pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                  description: A network such as 10.0.0.0/16.
+                    metrics:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: Who may read the metrics. By default, nobody is allowed.
+                      items:
+                        type: object
+                        description: A source of connections, as in a NetworkPolicy.
+                        properties:
+                          podSelector:
+                            type: object
+                            description: Pods, in the cluster's namespace unless namespaceSelector is set.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          namespaceSelector:
+                            type: object
+                            description: Namespaces. {} selects all.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          ipBlock:
+                            type: object
+                            required:
+                              - cidr
+                            description: A network. It cannot be combined with selectors.
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 49
+                                pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                description: A network such as 10.0.0.0/16.
+                              except:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Networks within it to exclude.
+                                items:
+                                  type: string
+                                  maxLength: 49
+                                  pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                  description: A network such as 10.0.0.0/16.
+                    sites:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: Who may connect to the site link, which also requires a client certificate. By default, any address may.
+                      items:
+                        type: object
+                        description: A source of connections, as in a NetworkPolicy.
+                        properties:
+                          podSelector:
+                            type: object
+                            description: Pods, in the cluster's namespace unless namespaceSelector is set.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          namespaceSelector:
+                            type: object
+                            description: Namespaces. {} selects all.
+                            properties:
+                              matchLabels:
+                                type: object
+                                maxProperties: 64
+                                description: Labels that must have these values.
+                                x-kubernetes-validations:
+                                  - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                                    message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                    reason: FieldValueInvalid
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 63
+                                  x-kubernetes-validations:
+                                    - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                      message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                      reason: FieldValueInvalid
+                              matchExpressions:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Label selector requirements. All must match.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - operator
+                                  description: A label selector requirement.
+                                  x-kubernetes-validations:
+                                    - rule: (self.operator in ['In', 'NotIn']) == (has(self.values) && size(self.values) > 0)
+                                      message: In and NotIn need values, Exists and DoesNotExist take none
+                                      reason: FieldValueInvalid
+                                      fieldPath: .values
+                                  properties:
+                                    key:
+                                      type: string
+                                      minLength: 1
+                                      maxLength: 317
+                                      description: Label.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                                          message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                                          reason: FieldValueInvalid
+                                    operator:
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      type: string
+                                      description: Comparison operator.
+                                    values:
+                                      type: array
+                                      maxItems: 32
+                                      x-kubernetes-list-type: atomic
+                                      description: Values for In and NotIn. Must be empty for other operators.
+                                      items:
+                                        type: string
+                                        maxLength: 63
+                                        x-kubernetes-validations:
+                                          - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                            message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                            reason: FieldValueInvalid
+                          ipBlock:
+                            type: object
+                            required:
+                              - cidr
+                            description: A network. It cannot be combined with selectors.
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 49
+                                pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                description: A network such as 10.0.0.0/16.
+                              except:
+                                type: array
+                                maxItems: 16
+                                x-kubernetes-list-type: atomic
+                                description: Networks within it to exclude.
+                                items:
+                                  type: string
+                                  maxLength: 49
+                                  pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                                  description: A network such as 10.0.0.0/16.
+                initSql:
+                  type: object
+                  description: SQL that a new cluster runs once, as the application account. Set exactly one source. It can be added only when the cluster is created.
+                  properties:
+                    sql:
+                      type: string
+                      maxLength: 65536
+                      description: The script itself.
+                    configMapKeyRef:
+                      type: object
+                      required:
+                        - name
+                        - key
+                      description: The script, in a key of a ConfigMap.
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          description: Name of the ConfigMap.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                              message: must be lower case letters, digits, "-" and "."
+                              reason: FieldValueInvalid
+                        key:
+                          type: string
+                          maxLength: 253
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          description: A key of its data.
+                    secretKeyRef:
+                      type: object
+                      required:
+                        - name
+                        - key
+                      description: The script, in a key of a Secret.
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          description: Name of the Secret.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                              message: must be lower case letters, digits, "-" and "."
+                              reason: FieldValueInvalid
+                        key:
+                          type: string
+                          maxLength: 253
+                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                          description: A key of its data.
                 tls:
                   type: object
                   description: TLS for MySQL clients. Changes need no restart.
@@ -2336,7 +3156,7 @@ spec:
                           description: "Whether logins, failed logins, DDL and account changes are logged. This uses the general query log, which slows down every statement. Default: false."
                 pod:
                   type: object
-                  description: Settings for the member pods.
+                  description: Settings for the member pods. A change causes a rolling restart.
                   properties:
                     labels:
                       type: object
@@ -3377,6 +4197,788 @@ spec:
                         - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                           message: 'must be the name of a PriorityClass: lower case letters, digits, "-" and "."'
                           reason: FieldValueInvalid
+                    imagePullSecrets:
+                      type: array
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                      description: Registry credentials for the members and the backup Jobs.
+                      items:
+                        type: object
+                        required:
+                          - name
+                        description: A Secret with registry credentials.
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                            description: Name of the Secret.
+                            x-kubernetes-validations:
+                              - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                message: must be lower case letters, digits, "-" and "."
+                                reason: FieldValueInvalid
+                    imagePullPolicy:
+                      enum:
+                        - Always
+                        - IfNotPresent
+                        - Never
+                      type: string
+                      description: Pull policy of all containers.
+                    securityContext:
+                      type: object
+                      description: Security context of the members and the backup Jobs.
+                      properties:
+                        runAsUser:
+                          type: integer
+                          minimum: 1
+                          maximum: 2147483647
+                          description: User ID. Defaults to 999.
+                        runAsGroup:
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Group ID. Defaults to 999.
+                        fsGroup:
+                          type: integer
+                          minimum: 0
+                          maximum: 2147483647
+                          description: Group that owns the volumes. Defaults to 999.
+                        omitDefaultIds:
+                          type: boolean
+                          description: Leaves runAsUser, runAsGroup and fsGroup unset unless they are given here, so that a platform such as OpenShift assigns them.
+                        supplementalGroups:
+                          type: array
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          description: Additional groups.
+                          items:
+                            type: integer
+                            minimum: 1
+                            maximum: 2147483647
+                            description: A group ID.
+                        fsGroupChangePolicy:
+                          enum:
+                            - OnRootMismatch
+                            - Always
+                          type: string
+                          description: When Kubernetes changes the group of the files. Defaults to OnRootMismatch.
+                        runAsNonRoot:
+                          type: boolean
+                          description: Must be true.
+                        seccompProfile:
+                          type: object
+                          description: The seccomp profile.
+                          properties:
+                            type:
+                              enum:
+                                - RuntimeDefault
+                              type: string
+                              description: Always RuntimeDefault.
+                    env:
+                      type: array
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      description: Additional environment variables of the MySQL container, such as TZ.
+                      items:
+                        type: object
+                        required:
+                          - name
+                        description: An environment variable.
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 128
+                            pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                            description: Name of the variable.
+                          value:
+                            type: string
+                            maxLength: 16384
+                            description: Its value.
+                          valueFrom:
+                            type: object
+                            description: The source of its value. Set exactly one.
+                            properties:
+                              secretKeyRef:
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                description: A key of a Secret.
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    description: Name of the Secret.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                        message: must be lower case letters, digits, "-" and "."
+                                        reason: FieldValueInvalid
+                                  key:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                    description: A key of its data.
+                                  optional:
+                                    type: boolean
+                                    description: Whether the pod starts without it.
+                              configMapKeyRef:
+                                type: object
+                                required:
+                                  - name
+                                  - key
+                                description: A key of a ConfigMap.
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    description: Name of the ConfigMap.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                        message: must be lower case letters, digits, "-" and "."
+                                        reason: FieldValueInvalid
+                                  key:
+                                    type: string
+                                    maxLength: 253
+                                    pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                    description: A key of its data.
+                                  optional:
+                                    type: boolean
+                                    description: Whether the pod starts without it.
+                              fieldRef:
+                                type: object
+                                required:
+                                  - fieldPath
+                                description: A field of the pod.
+                                properties:
+                                  fieldPath:
+                                    enum:
+                                      - metadata.name
+                                      - metadata.namespace
+                                      - metadata.uid
+                                      - spec.nodeName
+                                      - spec.serviceAccountName
+                                      - status.hostIP
+                                      - status.podIP
+                                    type: string
+                                    description: Path of the field.
+                    volumes:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: Additional volumes.
+                      items:
+                        type: object
+                        required:
+                          - name
+                        description: A volume with exactly one source.
+                        x-kubernetes-validations:
+                          - rule: "!has(self.hostPath)"
+                            message: is not allowed, because it gives access to the node
+                            reason: FieldValueForbidden
+                            fieldPath: .hostPath
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: Name of the volume.
+                          emptyDir:
+                            type: object
+                            description: A directory that lives as long as the pod.
+                            properties:
+                              medium:
+                                enum:
+                                  - Memory
+                                type: string
+                                description: Memory makes it a tmpfs.
+                              sizeLimit:
+                                type: string
+                                maxLength: 32
+                                description: Maximum size, such as 1Gi.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
+                                    message: must be an amount of bytes like 500Mi or 20Gi
+                                    reason: FieldValueInvalid
+                          configMap:
+                            type: object
+                            required:
+                              - name
+                            description: A ConfigMap as files.
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                description: Name of the ConfigMap.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                    message: must be lower case letters, digits, "-" and "."
+                                    reason: FieldValueInvalid
+                              items:
+                                type: array
+                                maxItems: 32
+                                x-kubernetes-list-type: atomic
+                                description: The keys to mount. By default, all are mounted.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - path
+                                  description: A key and its file.
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                      description: A key of its data.
+                                    path:
+                                      type: string
+                                      maxLength: 256
+                                      pattern: ^\.?[A-Za-z0-9_][A-Za-z0-9_.-]*(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)*$
+                                      description: Path of its file in the volume.
+                              defaultMode:
+                                type: integer
+                                minimum: 0
+                                maximum: 511
+                                description: Permissions of the files.
+                              optional:
+                                type: boolean
+                                description: Whether the pod starts without it.
+                          secret:
+                            type: object
+                            required:
+                              - secretName
+                            description: A Secret as files.
+                            properties:
+                              secretName:
+                                type: string
+                                maxLength: 253
+                                description: Name of the Secret.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                    message: must be lower case letters, digits, "-" and "."
+                                    reason: FieldValueInvalid
+                              items:
+                                type: array
+                                maxItems: 32
+                                x-kubernetes-list-type: atomic
+                                description: The keys to mount. By default, all are mounted.
+                                items:
+                                  type: object
+                                  required:
+                                    - key
+                                    - path
+                                  description: A key and its file.
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                      description: A key of its data.
+                                    path:
+                                      type: string
+                                      maxLength: 256
+                                      pattern: ^\.?[A-Za-z0-9_][A-Za-z0-9_.-]*(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)*$
+                                      description: Path of its file in the volume.
+                              defaultMode:
+                                type: integer
+                                minimum: 0
+                                maximum: 511
+                                description: Permissions of the files.
+                              optional:
+                                type: boolean
+                                description: Whether the pod starts without it.
+                          persistentVolumeClaim:
+                            type: object
+                            required:
+                              - claimName
+                            description: An existing claim. All members mount the same one.
+                            properties:
+                              claimName:
+                                type: string
+                                maxLength: 253
+                                description: Name of the claim.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                    message: must be lower case letters, digits, "-" and "."
+                                    reason: FieldValueInvalid
+                              readOnly:
+                                type: boolean
+                                description: Whether all its mounts are read-only.
+                          hostPath:
+                            type: object
+                            description: Not allowed.
+                            properties:
+                              path:
+                                type: string
+                                maxLength: 4096
+                                description: Not allowed.
+                    volumeMounts:
+                      type: array
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      description: Mounts of spec.pod.volumes in the MySQL container.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - mountPath
+                        description: A volume mount.
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: Name of a volume in spec.pod.volumes.
+                          mountPath:
+                            type: string
+                            maxLength: 256
+                            pattern: ^(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)+/?$
+                            description: Absolute path in the container.
+                          subPath:
+                            type: string
+                            maxLength: 256
+                            pattern: ^\.?[A-Za-z0-9_][A-Za-z0-9_.-]*(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)*$
+                            description: Path in the volume to mount instead of its root.
+                          readOnly:
+                            type: boolean
+                            description: Whether the mount is read-only.
+                    sidecars:
+                      type: array
+                      maxItems: 8
+                      x-kubernetes-list-type: atomic
+                      description: Additional containers. While one is not running, its member is in no Service.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - image
+                        description: A container that runs beside MySQL.
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: Name of the container.
+                          image:
+                            type: string
+                            maxLength: 512
+                            pattern: ^[A-Za-z0-9]([A-Za-z0-9._:/-]*[A-Za-z0-9])?(@sha256:[0-9a-f]{64})?$
+                            description: Container image.
+                          imagePullPolicy:
+                            enum:
+                              - Always
+                              - IfNotPresent
+                              - Never
+                            type: string
+                            description: Defaults to spec.pod.imagePullPolicy.
+                          command:
+                            type: array
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            description: Replaces the image's entry point.
+                            items:
+                              type: string
+                              maxLength: 16384
+                          args:
+                            type: array
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            description: Arguments of the entry point.
+                            items:
+                              type: string
+                              maxLength: 16384
+                          workingDir:
+                            type: string
+                            maxLength: 256
+                            pattern: ^(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)+/?$
+                            description: Working directory.
+                          env:
+                            type: array
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            description: Environment variables.
+                            items:
+                              type: object
+                              required:
+                                - name
+                              description: An environment variable.
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 128
+                                  pattern: ^[A-Za-z_][A-Za-z0-9_.-]*$
+                                  description: Name of the variable.
+                                value:
+                                  type: string
+                                  maxLength: 16384
+                                  description: Its value.
+                                valueFrom:
+                                  type: object
+                                  description: The source of its value. Set exactly one.
+                                  properties:
+                                    secretKeyRef:
+                                      type: object
+                                      required:
+                                        - name
+                                        - key
+                                      description: A key of a Secret.
+                                      properties:
+                                        name:
+                                          type: string
+                                          maxLength: 253
+                                          description: Name of the Secret.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                              message: must be lower case letters, digits, "-" and "."
+                                              reason: FieldValueInvalid
+                                        key:
+                                          type: string
+                                          maxLength: 253
+                                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                          description: A key of its data.
+                                        optional:
+                                          type: boolean
+                                          description: Whether the pod starts without it.
+                                    configMapKeyRef:
+                                      type: object
+                                      required:
+                                        - name
+                                        - key
+                                      description: A key of a ConfigMap.
+                                      properties:
+                                        name:
+                                          type: string
+                                          maxLength: 253
+                                          description: Name of the ConfigMap.
+                                          x-kubernetes-validations:
+                                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                              message: must be lower case letters, digits, "-" and "."
+                                              reason: FieldValueInvalid
+                                        key:
+                                          type: string
+                                          maxLength: 253
+                                          pattern: ^\.?[-_a-zA-Z0-9][-._a-zA-Z0-9]*$
+                                          description: A key of its data.
+                                        optional:
+                                          type: boolean
+                                          description: Whether the pod starts without it.
+                                    fieldRef:
+                                      type: object
+                                      required:
+                                        - fieldPath
+                                      description: A field of the pod.
+                                      properties:
+                                        fieldPath:
+                                          enum:
+                                            - metadata.name
+                                            - metadata.namespace
+                                            - metadata.uid
+                                            - spec.nodeName
+                                            - spec.serviceAccountName
+                                            - status.hostIP
+                                            - status.podIP
+                                          type: string
+                                          description: Path of the field.
+                          envFrom:
+                            type: array
+                            maxItems: 8
+                            x-kubernetes-list-type: atomic
+                            description: Secrets and ConfigMaps whose keys become environment variables.
+                            items:
+                              type: object
+                              description: A source of variables. Set exactly one.
+                              properties:
+                                secretRef:
+                                  type: object
+                                  required:
+                                    - name
+                                  description: All keys of a Secret.
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      description: Name of the Secret.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                          message: must be lower case letters, digits, "-" and "."
+                                          reason: FieldValueInvalid
+                                    optional:
+                                      type: boolean
+                                      description: Whether the pod starts without it.
+                                configMapRef:
+                                  type: object
+                                  required:
+                                    - name
+                                  description: All keys of a ConfigMap.
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      description: Name of the ConfigMap.
+                                      x-kubernetes-validations:
+                                        - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                                          message: must be lower case letters, digits, "-" and "."
+                                          reason: FieldValueInvalid
+                                    optional:
+                                      type: boolean
+                                      description: Whether the pod starts without it.
+                          ports:
+                            type: array
+                            maxItems: 8
+                            x-kubernetes-list-type: atomic
+                            description: Ports, which the NetworkPolicy opens to clients and monitoring.
+                            items:
+                              type: object
+                              required:
+                                - containerPort
+                              description: A port that the sidecar listens on.
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 15
+                                  pattern: ^[a-z][a-z0-9]*(-[a-z0-9]+)*$
+                                  description: Name of the port.
+                                containerPort:
+                                  type: integer
+                                  minimum: 1
+                                  maximum: 65535
+                                  description: Port number.
+                                protocol:
+                                  enum:
+                                    - TCP
+                                    - UDP
+                                  type: string
+                                  description: Defaults to TCP.
+                          resources:
+                            type: object
+                            description: CPU and memory of the sidecar.
+                            properties:
+                              requests:
+                                type: object
+                                description: Reserved resources.
+                                properties:
+                                  cpu:
+                                    maxLength: 32
+                                    minimum: 0
+                                    maximum: 9007199254740991
+                                    description: CPU cores, such as 100m.
+                                    x-kubernetes-validations:
+                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                        reason: FieldValueInvalid
+                                    x-kubernetes-int-or-string: true
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                                  memory:
+                                    maxLength: 32
+                                    minimum: 0
+                                    maximum: 9007199254740991
+                                    description: Memory in bytes, such as 128Mi.
+                                    x-kubernetes-validations:
+                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                        reason: FieldValueInvalid
+                                    x-kubernetes-int-or-string: true
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                              limits:
+                                type: object
+                                description: Maximum resources.
+                                properties:
+                                  cpu:
+                                    maxLength: 32
+                                    minimum: 0
+                                    maximum: 9007199254740991
+                                    description: CPU cores, such as 100m.
+                                    x-kubernetes-validations:
+                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                        reason: FieldValueInvalid
+                                    x-kubernetes-int-or-string: true
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                                  memory:
+                                    maxLength: 32
+                                    minimum: 0
+                                    maximum: 9007199254740991
+                                    description: Memory in bytes, such as 128Mi.
+                                    x-kubernetes-validations:
+                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                        reason: FieldValueInvalid
+                                    x-kubernetes-int-or-string: true
+                                    anyOf:
+                                      - type: integer
+                                      - type: string
+                          volumeMounts:
+                            type: array
+                            maxItems: 16
+                            x-kubernetes-list-type: atomic
+                            description: Mounts of spec.pod.volumes.
+                            items:
+                              type: object
+                              required:
+                                - name
+                                - mountPath
+                              description: A volume mount.
+                              properties:
+                                name:
+                                  type: string
+                                  maxLength: 63
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                                  description: Name of a volume in spec.pod.volumes.
+                                mountPath:
+                                  type: string
+                                  maxLength: 256
+                                  pattern: ^(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)+/?$
+                                  description: Absolute path in the container.
+                                subPath:
+                                  type: string
+                                  maxLength: 256
+                                  pattern: ^\.?[A-Za-z0-9_][A-Za-z0-9_.-]*(/\.?[A-Za-z0-9_][A-Za-z0-9_.-]*)*$
+                                  description: Path in the volume to mount instead of its root.
+                                readOnly:
+                                  type: boolean
+                                  description: Whether the mount is read-only.
+                          securityContext:
+                            type: object
+                            description: Security context, within the restricted Pod Security Standard.
+                            x-kubernetes-validations:
+                              - rule: "!has(self.privileged) || !self.privileged"
+                                message: "must be false: sidecars run without privileges"
+                                reason: FieldValueForbidden
+                                fieldPath: .privileged
+                              - rule: "!has(self.allowPrivilegeEscalation) || !self.allowPrivilegeEscalation"
+                                message: "must be false: sidecars run without privileges"
+                                reason: FieldValueForbidden
+                                fieldPath: .allowPrivilegeEscalation
+                            properties:
+                              runAsUser:
+                                type: integer
+                                minimum: 1
+                                maximum: 2147483647
+                                description: User ID. Defaults to that of the pod.
+                              runAsGroup:
+                                type: integer
+                                minimum: 0
+                                maximum: 2147483647
+                                description: Group ID. Defaults to that of the pod.
+                              runAsNonRoot:
+                                type: boolean
+                                description: Must be true.
+                              readOnlyRootFilesystem:
+                                type: boolean
+                                description: Whether the root file system is read-only.
+                              privileged:
+                                type: boolean
+                                description: Must be false.
+                              allowPrivilegeEscalation:
+                                type: boolean
+                                description: Must be false.
+                              capabilities:
+                                type: object
+                                description: Linux capabilities.
+                                properties:
+                                  add:
+                                    type: array
+                                    maxItems: 1
+                                    x-kubernetes-list-type: atomic
+                                    description: Capabilities to add.
+                                    items:
+                                      enum:
+                                        - NET_BIND_SERVICE
+                                      type: string
+                                  drop:
+                                    type: array
+                                    maxItems: 1
+                                    x-kubernetes-list-type: atomic
+                                    description: All are always dropped.
+                                    items:
+                                      enum:
+                                        - ALL
+                                      type: string
+                    initResources:
+                      type: object
+                      description: CPU and memory of the init container. In new clusters with a CPU limit, it defaults to those of the MySQL container.
+                      properties:
+                        requests:
+                          type: object
+                          description: Reserved resources.
+                          properties:
+                            cpu:
+                              maxLength: 32
+                              minimum: 0
+                              maximum: 9007199254740991
+                              description: CPU cores, such as 100m.
+                              x-kubernetes-validations:
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                  reason: FieldValueInvalid
+                              x-kubernetes-int-or-string: true
+                              anyOf:
+                                - type: integer
+                                - type: string
+                            memory:
+                              maxLength: 32
+                              minimum: 0
+                              maximum: 9007199254740991
+                              description: Memory in bytes, such as 128Mi.
+                              x-kubernetes-validations:
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                  reason: FieldValueInvalid
+                              x-kubernetes-int-or-string: true
+                              anyOf:
+                                - type: integer
+                                - type: string
+                        limits:
+                          type: object
+                          description: Maximum resources.
+                          properties:
+                            cpu:
+                              maxLength: 32
+                              minimum: 0
+                              maximum: 9007199254740991
+                              description: CPU cores, such as 100m.
+                              x-kubernetes-validations:
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                  reason: FieldValueInvalid
+                              x-kubernetes-int-or-string: true
+                              anyOf:
+                                - type: integer
+                                - type: string
+                            memory:
+                              maxLength: 32
+                              minimum: 0
+                              maximum: 9007199254740991
+                              description: Memory in bytes, such as 128Mi.
+                              x-kubernetes-validations:
+                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
+                                  reason: FieldValueInvalid
+                              x-kubernetes-int-or-string: true
+                              anyOf:
+                                - type: integer
+                                - type: string
+                    terminationGracePeriodSeconds:
+                      type: integer
+                      minimum: 30
+                      maximum: 86400
+                      description: Time for a switchover and a clean shutdown of MySQL. Defaults to 120.
+                    serviceAccountAnnotations:
+                      type: object
+                      maxProperties: 64
+                      description: Annotations for the ServiceAccount of the members and backup Jobs.
+                      x-kubernetes-validations:
+                        - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                          message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                          reason: FieldValueInvalid
+                      additionalProperties:
+                        type: string
+                        maxLength: 16384
                 paused:
                   type: boolean
                   default: false
@@ -5374,7 +6976,7 @@ rules:
     verbs: [get, list, watch, create, patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles, rolebindings]
     verbs: [get, list, watch, create, patch]

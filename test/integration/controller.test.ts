@@ -108,7 +108,6 @@ describe('the controller on a real kube-apiserver', { skip: await whyNoControlPl
       .sort();
     assert.deepEqual(names, [
       'configmap/demo-config',
-      'networkpolicy.networking.k8s.io/demo',
       'persistentvolumeclaim/data-demo-0',
       'persistentvolumeclaim/data-demo-1',
       'persistentvolumeclaim/data-demo-2',

@@ -52,7 +52,7 @@ const ALLOWED: readonly {
       'patch pods/status',
       'get,list,watch namespaces',
       'create,get,list,patch,watch poddisruptionbudgets.policy',
-      'create,get,list,patch,watch networkpolicies.networking.k8s.io',
+      'create,delete,get,list,patch,watch networkpolicies.networking.k8s.io',
       'create,get,list,patch,watch roles.rbac.authorization.k8s.io',
       'create,get,list,patch,watch rolebindings.rbac.authorization.k8s.io',
       'create,patch events.events.k8s.io',

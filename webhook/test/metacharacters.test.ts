@@ -32,6 +32,15 @@ const NASTY = [
 const DATA: readonly string[] = [
   'MysqlCluster.routing.service.annotations.*',
   'MysqlCluster.pod.annotations.*',
+  'MysqlCluster.pod.serviceAccountAnnotations.*',
+  'MysqlCluster.storage.annotations.*',
+  ...['primary', 'replicas', 'any'].map((name) => `MysqlCluster.routing.${name}.annotations.*`),
+  // Values for the user's own containers, and the user's own SQL.
+  'MysqlCluster.pod.env.#.value',
+  ...['env.#.value', 'command.#', 'args.#'].map((path) => `MysqlCluster.pod.sidecars.#.${path}`),
+  'MysqlCluster.initSql.sql',
+  // The whole hostPath is refused.
+  'MysqlCluster.pod.volumes.#.hostPath.path',
   'MysqlCluster.backup.serviceAccountAnnotations.*',
   'MysqlCluster.sites.service.annotations.*',
   // The agent only checks its signature, and ignores it otherwise.

@@ -3,6 +3,7 @@ import { makeParser } from '../schema/checker.ts';
 import { type ArchiveReport, archiveReportSchema } from './archive.ts';
 import { type Backlog, backlogSchema } from './backlog.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
+import { type InitSqlReport, initSqlReportSchema } from './init-sql.ts';
 import { type LinkReport, linkReportSchema } from './link.ts';
 import {
   amount,
@@ -200,6 +201,8 @@ export interface MemberReport {
   readonly link?: LinkReport;
   /** Only from an open primary that archives its binlog. */
   readonly archive?: ArchiveReport;
+  /** Only from the open primary of a cluster with `spec.initSql`. */
+  readonly initSql?: InitSqlReport;
   /** Absent: the agent has just started, or is too old to measure its volume. */
   readonly volume?: VolumeReport;
   /** The certificates and the mode in use. Absent: the agent cannot reload certificates. */
@@ -339,6 +342,7 @@ const memberReportSchema = Type.Object({
   site: Type.Optional(siteReportSchema),
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
+  initSql: Type.Optional(initSqlReportSchema),
   volume: Type.Optional(volumeReportSchema),
   tls: Type.Optional(Type.Object({ revision: text, required: flag })),
   capabilities: Type.Optional(Type.Array(text)),

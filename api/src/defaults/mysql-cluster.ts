@@ -3,15 +3,19 @@ import type { Autoscale } from '../v1/autoscale.ts';
 import type { BinlogSpec } from '../v1/binlog.ts';
 import type { Bootstrap } from '../v1/bootstrap.ts';
 import type { ClusterBackupSpec } from '../v1/cluster-backup.ts';
+import type { InitSqlSpec } from '../v1/init-sql.ts';
 import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
 import type { ReplaceLostMembers } from '../v1/lost-members.ts';
 import type { Maintenance } from '../v1/maintenance.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
+import type { NetworkPolicySpec } from '../v1/network-policy.ts';
 import type { Toleration, TopologySpread } from '../v1/pod.ts';
+import type { PodSettings } from '../v1/pod-settings.ts';
 import type { PrimarySpec } from '../v1/primary.ts';
 import type { Resources } from '../v1/resources.ts';
+import type { Routing } from '../v1/routing.ts';
 import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
 import type { TlsSpec } from '../v1/tls.ts';
@@ -48,6 +52,8 @@ export interface CompleteMysqlClusterSpec {
     readonly storageClassName?: string | undefined;
     readonly expand?: Expand | undefined;
     readonly reclaimPolicy: 'Retain' | 'Delete';
+    readonly labels?: Texts;
+    readonly annotations?: Texts;
   };
   /** Its defaults depend on the cluster's age; see versions.ts. */
   readonly binlog?: BinlogSpec;
@@ -67,13 +73,15 @@ export interface CompleteMysqlClusterSpec {
       readonly selector?: LabelSelector | undefined;
     };
   };
-  readonly routing: {
+  readonly networkPolicy?: NetworkPolicySpec;
+  readonly initSql?: InitSqlSpec;
+  readonly routing: Routing & {
     readonly service: {
       readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
       readonly annotations: Texts;
     };
   };
-  readonly pod: {
+  readonly pod: PodSettings & {
     readonly labels: Texts;
     readonly annotations: Texts;
     readonly nodeSelector: Texts;
@@ -146,6 +154,21 @@ export function applyDefaults(cluster: MysqlCluster | CompleteMysqlCluster): Com
   return { ...cluster, spec: completeSpec(cluster.spec as MysqlClusterSpec) };
 }
 
+/** Fields that get no defaults here. */
+const AS_GIVEN = [
+  'binlog',
+  'networkPolicy',
+  'initSql',
+  'backup',
+  'bootstrap',
+  'sites',
+  'primary',
+  'maintenance',
+  'tls',
+  'logs',
+  'monitoring',
+] as const;
+
 function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
   const { readers, mysql, storage, ha, accounts, routing, pod, ...top } =
     DEFAULT_MYSQL_CLUSTER_SPEC;
@@ -163,7 +186,6 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       resources: { ...mysql.resources, ...spec.mysql?.resources },
     },
     storage: { ...storage, ...spec.storage },
-    ...(spec.binlog && { binlog: spec.binlog }),
     ha: {
       failover: { ...ha.failover, ...spec.ha?.failover },
       durability: spec.ha?.durability ?? ha.durability,
@@ -173,17 +195,13 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,
       ...(spec.ha?.replaceLostMembers && { replaceLostMembers: spec.ha.replaceLostMembers }),
     },
-    accounts: { namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces } },
-    routing: { service: { ...routing.service, ...spec.routing?.service } },
+    accounts: {
+      ...spec.accounts,
+      namespaces: { ...accounts.namespaces, ...spec.accounts?.namespaces },
+    },
+    routing: { ...spec.routing, service: { ...routing.service, ...spec.routing?.service } },
     pod: { ...pod, ...spec.pod },
-    ...(spec.backup && { backup: spec.backup }),
-    ...(spec.bootstrap && { bootstrap: spec.bootstrap }),
-    ...(spec.sites && { sites: spec.sites }),
-    ...(spec.primary && { primary: spec.primary }),
-    ...(spec.maintenance && { maintenance: spec.maintenance }),
-    ...(spec.tls && { tls: spec.tls }),
-    ...(spec.logs && { logs: spec.logs }),
-    ...(spec.monitoring && { monitoring: spec.monitoring }),
+    ...Object.fromEntries(AS_GIVEN.filter((name) => spec[name]).map((name) => [name, spec[name]])),
     paused: spec.paused ?? top.paused,
     deletionProtection: spec.deletionProtection ?? top.deletionProtection,
   };

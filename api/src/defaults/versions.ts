@@ -13,6 +13,10 @@ export interface VersionedDefaults {
   readonly config: Config;
   /** Whether flow control is on when the spec does not say. */
   readonly flowControl: boolean;
+  /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
+  readonly openNetworkPolicy: boolean;
+  /** Whether pods stay out of meshes, avoid each other's nodes and follow their limits. */
+  readonly platformDefaults: boolean;
   /** The defaults of `spec.binlog`. */
   readonly binlog: { readonly maxAge: string; readonly maxVolumePercent: number };
 }
@@ -20,6 +24,8 @@ export interface VersionedDefaults {
 const FIRST: VersionedDefaults = {
   config: {},
   flowControl: false,
+  openNetworkPolicy: true,
+  platformDefaults: false,
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
 };
 
@@ -32,6 +38,8 @@ const SECOND: VersionedDefaults = {
       'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO',
   },
   flowControl: true,
+  openNetworkPolicy: false,
+  platformDefaults: true,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 

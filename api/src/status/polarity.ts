@@ -6,6 +6,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Redundant',
   'ReplicationHealthy',
   'ConfigApplied',
+  'Initialized',
   'CertificatesReady',
   'Archiving',
   'BackupRecent',

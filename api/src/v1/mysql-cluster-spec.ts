@@ -4,10 +4,12 @@ import { binlogSchema } from './binlog.ts';
 import { BOOTSTRAP_ONLY_AT_CREATION, bootstrapSchema } from './bootstrap.ts';
 import { clusterBackupSchema } from './cluster-backup.ts';
 import { flowControlSchema } from './flow-control.ts';
+import { initSqlSchema } from './init-sql.ts';
 import { logsSchema } from './logs.ts';
 import { replaceLostMembersSchema } from './lost-members.ts';
 import { maintenanceSchema } from './maintenance.ts';
 import { monitoringSchema } from './monitoring.ts';
+import { networkPolicySchema } from './network-policy.ts';
 import { podSchema } from './pod.ts';
 import { primarySchema } from './primary.ts';
 import { readersSchema } from './readers.ts';
@@ -161,6 +163,8 @@ export const mysqlClusterSpecSchema = Type.Object(
     maintenance: Type.Optional(maintenanceSchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
+    networkPolicy: Type.Optional(networkPolicySchema),
+    initSql: Type.Optional(initSqlSchema),
     tls: Type.Optional(tlsSchema),
     backup: Type.Optional(clusterBackupSchema),
     bootstrap: Type.Optional(bootstrapSchema),

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox';
 import { affinitySchema } from './affinity.ts';
 import { labelKey, labelValue } from './labels.ts';
+import { podSettingsSchema } from './pod-settings.ts';
 import { type CelRule, closed, listAtomic, listMap, rules } from './structural.ts';
 import { textMap } from './text-map.ts';
 
@@ -12,7 +13,7 @@ export const RESERVED_LABELS = [
 ];
 export const RESERVED_PREFIX = 'radondb.com/';
 
-const noReservedKeys: CelRule = {
+export const noReservedKeys: CelRule = {
   rule:
     `self.all(key, !key.startsWith('${RESERVED_PREFIX}') && ` +
     `!(key in [${RESERVED_LABELS.map((name) => `'${name}'`).join(', ')}]))`,
@@ -127,8 +128,9 @@ export const podSchema = Type.Object(
           'must be the name of a PriorityClass: lower case letters, digits, "-" and "."',
       }),
     ),
+    ...podSettingsSchema.properties,
   },
-  { ...closed, description: 'Settings for the member pods.' },
+  { ...closed, description: 'Settings for the member pods. A change causes a rolling restart.' },
 );
 
 export type PodShape = Static<typeof podSchema>;

@@ -1,6 +1,24 @@
 import { type Static, Type } from 'typebox';
+import { choiceOf, listOf } from './containers.ts';
+import { labelKey } from './labels.ts';
+import { noReservedKeys } from './pod.ts';
 import { closed } from './structural.ts';
 import { textMap } from './text-map.ts';
+
+export const cidrSchema = Type.String({
+  maxLength: 49,
+  pattern: '^[0-9A-Fa-f.:]+/[0-9]{1,3}$',
+  description: 'A network such as 10.0.0.0/16.',
+});
+
+const commonFields = {
+  labels: Type.Optional(textMap('labels', 'Additional labels.', noReservedKeys)),
+  loadBalancerSourceRanges: listOf(cidrSchema, 64, 'Networks that the load balancer admits.'),
+  loadBalancerClass: Type.Optional(
+    Type.String({ ...labelKey, description: 'The load balancer implementation.' }),
+  ),
+  externalTrafficPolicy: choiceOf(['Cluster', 'Local'], 'Local preserves client addresses.'),
+};
 
 const serviceSchema = Type.Object(
   {
@@ -17,13 +35,50 @@ const serviceSchema = Type.Object(
         'Annotations for the Services, for example to configure a cloud load balancer.',
       ),
     ),
+    ...commonFields,
   },
   { ...closed, description: 'The Services NAME-primary, NAME-replicas and NAME-any.' },
 );
 
+const oneServiceSchema = (name: string) =>
+  Type.Object(
+    {
+      type: choiceOf(['ClusterIP', 'NodePort', 'LoadBalancer'], 'Type of this Service.'),
+      annotations: Type.Optional(textMap('annotations', 'Annotations for this Service.')),
+      ...commonFields,
+      nodePort: Type.Optional(
+        Type.Integer({ minimum: 1, maximum: 65_535, description: 'Node port for port 3306.' }),
+      ),
+    },
+    {
+      ...closed,
+      description: `The Service NAME-${name}. Its fields override those of routing.service, and labels and annotations are merged.`,
+    },
+  );
+
 export const routingSchema = Type.Object(
-  { service: Type.Optional(serviceSchema) },
+  {
+    service: Type.Optional(serviceSchema),
+    primary: Type.Optional(oneServiceSchema('primary')),
+    replicas: Type.Optional(oneServiceSchema('replicas')),
+    any: Type.Optional(oneServiceSchema('any')),
+  },
   { ...closed, description: 'How clients reach the members.' },
 );
 
 export type Routing = Static<typeof routingSchema>;
+
+export const CLIENT_SERVICES = ['primary', 'replicas', 'any'] as const;
+export type ClientService = (typeof CLIENT_SERVICES)[number];
+
+/** The settings that apply to one Service. */
+export function serviceSettings(routing: Routing, name: ClientService) {
+  const [shared, own] = [routing.service, routing[name]];
+  return {
+    ...shared,
+    ...own,
+    type: own?.type ?? shared?.type ?? 'ClusterIP',
+    labels: { ...shared?.labels, ...own?.labels },
+    annotations: { ...shared?.annotations, ...own?.annotations },
+  };
+}

@@ -1,6 +1,8 @@
 import { type Static, Type } from 'typebox';
+import { noReservedKeys } from './pod.ts';
 import { storageSizeOptions } from './quantity.ts';
 import { closed, rules } from './structural.ts';
+import { textMap } from './text-map.ts';
 
 /** Volumes of a cluster that says nothing about them. */
 export const DEFAULT_STORAGE_SIZE = '10Gi';
@@ -74,6 +76,10 @@ export const storageSchema = Type.Object(
       }),
     ),
     expand: Type.Optional(expandSchema),
+    labels: Type.Optional(textMap('labels', 'Additional labels for the claims.', noReservedKeys)),
+    annotations: Type.Optional(
+      textMap('annotations', 'Annotations for the claims.', noReservedKeys),
+    ),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',

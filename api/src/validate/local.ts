@@ -11,6 +11,7 @@ export const IGNORED_LOCALLY: readonly string[] = [
   'spec.ha.replaceLostMembers',
   'spec.accounts',
   'spec.routing',
+  'spec.networkPolicy',
   'spec.pod',
   'spec.paused',
   'spec.deletionProtection',
@@ -40,6 +41,13 @@ export function checkLocal(cluster: MysqlCluster): readonly FieldProblem[] {
       'spec.monitoring.exporter.enabled',
       'cannot be true without Kubernetes, because a local cluster cannot run the image of the sidecar: remove it. Each member serves the standard MySQL metrics on port 9104.',
     );
+  for (const field of ['env', 'volumes', 'sidecars'] as const) {
+    if ((cluster.spec.pod?.[field] ?? []).length > 0)
+      refuse(
+        `spec.pod.${field}`,
+        'needs containers, which a local cluster does not have: remove it',
+      );
+  }
   return problems;
 }
 

@@ -14,10 +14,18 @@ import { checkFailoverDelay } from './failover-delay.ts';
 import { warnOfFailoverOff } from './failover-off.ts';
 import { checkFixedSettings, warnOfFixedSettings } from './fixed-at-creation.ts';
 import { checkFlowControl } from './flow-control.ts';
+import { checkInitSql, checkInitSqlUpdate } from './init-sql.ts';
 import { checkMaintenance } from './maintenance.ts';
 import { checkMaxLag } from './max-lag.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
+import {
+  checkLoadBalancerClass,
+  checkNetworkPolicy,
+  checkServices,
+  warnOfNoClients,
+} from './networking.ts';
 import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
+import { checkPodSettings, warnOfNewUser } from './pod-settings.ts';
 import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
@@ -55,6 +63,10 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkPodKeys,
   checkTolerations,
   checkSpread,
+  checkPodSettings,
+  checkServices,
+  checkNetworkPolicy,
+  checkInitSql,
   checkBackup,
   checkBootstrap,
   checkSites,
@@ -65,6 +77,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfFailoverOff,
   warnOfAbsentVoters,
   warnOfDegrade,
+  warnOfNoClients,
   warnOfFixedSettings,
   warnOfBufferPool,
   warnOfRiskySettings,
@@ -117,9 +130,15 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ...checkFixedSettings(before, after),
     ...checkStorageKept(before.spec, after.spec),
     ...checkSitesUpdate(before, after),
+    ...checkInitSqlUpdate(old, now),
+    ...checkLoadBalancerClass(old, now),
     ...checkBootstrapUpdate(before, after),
   ];
-  const warnings = [...validation.warnings, ...warnOfReplacement(old, now)];
+  const warnings = [
+    ...validation.warnings,
+    ...warnOfReplacement(old, now),
+    ...warnOfNewUser(old, now),
+  ];
   if (changes.length === 0) return { ...validation, warnings };
   return { ...validation, cluster: null, problems: [...validation.problems, ...changes] };
 }

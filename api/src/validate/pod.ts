@@ -4,16 +4,30 @@ import { checkSelectorsIn } from './label-selector.ts';
 import type { ProblemRule } from './rule.ts';
 
 /** Services and the StatefulSet select by these: a person's value would tear the cluster apart. */
-export const checkPodKeys: ProblemRule = ({ spec: { pod } }) =>
-  (['labels', 'annotations'] as const).flatMap((part) =>
-    Object.keys(pod[part])
-      .filter((key) => key.startsWith(RESERVED_PREFIX) || RESERVED_LABELS.includes(key))
-      .map((key) => ({
-        field: fieldPath(['spec', 'pod', part, key]),
-        reason: 'FieldValueForbidden',
-        message: 'is set by the operator: use another key',
-      })),
-  );
+export const checkPodKeys: ProblemRule = ({ spec: { pod, storage, routing } }) => [
+  ...checkKeys(['pod', 'labels'], pod.labels),
+  ...checkKeys(['pod', 'annotations'], pod.annotations),
+  ...checkKeys(['storage', 'labels'], storage.labels),
+  ...checkKeys(['storage', 'annotations'], storage.annotations, BINDS_VOLUME),
+  ...Object.entries(routing).flatMap(([name, it]) =>
+    checkKeys(['routing', name, 'labels'], it.labels),
+  ),
+];
+
+/** Kubernetes decides by these annotations which volume a claim gets. */
+const BINDS_VOLUME = /^(pv|volume|volume\.beta)\.kubernetes\.io\//;
+
+function checkKeys(path: readonly string[], map: object = {}, more?: RegExp): FieldProblem[] {
+  return Object.keys(map)
+    .filter(
+      (key) => key.startsWith(RESERVED_PREFIX) || RESERVED_LABELS.includes(key) || more?.test(key),
+    )
+    .map((key) => ({
+      field: fieldPath(['spec', ...path, key]),
+      reason: 'FieldValueForbidden',
+      message: `is set by ${more?.test(key) ? 'Kubernetes' : 'the operator'}: use another key`,
+    }));
+}
 
 export const checkTolerations: ProblemRule = ({ spec }) =>
   spec.pod.tolerations.flatMap((toleration, index) => {

@@ -85,6 +85,7 @@ async function startOurs(
       agentImage: AGENT_IMAGE,
       namespace: OPERATOR_NAMESPACE,
       mysqlImages: MYSQL_IMAGES,
+      isSingleMachine: true,
     },
     instance: `box-${process.pid}`,
     logger,

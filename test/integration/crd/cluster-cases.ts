@@ -28,7 +28,22 @@ const onNodes = (term: Spec): Spec => {
   return pod({ affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution } } });
 };
 
+const sidecar = (securityContext: Spec): Spec =>
+  pod({ sidecars: [{ name: 'shipper', image: 'shipper:1', securityContext }] });
+
 const NEW: readonly ClusterCase[] = [
+  {
+    name: 'a host path',
+    good: pod({ volumes: [{ name: 'files', emptyDir: {} }] }),
+    bad: pod({ volumes: [{ name: 'files', hostPath: { path: '/srv' } }] }),
+    refused: [{ field: 'spec.pod.volumes[0].hostPath', message: 'gives access to the node' }],
+  },
+  ...['privileged', 'allowPrivilegeEscalation'].map((flag) => ({
+    name: `a sidecar with ${flag}`,
+    good: sidecar({ [flag]: false }),
+    bad: sidecar({ [flag]: true }),
+    refused: [{ field: `spec.pod.sidecars[0].securityContext.${flag}`, message: 'must be false' }],
+  })),
   {
     name: 'more than seven members',
     good: { replicas: 7 },

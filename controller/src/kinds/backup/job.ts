@@ -1,4 +1,5 @@
 /** The Job that runs one task of a Backup. Pure. */
+
 import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
 import { configMapName, statefulSetName, tlsSecretName } from '@radondb/api';
 import {
@@ -8,17 +9,18 @@ import {
   type JobRequest,
 } from '@radondb/api/backup/job';
 import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
+import { readQuantity } from '@radondb/api/quantity';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
 import type { ObjectToWrite } from '../../runtime/kube-object.ts';
 import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
 import type { OperatorSettings } from '../cluster/resources/model-of.ts';
+import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';
 import {
-  installer,
-  PAYLOAD,
-  POD_SECURITY,
-  RESTRICTED,
-  SECRET_MODE,
-} from '../cluster/resources/pod-template.ts';
+  podSecurity,
+  resourcesAsTexts,
+  withPullSettings,
+} from '../cluster/resources/pod-settings.ts';
+import { installer, PAYLOAD, RESTRICTED, SECRET_MODE } from '../cluster/resources/pod-template.ts';
 import { mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
 import type { StoredBackup } from './backups.ts';
 import { JOB_CONTAINER } from './job-run.ts';
@@ -67,10 +69,10 @@ export function backupJob(input: JobInput): ObjectToWrite {
       ttlSecondsAfterFinished: KEEP_FAILED_SECONDS,
       template: {
         metadata: {
-          labels: { ...cluster?.spec.backup?.job?.labels, ...labels },
-          annotations: cluster?.spec.pod.annotations ?? {},
+          labels: { ...OUTSIDE_MESH.labels, ...cluster?.spec.backup?.job?.labels, ...labels },
+          annotations: { ...OUTSIDE_MESH.annotations, ...cluster?.spec.pod.annotations },
         },
-        spec: podSpec(input),
+        spec: withPullSettings(podSpec(input), cluster?.spec.pod),
       },
     },
   };
@@ -79,6 +81,8 @@ export function backupJob(input: JobInput): ObjectToWrite {
 function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
   const server = request.task.kind === 'delete' ? null : cluster;
   const parts = [storeAccess(request.store), ...(server ? [serverVolumes(request, server)] : [])];
+  const resources = resourcesOf(cluster, server !== null);
+  const initResources = resources.limits?.['cpu'] === undefined ? undefined : resources;
   const container: V1Container = {
     name: JOB_CONTAINER,
     image: server
@@ -91,9 +95,7 @@ function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
       ...parts.flatMap(({ env }) => env),
     ],
     ports: [{ name: 'progress', containerPort: JOB_PROGRESS_PORT }],
-    resources: server
-      ? ((server.spec.backup?.job?.resources as V1Container['resources']) ?? SERVER_RESOURCES)
-      : DELETE_RESOURCES,
+    resources,
     securityContext: RESTRICTED,
     terminationMessagePath: RESULT_FILE,
     terminationMessagePolicy: 'FallbackToLogsOnError',
@@ -107,12 +109,22 @@ function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
     // The account carries workload identity. The Job never calls the Kubernetes API.
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    securityContext: POD_SECURITY,
+    securityContext: podSecurity(cluster?.spec.pod),
     ...(cluster && placement(cluster)),
-    ...(server && { initContainers: [installer(operator.agentImage)] }),
+    ...(server && { initContainers: [installer(operator.agentImage, initResources)] }),
     containers: [container],
     volumes: [{ name: 'tmp', emptyDir: {} }, ...parts.flatMap(({ volumes }) => volumes)],
   };
+}
+
+/** Where members have a CPU limit, a quota may require limits of every pod. */
+function resourcesOf(cluster: SourceCluster | null, runsServer: boolean) {
+  const own = cluster?.spec.backup?.job?.resources;
+  if (own !== undefined && (runsServer || own.limits !== undefined)) return resourcesAsTexts(own);
+  const usual = runsServer ? SERVER_RESOURCES : DELETE_RESOURCES;
+  const { limits = {} } = cluster?.spec.mysql.resources ?? {};
+  const isLimited = (readQuantity(String(limits.cpu)) ?? 0) >= 0.1;
+  return resourcesAsTexts(isLimited ? { ...usual, limits } : usual);
 }
 
 /** The nodes that the members may use, without the rules that keep the members apart. */

@@ -6,7 +6,13 @@ import { renewCertificates } from '../../certificates/certificates.ts';
 import { ApiError, isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
 import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader, KubeWriter } from '../../runtime/ports.ts';
-import { PERSISTENT_VOLUME_CLAIMS, PODS, SECRETS, STATEFUL_SETS } from '../../runtime/resources.ts';
+import {
+  NETWORK_POLICIES,
+  PERSISTENT_VOLUME_CLAIMS,
+  PODS,
+  SECRETS,
+  STATEFUL_SETS,
+} from '../../runtime/resources.ts';
 import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
@@ -109,7 +115,9 @@ async function carryOut(action: Action, step: Step): Promise<void> {
         note: 'An immutable field of the StatefulSet has changed: recreating it without restarting its pods',
       });
     case 'delete-pod':
-      return await deletePod(step, { namespace, name: action.name }, action.uid);
+      return await remove(step, PODS, { namespace, name: action.name }, action.uid);
+    case 'delete-network-policy':
+      return await remove(step, NETWORK_POLICIES, { namespace, name: action.name }, action.uid);
     case 'configure':
       return await configure(step, action);
     case 'set-members':
@@ -264,10 +272,15 @@ function isRefusal(error: unknown): error is ApiError {
   return error instanceof ApiError && error.code !== 409 && error.code < 500;
 }
 
-/** Only that very pod: another one of its name has been restarted already. */
-async function deletePod({ deps, signal }: Step, name: ObjectName, uid: string): Promise<void> {
+/** Only that very object: another pod of its name has been restarted already. */
+async function remove(
+  { deps, signal }: Step,
+  resource: Resource,
+  name: ObjectName,
+  uid: string,
+): Promise<void> {
   try {
-    await deps.client.delete(PODS, name, { signal, preconditions: { uid } });
+    await deps.client.delete(resource, name, { signal, preconditions: { uid } });
   } catch (error) {
     if (!isNotFound(error)) throw error;
   }

@@ -1,4 +1,5 @@
 /** Which objects differ from what they should be. Pure. */
+import { isDeepStrictEqual } from 'node:util';
 import { configMapName, readersSetName, statefulSetName } from '@radondb/api';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
@@ -39,6 +40,7 @@ export function planObjects(observation: Observation, model: ClusterModel): Obje
   const actions = desired
     .map((it) => actionFor(it, observation))
     .filter((action) => action !== null);
+  actions.push(...unwantedPolicies(observation, desired));
   const map = objectKey('ConfigMap', configMapName(model.name));
   const isNew = set === undefined && !observation.objects.has(map);
   return {
@@ -50,6 +52,19 @@ export function planObjects(observation: Observation, model: ClusterModel): Obje
         ? null
         : templatePlan(readers, revisionOf(readerTemplate(model, model.readers.resources))),
   };
+}
+
+function unwantedPolicies(
+  { objects, cluster }: Observation,
+  desired: readonly DesiredObject[],
+): readonly Action[] {
+  const wanted = desired.map(({ object }) => objectKey(object.kind, object.metadata.name));
+  return [...objects]
+    .filter(([key, { kind }]) => kind === 'NetworkPolicy' && !wanted.includes(key))
+    .map(([, { metadata }]) => metadata)
+    .filter((it) => it.ownerReferences?.some(({ uid }) => uid === cluster.metadata.uid))
+    .filter((it) => it.deletionTimestamp === undefined)
+    .map(({ name, uid }) => ({ do: 'delete-network-policy', name, uid }));
 }
 
 function templatePlan(set: KubeObject | undefined, revision: string): TemplatePlan {
@@ -82,7 +97,16 @@ const IMMUTABLE = [
 
 function canBeApplied(found: KubeObject, wanted: Readonly<Record<string, unknown>>): boolean {
   const [is, should] = [recordOf(found['spec']), recordOf(wanted['spec'])];
-  return IMMUTABLE.every((field) => covers(is[field], should[field]));
+  return (
+    IMMUTABLE.every((field) => covers(is[field], should[field])) &&
+    isDeepStrictEqual(claimKeys(is), claimKeys(should))
+  );
+}
+
+/** `covers` does not notice a label or annotation that was removed from the claim template. */
+function claimKeys({ volumeClaimTemplates: claims }: Readonly<Record<string, unknown>>) {
+  const { labels, annotations } = recordOf(recordOf([claims].flat()[0])['metadata']);
+  return [labels, annotations].map((map) => new Set(Object.keys(recordOf(map))));
 }
 
 function isSeen(set: KubeObject, revision: string): boolean {

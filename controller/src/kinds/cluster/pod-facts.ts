@@ -18,6 +18,8 @@ export interface PodFacts {
   readonly isReady?: boolean;
   /** Its exporter sidecar is not running, so the pod is in no Service. */
   readonly isExporterDown?: boolean;
+  /** Another sidecar that is not running, with the same effect. */
+  readonly downSidecar?: string;
 }
 
 /** The pods that exist, in the order of the members. */
@@ -36,6 +38,9 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
   const containers = (Array.isArray(statuses) ? statuses : []).map(recordOf);
   const mysql = containers.find((status) => status['name'] === MYSQL_CONTAINER);
   const exporter = containers.find((status) => status['name'] === EXPORTER_CONTAINER);
+  const down = containers.find(
+    (it) => it !== mysql && it !== exporter && recordOf(it['state'])['running'] === undefined,
+  );
   return {
     name: metadata.name,
     uid: metadata.uid,
@@ -44,6 +49,7 @@ function factsOf({ metadata, ...pod }: KubeObject): PodFacts {
     isPlaced: Boolean(recordOf(pod['spec'])['nodeName']) || mysql !== undefined,
     isRunning: recordOf(mysql?.['state'])['running'] !== undefined,
     isReady: isPodReady(pod['status']),
+    ...(down && { downSidecar: String(down['name']) }),
     ...(exporter && { isExporterDown: recordOf(exporter['state'])['running'] === undefined }),
   };
 }

@@ -92,6 +92,9 @@ function rejectedBy({ pods, revision, view }: Omit<RolloutInput, 'isNew'>): Roll
   const unready = pods.find((it) => it.revision === revision && it.isExporterDown === true);
   if (unready !== undefined)
     return wait(`the exporter of ${unready.name} is not running: check spec.monitoring.exporter`);
+  const broken = pods.find((it) => it.revision === revision && it.downSidecar !== undefined);
+  if (broken !== undefined)
+    return wait(`the sidecar ${broken.downSidecar} of ${broken.name} is not running`);
   const pod = pods.find(
     (it) => it.revision === revision && rejectionOf(view.members.get(it.name)) !== null,
   );

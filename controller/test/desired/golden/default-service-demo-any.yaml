@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 2691a40f3cbe8810
+    radondb.com/applied: 9d318e0da605dd1b
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -27,7 +27,9 @@ spec:
       port: 3306
       targetPort: 6446
       protocol: TCP
+      appProtocol: tcp
     - name: replicas
       port: 3307
       targetPort: 6447
       protocol: TCP
+      appProtocol: tcp

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 9f5ff4581fda5987
+    radondb.com/applied: 20f95c9b5cd747f7
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -28,3 +28,4 @@ spec:
       port: 3306
       targetPort: 3306
       protocol: TCP
+      appProtocol: tcp

@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: aad37584508bab67
+    radondb.com/applied: 6d590c30298c36e7
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -28,3 +28,4 @@ spec:
       port: 3306
       targetPort: 3306
       protocol: TCP
+      appProtocol: tcp

@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     cloud/internal: "true"
-    radondb.com/applied: 05ce1098a4ea4b00
+    radondb.com/applied: d33f8f7cb02d57a3
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -28,7 +28,9 @@ spec:
       port: 3306
       targetPort: 6446
       protocol: TCP
+      appProtocol: tcp
     - name: replicas
       port: 3307
       targetPort: 6447
       protocol: TCP
+      appProtocol: tcp

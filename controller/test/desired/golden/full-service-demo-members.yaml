@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: bb966209e46ff014
+    radondb.com/applied: 4db2fa7ab31830db
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -29,15 +29,19 @@ spec:
       port: 3306
       targetPort: 3306
       protocol: TCP
+      appProtocol: tcp
     - name: raft
       port: 2380
       targetPort: 2380
       protocol: TCP
+      appProtocol: tcp
     - name: api
       port: 8443
       targetPort: 8443
       protocol: TCP
+      appProtocol: tcp
     - name: metrics
       port: 9104
       targetPort: 9104
       protocol: TCP
+      appProtocol: http

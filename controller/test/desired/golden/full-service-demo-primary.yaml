@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     cloud/internal: "true"
-    radondb.com/applied: b642951043fc2127
+    radondb.com/applied: 0d482c0a2c60cdce
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -29,3 +29,4 @@ spec:
       port: 3306
       targetPort: 3306
       protocol: TCP
+      appProtocol: tcp

@@ -10,7 +10,7 @@ metadata:
     radondb.com/cluster: demo
   annotations:
     cloud/internal: "true"
-    radondb.com/applied: 51abb17c80c8382d
+    radondb.com/applied: 09308fe037d08c00
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -29,3 +29,4 @@ spec:
       port: 3306
       targetPort: 3306
       protocol: TCP
+      appProtocol: tcp

@@ -7,9 +7,11 @@ import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
 import { readQuantity } from '@radondb/api/quantity';
 import { contentDigest } from '../../../content-digest.ts';
 import { CONFIG_MAPS } from '../../../runtime/resources.ts';
+import { INLINE_SQL_KEY } from './init-sql.ts';
 import { siteSettings } from './link.ts';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, ContainerResources, DesiredObject } from './model.ts';
+import { plannedMemory } from './platform-defaults.ts';
 
 /** What the agents read when they start; see `ClusterConfig`. */
 export function configMap(model: ClusterModel): DesiredObject {
@@ -18,7 +20,10 @@ export function configMap(model: ClusterModel): DesiredObject {
     model,
     name: configMapName(model.name),
     fields: {
-      data: { [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n` },
+      data: {
+        [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n`,
+        ...(model.initSql?.sql !== undefined && { [INLINE_SQL_KEY]: model.initSql.sql }),
+      },
     },
   });
 }
@@ -41,7 +46,7 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     members: model.members,
     ...(readers === null || readers.members.length === 0
       ? {}
-      : { readers: { members: readers.members, memoryBytes: memoryOf(readers.resources) } }),
+      : { readers: { members: readers.members, memoryBytes: memoryOf(model, readers.resources) } }),
     ports: MEMBER_PORTS,
     ...haSettings(model),
     durability: model.durability,
@@ -51,13 +56,13 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     mysql: {
       version: model.mysql.version,
       config: model.mysql.config,
-      memoryBytes: memoryOf(model.resources),
+      memoryBytes: memoryOf(model, model.resources),
     },
   };
 }
 
-function memoryOf({ limits: { memory } }: ContainerResources): number | null {
-  const bytes = readQuantity(memory ?? '');
+function memoryOf(model: ClusterModel, resources: ContainerResources): number | null {
+  const bytes = readQuantity(plannedMemory(model, resources) ?? '');
   return bytes === null ? null : Math.floor(bytes);
 }
 

@@ -14,7 +14,7 @@ const VOLUME = 'exporter';
 const FOLDER = '/etc/radondb/exporter';
 const OPTIONS = `${FOLDER}/my.cnf`;
 const INTERNAL = '/etc/radondb/internal';
-const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
+export const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
 
 type PodContainer = Omit<V1Container, 'resources'>;
 
@@ -83,6 +83,6 @@ function sidecar({ image, collectors, resources }: ExporterSpec): V1Container {
   };
 }
 
-function asTexts(amounts: object): Record<string, string> {
+export function asTexts(amounts: object): Record<string, string> {
   return Object.fromEntries(Object.entries(amounts).map(([name, it]) => [name, String(it)]));
 }

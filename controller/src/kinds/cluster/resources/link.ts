@@ -22,11 +22,6 @@ export function linkService(model: ClusterModel): readonly DesiredObject[] {
   return [objectOf({ resource: SERVICES, model, name, annotations, fields: { spec } })];
 }
 
-/** The other site's address is not known in advance. The port requires a client certificate. */
-export function linkIngress({ sites }: ClusterModel) {
-  return sites === undefined ? [] : [{ ports: [{ protocol: 'TCP', port: LINK_PORT }] }];
-}
-
 /** The Secret is optional, so that the database starts even if the Secret was pruned. */
 export function linkPodParts({ sites }: ClusterModel) {
   if (sites === undefined) return { env: [], ports: {}, volumeMounts: [], volumes: [] };

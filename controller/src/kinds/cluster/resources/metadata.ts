@@ -38,7 +38,7 @@ export const DEFAULTS_VERSION_LABEL = 'radondb.com/defaults-version';
 /** The labels of a volume claim. They outlive the ConfigMap when the volumes are retained. */
 export function claimLabels(model: ClusterModel): Readonly<Record<string, string>> {
   const { name, clusterId, defaultsVersion } = model;
-  const labels = { ...clusterLabels(name), [CLUSTER_ID_LABEL]: clusterId };
+  const labels = { ...model.claims?.labels, ...clusterLabels(name), [CLUSTER_ID_LABEL]: clusterId };
   // The claim template of an existing StatefulSet is immutable.
   if (defaultsVersion === FIRST_DEFAULTS_VERSION) return labels;
   return { ...labels, [DEFAULTS_VERSION_LABEL]: String(defaultsVersion) };
@@ -80,6 +80,7 @@ export function objectOf(options: {
   readonly resource: Resource;
   readonly model: Named;
   readonly name: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   /** It stays when the MysqlCluster goes. */
   readonly outlives?: boolean;
@@ -92,7 +93,7 @@ export function objectOf(options: {
     metadata: {
       name,
       namespace: model.namespace,
-      labels: clusterLabels(model.name),
+      labels: { ...options.labels, ...clusterLabels(model.name) },
       annotations,
       ...(outlives ? {} : { ownerReferences: [ownerReference(model)] }),
     },

@@ -69,10 +69,11 @@ export interface ClusterModel {
   readonly binlogRetention: BinlogRetention | null;
   readonly election?: ElectionSettings | undefined;
   readonly autoscale?: AutoscaleSettings | undefined;
-  readonly service: {
-    readonly type: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
-    readonly annotations: Readonly<Record<string, string>>;
-  };
+  readonly routing: CompleteMysqlClusterSpec['routing'];
+  readonly networkPolicy?: CompleteMysqlClusterSpec['networkPolicy'];
+  readonly initSql?: CompleteMysqlClusterSpec['initSql'];
+  /** The user's labels and annotations for the claims. */
+  readonly claims?: Pick<CompleteMysqlClusterSpec['storage'], 'labels' | 'annotations'>;
   readonly sites?: Sites;
   /** The members report a standby, whatever `sites` asks for. */
   readonly isStandby?: boolean;
@@ -94,6 +95,8 @@ export interface OperatorModel {
   readonly agentImage: string;
   /** Namespace that the controller runs in: it may talk to the agents. */
   readonly namespace: string;
+  /** All pods run on one machine by design, as in a local cluster. */
+  readonly isSingleMachine?: boolean;
 }
 
 /** An object that should exist, and where it goes. */

@@ -1,9 +1,10 @@
 import { statefulSetName } from '@radondb/api';
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
+import { versionedDefaults } from '@radondb/api/defaults/versions';
+import { LINK_PORT } from '@radondb/api/sites';
 import { EXPORTER_PORT } from '@radondb/api/v1/monitoring';
 import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
 import { backupPodLabels } from './backup-network-policy.ts';
-import { linkIngress } from './link.ts';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
@@ -11,30 +12,61 @@ import type { ClusterModel, DesiredObject } from './model.ts';
 export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'radondb-controller' });
 
 /**
- * MySQL and the metrics are for whoever may reach the namespace; raft is for the members, the agents' API for them and the
- * controller. Both ask for certificates besides.
+ * Policies add up, so any rule for clients would defeat a default deny, and a policy without one
+ * would lock them out everywhere else. A new cluster therefore has a policy only on request.
  */
+export function hasNetworkPolicy({ networkPolicy: spec, defaultsVersion }: ClusterModel): boolean {
+  if (spec === undefined) return versionedDefaults(defaultsVersion).openNetworkPolicy;
+  return spec.enabled !== false;
+}
+
+/** Raft is for the members, and the agents' API also for the controller and backup Jobs. */
 export function networkPolicy(model: ClusterModel): DesiredObject {
   const members = { podSelector: { matchLabels: memberSelector(model) } };
   const jobs = model.backup ? [{ podSelector: { matchLabels: backupPodLabels(model.name) } }] : [];
+  const { networkPolicy: spec, sites } = model;
+  const mysql = portsOf('mysql', 'primaryProxy', 'replicasProxy');
+  const exporter = model.exporter ? [tcp(EXPORTER_PORT)] : [];
+  const sidecars = (model.pod.sidecars ?? [])
+    .flatMap(({ ports = [] }) => ports)
+    .map(({ protocol = 'TCP', containerPort }) => ({ protocol, port: containerPort }));
+  const internal = [
+    { from: [members], ports: portsOf('raft') },
+    { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
+    // The other site's address is not known in advance. The port requires a client certificate.
+    ...rule(spec?.sites, sites ? [tcp(LINK_PORT)] : []),
+  ];
+  const ingress =
+    spec === undefined
+      ? [
+          ...rule(undefined, [...mysql, ...portsOf('metrics')]),
+          ...internal,
+          ...rule(undefined, [...exporter, ...sidecars]),
+        ]
+      : [
+          ...rule([members, ...jobs], [...mysql, ...sidecars]),
+          ...internal,
+          ...rule(spec.clients ?? [], [...mysql, ...sidecars]),
+          ...rule(spec.metrics ?? [], [...portsOf('metrics'), ...exporter, ...sidecars]),
+        ];
   return objectOf({
     resource: NETWORK_POLICIES,
     model,
     name: statefulSetName(model.name),
-    fields: {
-      spec: {
-        podSelector: { matchLabels: memberSelector(model) },
-        policyTypes: ['Ingress'],
-        ingress: [
-          { ports: portsOf('mysql', 'primaryProxy', 'replicasProxy', 'metrics') },
-          { from: [members], ports: portsOf('raft') },
-          { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
-          ...linkIngress(model),
-          ...(model.exporter ? [{ ports: [{ protocol: 'TCP', port: EXPORTER_PORT }] }] : []),
-        ],
-      },
-    },
+    fields: { spec: { podSelector: members.podSelector, policyTypes: ['Ingress'], ingress } },
   });
+}
+
+/**
+ * In a NetworkPolicy an empty list means "all", so a rule with one is left out.
+ * @param from undefined admits every source
+ */
+function rule(from: readonly object[] | undefined, ports: readonly object[]): readonly object[] {
+  return from?.length === 0 || ports.length === 0 ? [] : [{ ...(from && { from }), ports }];
+}
+
+function tcp(port: number) {
+  return { protocol: 'TCP', port };
 }
 
 export function controllerPeer(model: ClusterModel) {
@@ -47,5 +79,5 @@ export function controllerPeer(model: ClusterModel) {
 }
 
 function portsOf(...names: readonly MemberPortName[]) {
-  return names.map((name) => ({ protocol: 'TCP', port: MEMBER_PORTS[name] }));
+  return names.map((name) => tcp(MEMBER_PORTS[name]));
 }

@@ -5,7 +5,7 @@ import { configMap } from './config-map.ts';
 import { linkService } from './link.ts';
 import { membersService } from './members-service.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
-import { controllerPeer, networkPolicy } from './network-policy.ts';
+import { controllerPeer, hasNetworkPolicy, networkPolicy } from './network-policy.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { primaryService } from './primary-service.ts';
 import { replicasService } from './replicas-service.ts';
@@ -27,9 +27,14 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
     anyService(model),
     ...linkService(model),
     podDisruptionBudget(model),
-    networkPolicy(model),
-    ...(model.backup ? [backupNetworkPolicy(model, controllerPeer(model))] : []),
+    ...networkPolicies(model),
     statefulSet(model),
     ...readersSet(model),
   ];
+}
+
+function networkPolicies(model: ClusterModel): readonly DesiredObject[] {
+  if (!hasNetworkPolicy(model)) return [];
+  const ofJobs = model.backup ? [backupNetworkPolicy(model, controllerPeer(model))] : [];
+  return [networkPolicy(model), ...ofJobs];
 }

@@ -11,9 +11,12 @@ import { CLUSTER_CONFIG_FILE, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
 import { withExporter } from './exporter.ts';
+import { initSqlPodParts } from './init-sql.ts';
 import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
 import type { ClusterModel, ContainerResources } from './model.ts';
+import { affinityOf, initResourcesOf, meshMetadata } from './platform-defaults.ts';
+import { podSecurity, withPodSettings } from './pod-settings.ts';
 import { storeAccess } from './store-access.ts';
 
 /** Says what was asked for when a pod was made: a pod of which something else is asked today is restarted in its turn. */
@@ -21,16 +24,6 @@ export const REVISION_ANNOTATION = 'radondb.com/revision';
 export const MYSQL_CONTAINER = 'mysql';
 export const DATA_VOLUME = 'data';
 
-/** The user and group `mysql` of MySQL's images. */
-const MYSQL_ID = 999;
-export const POD_SECURITY = {
-  runAsNonRoot: true,
-  runAsUser: MYSQL_ID,
-  runAsGroup: MYSQL_ID,
-  fsGroup: MYSQL_ID,
-  fsGroupChangePolicy: 'OnRootMismatch',
-  seccompProfile: { type: 'RuntimeDefault' },
-};
 /** A primary hands over, then mysqld writes out what it holds in memory. Seconds. */
 const STOP_SECONDS = 120;
 export const PAYLOAD = '/radondb';
@@ -72,7 +65,8 @@ interface Part {
 }
 
 function templateOf(model: ClusterModel, part: Part) {
-  const spec = withExporter(podSpec(model, part), model.exporter);
+  const spec = withPodSettings(withExporter(podSpec(model, part), model.exporter), model.pod);
+  const mesh = meshMetadata(model);
   const labels = { ...model.pod.labels, ...clusterLabels(model.name), ...part.labels };
   const annotations = {
     ...model.pod.annotations,
@@ -88,13 +82,15 @@ function templateOf(model: ClusterModel, part: Part) {
     // Workload identity is injected only when a pod is created.
     ...(model.backup && { identity: model.backup.serviceAccountAnnotations ?? {} }),
     ...(model.exporter && { exporter: model.exporter }),
+    // An inline script is updated in the running pods.
+    ...(model.initSql && { initSql: { ...model.initSql, sql: undefined } }),
     ...(model.sourceClaim && { sourceClaim: model.sourceClaim }),
     ...(model.sites && { link: model.sites.secretName }),
   });
   return {
     metadata: {
-      labels,
-      annotations: { ...annotations, [REVISION_ANNOTATION]: revision },
+      labels: { ...mesh.labels, ...labels },
+      annotations: { ...mesh.annotations, ...annotations, [REVISION_ANNOTATION]: revision },
     },
     spec,
   };
@@ -107,32 +103,40 @@ export function revisionOf({ metadata }: ReturnType<typeof podTemplate>): string
 
 function podSpec(model: ClusterModel, { resources, selector }: Part) {
   const { pod } = model;
+  const affinity = affinityOf(model, selector);
   return {
     serviceAccountName: statefulSetName(model.name),
     automountServiceAccountToken: true,
     // Variables of every Service of the namespace would be in the environment, and one named after us misread.
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: STOP_SECONDS,
-    securityContext: POD_SECURITY,
-    initContainers: [installer(model.operator.agentImage)],
+    terminationGracePeriodSeconds: pod.terminationGracePeriodSeconds ?? STOP_SECONDS,
+    securityContext: podSecurity(pod),
+    initContainers: [
+      installer(model.operator.agentImage, initResourcesOf(model, withRequests(resources))),
+    ],
     containers: [mysql(model, resources)],
     volumes: volumes(model),
     ...(pod.topologySpreadConstraints.length === 0
       ? {}
       : { topologySpreadConstraints: spread(model, selector) }),
     ...(Object.keys(pod.nodeSelector).length === 0 ? {} : { nodeSelector: pod.nodeSelector }),
-    ...(pod.affinity === undefined ? {} : { affinity: pod.affinity }),
+    ...(affinity && { affinity }),
     ...(pod.tolerations.length === 0 ? {} : { tolerations: pod.tolerations }),
     ...(pod.priorityClassName === undefined ? {} : { priorityClassName: pod.priorityClassName }),
   };
 }
 
-export function installer(agentImage: string) {
+const INSTALLER_RESOURCES = {
+  requests: { cpu: '10m', memory: '64Mi' },
+  limits: { memory: '256Mi' },
+};
+
+export function installer(agentImage: string, resources: object = INSTALLER_RESOURCES) {
   return {
     name: 'install-agent',
     image: agentImage,
     command: ['/radondb/node', '/radondb/install.mjs', PAYLOAD_TARGET],
-    resources: { requests: { cpu: '10m', memory: '64Mi' }, limits: { memory: '256Mi' } },
+    resources,
     securityContext: RESTRICTED,
     volumeMounts: [{ name: 'payload', mountPath: PAYLOAD_TARGET }],
   };
@@ -152,6 +156,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
   const link = linkPodParts(model);
   const store = storeAccess(model.backup?.store);
   const source = sourceAccess(model);
+  const initSql = initSqlPodParts(model.initSql, CONFIG);
   return {
     name: MYSQL_CONTAINER,
     image: model.mysql.image,
@@ -176,6 +181,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       ...link.env,
       ...store.env,
       ...source.env,
+      ...initSql.env,
     ],
     ports: Object.entries({ ...MEMBER_PORTS, ...link.ports })
       .filter(([name]) => name !== 'admin')
@@ -194,6 +200,7 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
       ...link.volumeMounts,
       ...store.volumeMounts,
       ...source.volumeMounts,
+      ...initSql.volumeMounts,
     ],
   };
 }
@@ -260,6 +267,7 @@ function volumes(model: ClusterModel) {
     ...linkPodParts(model).volumes,
     ...storeAccess(model.backup?.store).volumes,
     ...sourceAccess(model).volumes,
+    ...initSqlPodParts(model.initSql, CONFIG).volumes,
   ];
 }
 

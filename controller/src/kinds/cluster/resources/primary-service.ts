@@ -8,9 +8,14 @@ export function primaryService(model: ClusterModel): DesiredObject {
   // new primary as soon as this site is promoted.
   if (model.isStandby === true || model.sites?.active !== model.sites?.self) {
     const ports = [{ name: 'mysql', port: 3306, target: 'primaryProxy' }] as const;
-    return clientService(model, { name: primaryServiceName(model.name), ports });
+    return clientService(model, {
+      service: 'primary',
+      name: primaryServiceName(model.name),
+      ports,
+    });
   }
   return clientService(model, {
+    service: 'primary',
     name: primaryServiceName(model.name),
     ports: [{ name: 'mysql', port: 3306, target: 'mysql' }],
     selector: { [ROLE_LABEL]: 'primary' },

@@ -9,7 +9,10 @@ export function serviceAccount(model: ClusterModel): DesiredObject {
     resource: SERVICE_ACCOUNTS,
     model,
     name: statefulSetName(model.name),
-    annotations: model.backup?.serviceAccountAnnotations ?? {},
+    annotations: {
+      ...model.pod.serviceAccountAnnotations,
+      ...model.backup?.serviceAccountAnnotations,
+    },
     fields: { automountServiceAccountToken: false },
   });
 }

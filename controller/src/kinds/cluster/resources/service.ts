@@ -1,5 +1,7 @@
 /** What the three Services for clients have in common. */
+
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
+import { type ClientService, serviceSettings } from '@radondb/api/v1/routing';
 import { SERVICES } from '../../../runtime/resources.ts';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
@@ -16,26 +18,47 @@ export interface ServicePort {
 export function clientService(
   model: ClusterModel,
   options: {
+    readonly service: ClientService;
     readonly name: string;
     readonly ports: readonly ServicePort[];
     readonly selector?: Readonly<Record<string, string>>;
   },
 ): DesiredObject {
+  const settings = serviceSettings(model.routing, options.service);
+  const { type, nodePort, externalTrafficPolicy, loadBalancerSourceRanges, loadBalancerClass } =
+    settings;
+  // The API server refuses a shared setting that this Service's type does not have.
+  const isExternal = type !== 'ClusterIP';
+  const isBalanced = type === 'LoadBalancer';
   return objectOf({
     resource: SERVICES,
     model,
     name: options.name,
-    annotations: model.service.annotations,
+    labels: settings.labels,
+    annotations: settings.annotations,
     fields: {
       spec: {
-        type: model.service.type,
+        type,
+        ...(isExternal && externalTrafficPolicy && { externalTrafficPolicy }),
+        ...(isBalanced && loadBalancerSourceRanges && { loadBalancerSourceRanges }),
+        ...(isBalanced && loadBalancerClass && { loadBalancerClass }),
         selector: { ...memberSelector(model), ...options.selector },
-        ports: options.ports.map((port) => servicePort(port)),
+        ports: options.ports.map((port) => ({
+          ...servicePort(port),
+          ...(nodePort && port.port === 3306 && { nodePort }),
+        })),
       },
     },
   });
 }
 
+/** With `appProtocol`, a mesh does not wait for the client to speak: in MySQL, the server does. */
 export function servicePort({ name, port, target }: ServicePort) {
-  return { name, port, targetPort: MEMBER_PORTS[target], protocol: 'TCP' };
+  return {
+    name,
+    port,
+    targetPort: MEMBER_PORTS[target],
+    protocol: 'TCP',
+    appProtocol: target === 'metrics' ? 'http' : 'tcp',
+  };
 }

@@ -67,6 +67,7 @@ function claimTemplate(model: ClusterModel) {
     metadata: {
       name: DATA_VOLUME,
       labels: claimLabels(model),
+      ...(model.claims?.annotations && { annotations: model.claims.annotations }),
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

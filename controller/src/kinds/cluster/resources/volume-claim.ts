@@ -25,7 +25,7 @@ export function volumeClaim(
       name: claimName(member),
       namespace: model.namespace,
       labels: claimLabels(model),
-      annotations: NOT_PRUNED,
+      annotations: { ...model.claims?.annotations, ...NOT_PRUNED },
       ...(owners.length === 0 ? {} : { ownerReferences: owners }),
     },
     spec: { resources: { requests: { storage: size } } },

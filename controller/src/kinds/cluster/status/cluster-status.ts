@@ -23,8 +23,10 @@ import { bootstrapConditions } from '../plan-bootstrap.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
 import type { RolloutStep } from '../rollout.ts';
+import { initSqlConditions } from './init-sql.ts';
 import { describeMissingLogs } from './logs.ts';
 import type { StatusPart } from './part.ts';
+import { placementConditions } from './placement.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './reasons.ts';
 
 export interface ClusterStatusInput {
@@ -122,6 +124,8 @@ function conditions(
     ...withoutMajority(input, drafts),
     ...changedOf(input, drafts),
     ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
+    ...initSqlConditions(input.cluster, observation, computed),
+    ...placementConditions(observation, input.kept?.members.map(({ name }) => name) ?? []),
     ...ownOf(input),
     ...withoutLogs(input),
     ...(input.parts ?? []).flatMap((part) => part.conditions),

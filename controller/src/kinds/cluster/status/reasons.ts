@@ -8,6 +8,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   certificatesReady: 'CertificatesReady',
   /** The operator changes nothing. */
   paused: 'Paused',
+  /** Present only while the loss of one node would stop writes. */
+  sharedNode: 'SharedNode',
   /** A change waits for the maintenance window. */
   maintenancePending: 'MaintenancePending',
   /** The primary is where spec.primary wants it. */
@@ -35,6 +37,16 @@ export const CONTROLLER_REASONS = Object.freeze({
   notPaused: 'NotPaused',
   /** Ready, Available, Redundant, ReplicationHealthy: spec.replicas is 0; all members are stopped and their volumes kept. */
   hibernated: 'Hibernated',
+  /** SharedNode: the voters on the other nodes are no majority. */
+  majorityOnOneNode: 'MajorityOnOneNode',
+  /** Initialized, Ready, Reconciling: spec.initSql has not finished. */
+  initSqlPending: 'InitSqlPending',
+  /** Initialized, Ready, Stalled: spec.initSql stopped at an error. */
+  initSqlFailed: 'InitSqlFailed',
+  /** Initialized: spec.initSql has run. */
+  initSqlDone: 'InitSqlDone',
+  /** Initialized: spec.initSql was not run, because the cluster already had tables. */
+  initSqlSkipped: 'InitSqlSkipped',
   /** Ready: the Service for writes does not find the primary. */
   primaryNotLabelled: 'PrimaryNotLabelled',
   /** CertificatesReady. */

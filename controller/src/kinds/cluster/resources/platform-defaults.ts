@@ -1,0 +1,48 @@
+/** What new clusters get so that they fit service meshes, quotas and nodes without zone labels. */
+import { versionedDefaults } from '@radondb/api/defaults/versions';
+import type { ClusterModel, ContainerResources } from './model.ts';
+import { resourcesAsTexts } from './pod-settings.ts';
+
+/** Members already use mutual TLS, and a proxy that restarts would cut off raft and replication. */
+export const OUTSIDE_MESH = {
+  labels: { 'sidecar.istio.io/inject': 'false', 'istio.io/dataplane-mode': 'none' },
+  annotations: { 'linkerd.io/inject': 'disabled' },
+} as const;
+
+function isNew({ defaultsVersion }: ClusterModel): boolean {
+  return versionedDefaults(defaultsVersion).platformDefaults;
+}
+
+export function meshMetadata(model: ClusterModel) {
+  return isNew(model) ? OUTSIDE_MESH : { labels: {}, annotations: {} };
+}
+
+/**
+ * The scheduler ignores all soft spread constraints on nodes that lack the key of any one of them,
+ * such as a zone label. Anti-affinity does not depend on that.
+ */
+export function affinityOf(model: ClusterModel, labelSelector: object) {
+  const { affinity, topologySpreadConstraints } = model.pod;
+  const isOwn = affinity?.podAntiAffinity !== undefined || topologySpreadConstraints.length === 0;
+  if (isOwn || !isNew(model)) return affinity;
+  const podAffinityTerm = { topologyKey: 'kubernetes.io/hostname', labelSelector };
+  const preferredDuringSchedulingIgnoredDuringExecution = [{ weight: 100, podAffinityTerm }];
+  return { ...affinity, podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution } };
+}
+
+/**
+ * A quota on limits.cpu and the Guaranteed class both include init containers. The resources of the
+ * MySQL container add nothing to the pod's total. Undefined: the installer's own small amounts.
+ */
+export function initResourcesOf(
+  model: ClusterModel,
+  main: Partial<ContainerResources>,
+): object | undefined {
+  if (model.pod.initResources !== undefined) return resourcesAsTexts(model.pod.initResources);
+  return isNew(model) && main.limits?.cpu !== undefined ? main : undefined;
+}
+
+/** The memory that mysqld is sized for. */
+export function plannedMemory(model: ClusterModel, { requests, limits }: ContainerResources) {
+  return limits.memory ?? (isNew(model) ? requests.memory : undefined);
+}
