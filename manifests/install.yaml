@@ -2624,9 +2624,11 @@ spec:
                           reason: FieldValueInvalid
                 bootstrap:
                   type: object
-                  required:
-                    - restore
-                  description: The data that a new cluster starts with. It can be corrected until the data is restored, and removed afterwards. Volumes that already have data are never replaced.
+                  x-kubernetes-validations:
+                    - rule: has(self.restore) != has(self.migrate)
+                      message: must have exactly one of restore and migrate
+                      reason: FieldValueInvalid
+                  description: The data that a new cluster starts with. It can be corrected until the data is restored or migrated, and removed afterwards. Volumes that already have data are never replaced.
                   properties:
                     restore:
                       type: object
@@ -2861,6 +2863,42 @@ spec:
                             - rule: self.matches("^[A-Za-z0-9][A-Za-z0-9.-]*$")
                               message: must be the ID of a timeline, as in status.clusterId of a MysqlCluster
                               reason: FieldValueInvalid
+                    migrate:
+                      type: object
+                      required:
+                        - host
+                        - credentialsSecret
+                      description: Copies a running MySQL server and replicates from it until spec.migration.cutOver. The source is never written to.
+                      properties:
+                        host:
+                          type: string
+                          maxLength: 253
+                          description: Host name or IP address of the source.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9._]*[A-Za-z0-9])?|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$")
+                              message: must be a host name or an IP address, without a port
+                              reason: FieldValueInvalid
+                        port:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          description: Port of the source. Defaults to 3306.
+                        credentialsSecret:
+                          type: string
+                          maxLength: 253
+                          description: Secret with the keys username and password, and ca.crt if the certificate is verified.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                              message: must be lower case letters, digits, "-" and "."
+                              reason: FieldValueInvalid
+                        tls:
+                          enum:
+                            - Disabled
+                            - Required
+                            - VerifyCA
+                            - VerifyIdentity
+                          type: string
+                          description: Defaults to Required, which encrypts without verifying the source's certificate. VerifyCA checks it against ca.crt, and VerifyIdentity also checks the host name.
                 sites:
                   type: object
                   required:
@@ -5274,6 +5312,134 @@ spec:
                         epoch:
                           type: integer
                           description: The last epoch of that timeline.
+                migration:
+                  type: object
+                  required:
+                    - phase
+                    - message
+                  description: The state of spec.bootstrap.migrate.
+                  properties:
+                    phase:
+                      enum:
+                        - Starting
+                        - Copying
+                        - Following
+                        - Verifying
+                        - CuttingOver
+                        - Completed
+                        - Skipped
+                      type: string
+                      description: "Skipped: the volumes already had other data."
+                    message:
+                      type: string
+                      description: What is happening, or what blocks the migration.
+                    reason:
+                      type: string
+                      description: Machine-readable cause. Set only while the migration is blocked.
+                    lead:
+                      type: string
+                      description: The member that copies and replicates from the source.
+                    lagSeconds:
+                      type: integer
+                      description: How far the lead is behind the source.
+                    lagTransactions:
+                      type: integer
+                      description: Transactions that the lead has not applied.
+                    progress:
+                      type: object
+                      required:
+                        - percent
+                        - tablesDone
+                        - tablesTotal
+                        - tables
+                      description: Progress of the copy or the verification.
+                      properties:
+                        percent:
+                          type: integer
+                          description: Estimated share that is done.
+                        secondsLeft:
+                          type: integer
+                          description: Estimated time left.
+                        tablesDone:
+                          type: integer
+                          description: Tables that are finished.
+                        tablesTotal:
+                          type: integer
+                          description: All tables.
+                        tables:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: The tables in progress.
+                          items:
+                            type: object
+                            required:
+                              - name
+                              - rowsDone
+                              - rowsTotal
+                            description: One table.
+                            properties:
+                              name:
+                                type: string
+                                description: Schema and name.
+                              rowsDone:
+                                type: integer
+                                description: Rows processed.
+                              rowsTotal:
+                                type: integer
+                                description: The source's estimate of its rows.
+                    warnings:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: What is not migrated as it is. At most 20 are listed.
+                      items:
+                        type: string
+                        description: One message.
+                    verification:
+                      type: object
+                      required:
+                        - request
+                        - equal
+                        - at
+                        - tables
+                        - rows
+                        - differences
+                      description: The latest comparison with the source.
+                      properties:
+                        request:
+                          type: string
+                          description: The value of the annotation radondb.com/verify-migration that it answers.
+                        equal:
+                          type: boolean
+                          description: Whether all rows and definitions were equal.
+                        at:
+                          type: string
+                          description: When it ended (RFC 3339).
+                        tables:
+                          type: integer
+                          description: Tables compared.
+                        rows:
+                          type: integer
+                          description: Rows compared.
+                        differences:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: What differs. At most 20 are listed.
+                          items:
+                            type: string
+                            description: One message.
+                    completed:
+                      type: object
+                      required:
+                        - at
+                        - gtids
+                      description: Set once the cluster accepts writes.
+                      properties:
+                        at:
+                          type: string
+                          description: When the cutover was decided (RFC 3339).
+                        gtids:
+                          type: string
+                          description: The source's final GTID set.
                 recoverable:
                   type: array
                   x-kubernetes-list-type: atomic

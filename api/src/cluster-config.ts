@@ -119,6 +119,8 @@ export interface ClusterConfig {
   readonly autoscale?: AutoscaleSettings;
   /** Absent: the cluster has no `spec.sites`. */
   readonly sites?: SiteSettings;
+  /** A cluster log that is begun now is that of a migration. Absent: no. */
+  readonly migrates?: boolean;
   /** Absent: the cluster has no `spec.backup`. */
   readonly backup?: BackupConfig;
   /** Names everything that an agent reads once, when it starts; it reports which it has read. */
@@ -210,6 +212,7 @@ const clusterConfigSchema = Type.Object({
   autoscale: Type.Optional(autoscaleSettingsSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),
   sites: Type.Optional(siteSettingsSchema),
+  migrates: Type.Optional(Type.Boolean()),
   backup: Type.Optional(backupConfigSchema),
   restartRevision: Type.String(),
   dynamicRevision: Type.String(),

@@ -1,5 +1,6 @@
-/** A new cluster that starts with restored data. */
+/** A new cluster that starts with restored or migrated data. */
 import { type Static, Type } from 'typebox';
+import { migrateSchema } from './migration.ts';
 import {
   ignoreConflictsSchema,
   restoreFromSchema,
@@ -7,7 +8,7 @@ import {
   timelineIdSchema,
 } from './restore-source.ts';
 import { cutoverSchema, restoredSchema, restoreProgressSchema } from './restore-status.ts';
-import { type CelRule, closed } from './structural.ts';
+import { type CelRule, closed, rules } from './structural.ts';
 
 const restoreSchema = Type.Object(
   {
@@ -23,13 +24,20 @@ const restoreSchema = Type.Object(
   { ...closed, description: 'Restores a backup, and the archive up to a point.' },
 );
 
+export const ONE_BOOTSTRAP: CelRule = {
+  rule: 'has(self.restore) != has(self.migrate)',
+  message: 'must have exactly one of restore and migrate',
+  reason: 'FieldValueInvalid',
+};
+
 /** `MysqlCluster.spec.bootstrap`. */
 export const bootstrapSchema = Type.Object(
-  { restore: restoreSchema },
+  { restore: Type.Optional(restoreSchema), migrate: Type.Optional(migrateSchema) },
   {
     ...closed,
+    ...rules(ONE_BOOTSTRAP),
     description:
-      'The data that a new cluster starts with. It can be corrected until the data is restored, and removed afterwards. Volumes that already have data are never replaced.',
+      'The data that a new cluster starts with. It can be corrected until the data is restored or migrated, and removed afterwards. Volumes that already have data are never replaced.',
   },
 );
 

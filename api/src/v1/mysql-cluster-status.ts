@@ -4,6 +4,7 @@ import { autoscaleStatusSchema } from './autoscale.ts';
 import { bootstrapStatusSchema } from './bootstrap.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { maintenanceStatusSchema } from './maintenance.ts';
+import { migrationStatusSchema } from './migration-status.ts';
 import { placementStatusSchema } from './primary.ts';
 import { sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
@@ -170,6 +171,7 @@ export const mysqlClusterStatusSchema = Type.Object(
       text('The current timeline. Every recovery, restore and undo starts a new one.'),
     ),
     restore: Type.Optional(bootstrapStatusSchema),
+    migration: Type.Optional(migrationStatusSchema),
     recoverable: Type.Optional(recoverableSchema),
     backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),

@@ -40,7 +40,7 @@ export function validateRestore(value: unknown, old?: unknown): ObjectValidation
 }
 
 export const checkBootstrap: ProblemRule = ({ spec }) =>
-  spec.bootstrap === undefined
+  spec.bootstrap?.restore === undefined
     ? []
     : checkSourceAndTarget(spec.bootstrap.restore, 'spec.bootstrap.restore');
 

@@ -23,7 +23,7 @@ const NOT_COPIED = [
 export interface NewCluster {
   readonly name: string;
   readonly replicas: number | undefined;
-  readonly restore: Bootstrap['restore'];
+  readonly restore: NonNullable<Bootstrap['restore']>;
   /** Null if the store could not be read from here. */
   readonly plan: PlanRestoreAnswer | null;
 }

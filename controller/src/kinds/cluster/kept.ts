@@ -41,7 +41,7 @@ export function keptDecisions(
   spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers' | 'bootstrap'> | null,
 ): Kept | null {
   const kept = recordedDecisions(observation, spec);
-  if (kept === null || spec?.bootstrap === undefined) return kept;
+  if (kept === null || spec?.bootstrap?.restore === undefined) return kept;
   const isRestoring = !hasOpened(observation) && kept.recovery === undefined;
   const source = observation.bootstrapSource;
   const volume = source !== undefined && 'store' in source ? source.store.volume : undefined;

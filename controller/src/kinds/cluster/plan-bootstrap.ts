@@ -30,7 +30,8 @@ export function planBootstrap(
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.restore;
   const only = (status: BootstrapStatus | undefined): BootstrapPlan => ({ status, actions: [] });
   const isOver = before?.phase === 'Restored' || before?.phase === 'Skipped';
-  if (cluster?.spec.bootstrap === undefined || kept === null || isOver) return only(before);
+  if (cluster?.spec.bootstrap?.restore === undefined || kept === null || isOver)
+    return only(before);
   const { restore } = cluster.spec.bootstrap;
   const id = contentDigest({ restore, version: cluster.spec.mysql.version });
   const reports = kept.members.map(({ name }) => observation.reports.get(name) ?? null);
