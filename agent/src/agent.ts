@@ -53,6 +53,7 @@ import { RouteTable } from './proxy/route-table.ts';
 import { Supervisor, type Task } from './runtime/supervisor.ts';
 import { BACKGROUND_TASKS } from './tasks/index.ts';
 import { TaskHost } from './tasks/task-host.ts';
+import type { InstalledSeries } from './upgrade/installed-series.ts';
 
 export interface AgentParts {
   readonly config: AgentConfig;
@@ -73,6 +74,7 @@ export interface AgentParts {
   readonly identity?: PodIdentity | null;
   /** Only where members are known by name. */
   readonly book?: AddressBook;
+  readonly series?: InstalledSeries;
 }
 
 const REFRESH_MS = 500;

@@ -17,6 +17,7 @@ import { TlsFiles } from './http/tls-files.ts';
 import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
+import { InstalledSeries } from './upgrade/installed-series.ts';
 
 /** sysexits.h: what it was given is wrong; starting it again changes nothing. */
 const EX_CONFIG = 78;
@@ -56,6 +57,8 @@ async function main(): Promise<number> {
 async function run(settings: Settings, log: Pino): Promise<number> {
   const { credentials, pod } = settings;
   const { directory, clusterId, member } = settings.config;
+  const series = new InstalledSeries(settings.config, pod?.cluster.mysql.version);
+  const knowsSeries = series.refresh();
   const bootId = (await readFile('/proc/sys/kernel/random/boot_id', 'utf8')).trim();
   // Before there is a cluster log: only its files are looked at.
   const stopped = createMysqldServer(settings.config, credentials, log);
@@ -89,9 +92,11 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     ...{ logger: log, lookup: book.lookup },
   });
   const server = createMysqldServer(config, credentials, log, undefined, living?.guard);
+  await knowsSeries;
   const agent = new Agent({
     ...{ config, credentials, clock, log, file, cluster, raft, server, book, recovered },
     tls,
+    series,
     identity: pod?.identity ?? null,
     ...(living === null ? {} : { settings: living }),
   });

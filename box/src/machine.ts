@@ -35,6 +35,7 @@ export async function startMachine(options: MachineOptions): Promise<RunningNode
   const { setpriv, mysqld } = tools;
   const imageRoot = await prepareImages({
     ...{ folder: join(layout.node, 'images'), mysqld, setpriv, agentImage: AGENT_IMAGE },
+    env: options.env,
     agentBundle: programs.agent,
     workerBundle: programs.worker,
     installBundle: programs.install,

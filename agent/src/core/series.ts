@@ -52,6 +52,8 @@ export interface MemberSeries {
   readonly data: string | undefined;
   /** Of the member that it would clone; undefined unless it needs a clone now. */
   readonly donor: string | undefined;
+  /** `ClusterState.series`, if its applier has stopped and no primary is open. */
+  readonly unapplied: string | undefined;
   /** For how long no primary has been elected; 0 if there is one. */
   readonly unelectedMs: number;
 }
@@ -61,8 +63,10 @@ export function neededSeries({
   program,
   data,
   donor,
+  unapplied,
   unelectedMs,
 }: MemberSeries): string | undefined {
   if (seriesDiffer(donor, program)) return donor;
+  if (isNewerSeries(unapplied, program)) return unapplied;
   return isNewerSeries(data, program) && unelectedMs > ELECTION_PATIENCE_MS ? data : undefined;
 }

@@ -43,5 +43,6 @@ export function statusOf(
     wanted: { active: wanted.active, term: wanted.term },
     token: site?.token ?? null,
     lost: site?.lost ?? null,
+    ...(state.series !== undefined && { series: state.series }),
   };
 }

@@ -179,7 +179,11 @@ export class Link implements SiteLink {
     }
     return {
       problem: null,
-      peer: { role: status.role, term: status.term },
+      peer: {
+        role: status.role,
+        term: status.term,
+        ...(status.series && { series: status.series }),
+      },
       lag: status.role === 'standby' ? facts.lag : this.#lag(),
       credentialsDiffer: facts.credentials !== this.#credentialsDigest(keys),
       ...this.#archive.report(),

@@ -27,6 +27,7 @@ import type {
   Peers,
   ReplicationSource,
 } from '../ports.ts';
+import type { InstalledSeries } from '../upgrade/installed-series.ts';
 import { ownAccount, ownSince } from './own-account.ts';
 import { SiteMemory } from './site/memory.ts';
 import { SupersededError } from './superseded-error.ts';
@@ -46,6 +47,7 @@ export interface MemberContext {
   readonly health?: Pick<HealthTable, 'of'>;
   /** Where members are that are known by name. */
   readonly book?: Pick<AddressBook, 'of'>;
+  readonly series?: InstalledSeries;
 }
 
 /** Valid for one start of mysqld: `generation` says which. */
@@ -283,6 +285,7 @@ async function noteSyncing({ server, file }: MemberContext, wasOnDisk: boolean):
 /** Starts mysqld closed; from here on a reboot may cost unsynced writes again (I8). @throws MysqldStartError */
 export async function startServer(context: MemberContext, signal: AbortSignal): Promise<void> {
   const { server, file, memory } = context;
+  await context.series?.mustBeStartable();
   const wasOnDisk = isOnDisk(file.record);
   // `hadData` again: the agent may have died between an initialise or clone and saying so.
   if (file.record.stoppedAndSynced || !file.record.hadData)

@@ -28,6 +28,7 @@ import { forceApplyOf } from './force-apply.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
 import type { Member } from './member.ts';
 import { whyNoCandidate } from './promise.ts';
+import { seriesField, seriesReport } from './series.ts';
 import { siteField } from './site/report.ts';
 
 export function describeHealth(
@@ -53,6 +54,7 @@ export function describeHealth(
       ? { hungForMs: Math.round(context.clock.monotonicMs() - memory.hungSinceMs) }
       : {}),
     ...backlogField(context),
+    ...seriesField(context),
     mysqld: mysqldState(context),
     candidate: unable === null,
     why: unable ?? member.why,
@@ -151,6 +153,7 @@ export function describeMember(
     errant: memory.errant,
     ...applierReport(context),
     ...siteField(context),
+    ...seriesReport(context),
     endpoints: {
       mysql: at(config.listen.mysql),
       primary: at(config.listen.primaryProxy),
@@ -219,6 +222,7 @@ function logReport(state: ClusterState): MemberReport['log'] {
     w: state.config.w,
     ...(state.settings === null ? {} : { wanted: state.settings.wanted }),
     ...(readers.length === 0 ? {} : { readers }),
+    ...(state.series !== undefined && { series: state.series }),
   };
 }
 

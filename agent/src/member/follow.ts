@@ -106,6 +106,13 @@ async function comesUp(
   signal: AbortSignal,
 ): Promise<boolean> {
   const { server, file, memory, log } = context;
+  await context.series?.refresh();
+  const unreadable = context.series?.whyUnreadable ?? null;
+  if (unreadable !== null) {
+    memory.reseed = unreadable;
+    settle(context, 'MysqldStarts');
+    return false;
+  }
   const damage = await server.damage();
   if (damage !== null) return damaged(context, damage);
   try {

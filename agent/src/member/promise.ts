@@ -12,6 +12,7 @@ import { isStandby } from '../core/site.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { ownSince } from './own-account.ts';
+import { seriesField } from './series.ts';
 import { whyCannotApply } from './stopped-applier.ts';
 import { stopwatch } from './stopwatch.ts';
 
@@ -138,6 +139,7 @@ export async function answerPromise(
     reason: unable,
     priority: isLastResort(context) ? LAST_RESORT : (own?.priority ?? 0),
     memberSince,
+    ...seriesField(context),
   };
 }
 
@@ -205,7 +207,8 @@ export function whyNoCandidate(context: MemberContext): string | null {
     if (!memory.hasData) return 'no data on this disk';
     if (memory.reseed !== null) return memory.reseed;
   }
-  if (memory.startFailure !== null) return memory.startFailure;
+  const unstartable = context.series?.whyUnreadable ?? memory.startFailure;
+  if (unstartable !== null) return unstartable;
   if (memory.refused !== null && memory.refused.epoch === cluster.state.epoch)
     return memory.refused.why;
   return whyCannotApply(context);

@@ -15,6 +15,7 @@ import { type MemberContext, settle, shutOut, startServer, type TimedStep } from
 import { withForceApply } from './force-apply.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
+import { seriesField } from './series.ts';
 import { cancelRepair } from './stopped-applier.ts';
 import { stopThrottling } from './throttle.ts';
 
@@ -214,6 +215,7 @@ export async function proposeOpen(context: MemberContext, signal: AbortSignal): 
     barrier: prepared.barrier,
     atMs: clock.unixMs(),
     steps: prepared.steps,
+    ...seriesField(context),
   };
   await cluster.propose(entry, { timeoutMs: 1_000, signal });
 }

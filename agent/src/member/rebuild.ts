@@ -12,6 +12,7 @@ import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type OtherReplica, whyNoSubstitute } from '../core/repair.ts';
 import { isStandby } from '../core/site.ts';
 import type { MemberContext } from './context.ts';
+import { whyCannotClone } from './series.ts';
 import { SupersededError } from './superseded-error.ts';
 
 const STATUS_MS = 1_500;
@@ -61,6 +62,8 @@ export function whyNotSound(report: MemberReport | null): string | null {
 /** Resolves with the donor's name. @throws SupersededError */
 async function mayBeReplaced(context: MemberContext, signal: AbortSignal): Promise<string> {
   const { epoch, primary } = whereFrom(context);
+  const obstacle = whyCannotClone(context, primary);
+  if (obstacle !== null) throw new SupersededError(obstacle);
   await mustNotDependOnUs(context, primary, signal);
   // While the others were asked, somebody else may have become primary; this member, too.
   if (whereFrom(context).epoch !== epoch)

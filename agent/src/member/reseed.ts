@@ -4,6 +4,7 @@ import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
 import { type MemberContext, report, settle } from './context.ts';
 import { answerForNothing, hasNoRoom, makeRoom, thereIsRoom } from './make-room.ts';
+import { whyCannotClone } from './series.ts';
 import { applyArchive, upstreamSource } from './site/lead.ts';
 
 interface ReseedReason {
@@ -41,6 +42,8 @@ async function clone(
   if (cluster.state.phase !== 'open') await mustBePrepared(context, primaryship);
   await server.kill();
   memory.readable = null;
+  const obstacle = whyCannotClone(context, primaryship.primary);
+  if (obstacle !== null) throw new Error(obstacle);
   // After a restore, the undo copy has what this member held.
   const isSaved =
     !memory.hasData ||
@@ -83,6 +86,7 @@ async function clone(
   }
   memory.clonedAtMs = context.clock.monotonicMs();
   memory.hasData = await server.hasData();
+  await context.series?.refresh();
   // Only now: a clone that was interrupted leaves the old files, and their mysqld must still stay down (I9).
   const rebuilt = memory.rebuild;
   await file.update({

@@ -17,6 +17,7 @@ import { currentPrimaryship } from '../core/cluster-log.ts';
 import { everyOne } from '../runtime/every-one.ts';
 import { holdsNow, type MemberContext, shutOut } from './context.ts';
 import { beginBinlog } from './promote.ts';
+import { seriesObjections } from './series.ts';
 import type { Stopwatch } from './stopwatch.ts';
 
 const QUIET_DEADLINE_MS = 1_000;
@@ -74,9 +75,11 @@ export async function planSwitchover(
   const problems = long.map(
     (t) => `connection ${t.id} has been in a ${t.what} for ${t.ageSeconds} s: end it, or wait`,
   );
+  const objections = seriesObjections(context, reports, request.allowsNewerSeries === true);
   const fit = reports.filter(
     (r) =>
       r !== null &&
+      !objections.has(r.member) &&
       r.leaving !== true &&
       r.state === 'following' &&
       r.applierStopped === undefined &&
@@ -84,13 +87,14 @@ export async function planSwitchover(
       r.mysql.sqlRunning,
   );
   const names = fit.map((r) => r?.member ?? '');
-  if (request.to !== null && !names.includes(request.to)) {
+  const objected = [...objections].filter(([name]) => name === (request.to ?? name));
+  if (objected.length > 0 && (request.to !== null || names.length === 0))
+    problems.push(...objected.map(([name, why]) => `${name} cannot become the primary: ${why}`));
+  else if (request.to !== null && !names.includes(request.to)) {
     const seen = reports.find((r) => r?.member === request.to);
     const why = seen?.leaving ? 'it is shutting down' : (seen?.why ?? 'its agent does not answer');
     problems.push(`${request.to} is not in sync: ${why}`);
-  }
-  if (request.to === null && names.length === 0)
-    problems.push('no other voter is in sync: see `radondb status`');
+  } else if (names.length === 0) problems.push('no other voter is in sync: see `radondb status`');
   if (problems.length > 0)
     throw new SwitchoverRefusedError(`switchover refused: ${problems.join('; ')}`, problems);
   // A role counts only while the member is near enough to take over in time.

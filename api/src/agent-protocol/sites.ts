@@ -51,6 +51,8 @@ export interface SiteStatus {
   readonly wanted: { readonly active: string; readonly term: number } | null;
   readonly token: SiteToken | null;
   readonly lost: SiteLoss | null;
+  /** The newest MySQL series that its primary or lead has run. Absent: unknown. */
+  readonly series?: string;
 }
 
 /** The control request of the link. Any member of the other site can answer it. */
@@ -109,6 +111,7 @@ const statusSchema = Type.Object({
   wanted: orNull(Type.Object({ active: text, term: count })),
   token: orNull(siteTokenSchema),
   lost: orNull(Type.Object({ term: count, gtids: text })),
+  series: Type.Optional(text),
 });
 
 export const siteReportSchema = Type.Object({

@@ -1,7 +1,9 @@
 /** Folders that stand for the root file systems of images: nothing is pulled, the programs are this machine's. */
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import type { MysqlInstallation } from '@radondb/scripts';
+import { seriesOf } from '@radondb/api/series';
+import { findMysqld, type MysqlInstallation } from '@radondb/scripts';
+import { findMysqlSeries, howToInstall } from '@radondb/scripts/mysqld/series';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { UnsupportedPodError } from './container-process.ts';
 
@@ -9,6 +11,8 @@ export interface ImageOptions {
   /** Below it the folders are made. */
   readonly folder: string;
   readonly mysqld: MysqlInstallation;
+  /** Says where the servers of other series are. */
+  readonly env: NodeJS.ProcessEnv;
   /** Path of setpriv: mysqld ends with its agent, as with PID 1 of a container. Null where there is none. */
   readonly setpriv: string | null;
   /** Name of the image that brings the agent. */
@@ -20,23 +24,44 @@ export interface ImageOptions {
 }
 
 /** @returns image → folder; it throws UnsupportedPodError for an image that nothing here stands for */
-export async function prepareImages(options: ImageOptions): Promise<(image: string) => string> {
+export async function prepareImages(
+  options: ImageOptions,
+): Promise<(image: string) => Promise<string>> {
   const { folder, agentImage, mysqld } = options;
   const agent = join(folder, 'agent');
   await link(process.execPath, join(agent, 'radondb', 'node'));
   await link(options.agentBundle, join(agent, 'radondb', 'agent.mjs'));
   await link(options.workerBundle, join(agent, 'radondb', 'worker.mjs'));
   await link(options.installBundle, join(agent, 'radondb', 'install.mjs'));
-  const mysql = join(folder, 'mysql');
-  const program = join(mysql, 'usr', 'sbin', 'mysqld');
-  await mkdir(dirname(program), { recursive: true });
-  await writeFileAtomic(program, wrapper(options));
-  await chmod(program, 0o755);
-  return (image) => {
+  const roots = new Map<string | undefined, Promise<string>>();
+  const own = seriesOf(mysqld.version);
+  roots.set(own, Promise.resolve(await mysqlRoot(join(folder, 'mysql'), mysqld, options)));
+  return async (image) => {
     if (image === agentImage) return agent;
-    requireVersion(image, mysqld.version);
-    return mysql;
+    // The tag names the series, as in `mysql:9.7` or `registry/mysql:9.7.4`.
+    const series = /:(\d+\.\d+)[^:/]*$/.exec(image)?.[1] ?? own ?? '';
+    const root =
+      roots.get(series) ??
+      serverOf(series, options).then((it) =>
+        mysqlRoot(join(folder, `mysql-${series}`), it, options),
+      );
+    roots.set(series, root);
+    // The user may install the server, and the kubelet asks again.
+    root.catch(() => roots.delete(series));
+    return await root;
   };
+}
+
+async function mysqlRoot(
+  root: string,
+  mysqld: MysqlInstallation,
+  { setpriv }: ImageOptions,
+): Promise<string> {
+  const program = join(root, 'usr', 'sbin', 'mysqld');
+  await mkdir(dirname(program), { recursive: true });
+  await writeFileAtomic(program, wrapper(mysqld, setpriv));
+  await chmod(program, 0o755);
+  return root;
 }
 
 async function link(target: string, path: string): Promise<void> {
@@ -46,7 +71,7 @@ async function link(target: string, path: string): Promise<void> {
 }
 
 /** A private MySQL needs its own loader and folders. `exec`: the process is mysqld's own. */
-function wrapper({ mysqld, setpriv }: ImageOptions): string {
+function wrapper(mysqld: MysqlInstallation, setpriv: string | null): string {
   const before = setpriv === null ? [] : [setpriv, '--pdeathsig', 'KILL'];
   const command = [...before, mysqld.mysqld.file, ...mysqld.mysqld.args].map(quote).join(' ');
   return `#!/bin/sh\nexec ${command} "$@" ${mysqld.serverArgs.map(quote).join(' ')}\n`;
@@ -56,12 +81,15 @@ function quote(word: string): string {
   return `'${word.replaceAll("'", String.raw`'\''`)}'`;
 }
 
-/** `mysql:9.7`, `registry/mysql:9.7.4`: the tag says the version. @throws UnsupportedPodError */
-function requireVersion(image: string, here: string): void {
-  const wanted = /:(\d+\.\d+)[^:/]*$/.exec(image)?.[1];
-  const series = /^\d+\.\d+/.exec(here)?.[0];
-  if (wanted === undefined || wanted === series) return;
+/** @throws UnsupportedPodError if this machine has no server of that series */
+async function serverOf(series: string, { mysqld, env }: ImageOptions): Promise<MysqlInstallation> {
+  const named = await findMysqlSeries(series, env);
+  if (named !== null) return named;
+  // RADONDB_MYSQLD hides the server on PATH or in the cache, which may be of this series.
+  const { RADONDB_MYSQLD: _default, ...rest } = env;
+  const usual = await findMysqld({ env: rest, fetch: 'never' }).catch(() => null);
+  if (usual !== null && seriesOf(usual.version) === series) return usual;
   throw new UnsupportedPodError(
-    `image ${image} is MySQL ${wanted}, and this machine has MySQL ${here}: use ${series ?? here}, or set RADONDB_MYSQLD to a mysqld of ${wanted}`,
+    `the image needs MySQL ${series}, and this machine has MySQL ${mysqld.version}: use ${seriesOf(mysqld.version)}, or ${howToInstall(series)}`,
   );
 }

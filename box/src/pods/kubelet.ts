@@ -23,7 +23,7 @@ export interface KubeletOptions {
   readonly logger: Logger;
   readonly folders: PodFolders;
   readonly addresses: PodAddresses;
-  readonly imageRoot: (image: string) => string;
+  readonly imageRoot: (image: string) => string | Promise<string>;
   /** What a pod of this machine needs in its environment. */
   readonly extraEnv: (pod: KubeObject) => Promise<Readonly<Record<string, string>>>;
   readonly setpriv: string | null;

@@ -34,7 +34,7 @@ export interface PodRunnerOptions {
   readonly logFile: (container: string) => string;
   readonly lastWordsFile: (container: string) => string;
   /** Image → the folder that stands for its root. @throws UnsupportedPodError for an image that is not there */
-  readonly imageRoot: (image: string) => string;
+  readonly imageRoot: (image: string) => string | Promise<string>;
   /** What the pod needs in its environment on this machine. */
   readonly extraEnv: () => Promise<Readonly<Record<string, string>>>;
   readonly setpriv: string | null;
@@ -163,13 +163,13 @@ export class PodRunner {
     const extraEnv = await this.#options.extraEnv();
     const { initContainers = [], containers } = podSpecOf(this.#pod);
     for (const container of initContainers)
-      await this.#runInit(this.#processOf(container, volumes, extraEnv), container.name);
+      await this.#runInit(await this.#processOf(container, volumes, extraEnv), container.name);
     const Runner = runsOnce(this.#pod) ? OneTimeContainer : ContainerRunner;
-    return containers.map(
-      (container) =>
+    const runners = containers.map(
+      async (container) =>
         new Runner({
           container,
-          process: this.#processOf(container, volumes, extraEnv),
+          process: await this.#processOf(container, volumes, extraEnv),
           podIp,
           folder: folders.podFolder,
           logFile: logFile(container.name),
@@ -178,6 +178,7 @@ export class PodRunner {
           onChange,
         }),
     );
+    return await Promise.all(runners);
   }
 
   async #runInit({ file, args, env }: ContainerProcess, name: string): Promise<void> {
@@ -193,17 +194,17 @@ export class PodRunner {
     }
   }
 
-  #processOf(
+  async #processOf(
     container: Container,
     volumes: ReadonlyMap<string, string>,
     extraEnv: Readonly<Record<string, string>>,
-  ): ContainerProcess {
+  ): Promise<ContainerProcess> {
     const { imageRoot, podIp } = this.#options;
     return containerProcess(container, {
       pod: this.#pod,
       podIp,
       volumes,
-      imageRoot: imageRoot(container.image),
+      imageRoot: await imageRoot(container.image),
       extraEnv,
     });
   }

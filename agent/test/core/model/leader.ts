@@ -6,6 +6,7 @@ import { isStandby } from '../../../src/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
 import type { Node } from './node.ts';
 import { promise } from './promise.ts';
+import { checkSeries } from './upgrade.ts';
 import type { World } from './world.ts';
 
 /** Answers older than this many steps are asked for again (X2). */
@@ -69,8 +70,10 @@ function answer(world: World, member: Node): Promised {
     candidate:
       (isStandby(member.state) || (mysql.hasData && memory.reseed === null)) &&
       memory.refused !== member.state.epoch &&
+      !mysql.cannotReadData &&
       !(mysql.up && mysql.isStopped),
     live: mysql.up,
+    series: mysql.series,
     priority: 0,
     // Arbitrary, and often longer than a restart: safety must not depend on the estimate.
     catchUpMs: ((world.now + member.name.charCodeAt(0)) % 3) * 12_000,
@@ -92,6 +95,7 @@ export function chooseAndPropose(world: World, leader: Node): string {
   if (choice.kind === 'stop')
     throw new Violation(`stop in epoch ${state.epoch}: ${choice.message}`);
   if (choice.kind === 'wait') return choice.reason;
+  checkSeries(world, { state, promises }, choice.member);
   const entry: ClusterEntry = {
     kind: 'elect',
     epoch: state.epoch,

@@ -4,6 +4,7 @@
  */
 import { collectGtids, type GtidSet } from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
+import { isNewerSeries } from '@radondb/api/series';
 
 export interface Tx {
   readonly id: number;
@@ -15,6 +16,8 @@ export interface Tx {
   readonly client: boolean;
   /** Every applier stops at it: only a clone gets a replica past it. */
   readonly stopsAppliers?: boolean;
+  /** The applier of an older series stops at it. */
+  readonly series?: string;
 }
 
 export interface Receiver {
@@ -31,6 +34,9 @@ export interface Receiver {
 export class Mysql {
   uuid: string;
   hasData = true;
+  /** Of the program, and of the last one that ran on the data. Only in a world that upgrades. */
+  series?: string;
+  dataSeries?: string;
   /** Synced at every transaction. What is not in `committed` is only prepared. */
   binlog: Tx[] = [];
   committed = new Set<Tx>();
@@ -80,6 +86,7 @@ export class Mysql {
     this.up = true;
     this.frozen = false;
     this.generation += 1;
+    this.dataSeries = this.series;
     for (const tx of this.binlog) {
       this.committed.add(tx);
       this.rowsWithoutGtid.delete(tx);
@@ -100,6 +107,7 @@ export class Mysql {
   /** The files are new: a clone, or nothing. */
   replaceData(binlog: readonly Tx[]): void {
     this.resetReplica();
+    this.dataSeries = this.series;
     this.binlog = [...binlog];
     this.committed = new Set(binlog);
     this.lastFileFrom = binlog.length;
@@ -157,13 +165,21 @@ export class Mysql {
   }
 
   get isStopped(): boolean {
-    return this.relay.find((tx) => !this.committed.has(tx))?.stopsAppliers === true;
+    return this.#stopsAt(this.relay.find((tx) => !this.committed.has(tx)));
+  }
+
+  get cannotReadData(): boolean {
+    return isNewerSeries(this.dataSeries, this.series);
+  }
+
+  #stopsAt(tx: Tx | undefined): boolean {
+    return tx?.stopsAppliers === true || isNewerSeries(tx?.series, this.series);
   }
 
   /** The applier takes one transaction; false when there is none. */
   applyOne(): boolean {
     const tx = this.relay.find((t) => !this.committed.has(t));
-    if (tx === undefined || this.applierError || tx.stopsAppliers) return false;
+    if (tx === undefined || this.applierError || this.#stopsAt(tx)) return false;
     this.binlog.push(tx);
     this.committed.add(tx);
     return true;

@@ -11,6 +11,10 @@ export function kill(world: World, node: Node, why: string): void {
 /** False: it did not come up, or what was cut off its binlog was not undone. */
 export function start(world: World, node: Node): boolean {
   const { mysql, memory } = node;
+  if (mysql.cannotReadData) {
+    memory.reseed = 'its data is of a newer series';
+    return false;
+  }
   node.update({ stoppedAndSynced: false, hadData: true });
   mysql.startedInBoot = node.boot;
   if (world.random.chance(0.03)) {

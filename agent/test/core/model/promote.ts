@@ -118,7 +118,14 @@ export function proposeOpen(world: World, node: Node, epoch: number): void {
   const { prepared } = node.memory;
   if (prepared === null) return;
   const barrier = formatGtidSet(collectGtids(prepared.barrier ? [prepared.barrier] : []));
-  world.propose(node, { kind: 'open', epoch, barrier, atMs: 0, steps: [] });
+  world.propose(node, {
+    kind: 'open',
+    epoch,
+    barrier,
+    atMs: 0,
+    steps: [],
+    series: node.mysql.series,
+  });
 }
 
 export function letClientsIn(world: World, node: Node, epoch: number): void {

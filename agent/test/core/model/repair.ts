@@ -18,6 +18,7 @@ export function repair(world: World, node: Node): void {
   if (state.phase !== 'open' || node.holdsNow(memory.following) !== state.epoch) return;
   const primary = world.node(currentPrimaryship(state)!.primary);
   if (!answers(world, node, primary) || !primary.mysql.up) return;
+  if (primary.mysql.series !== mysql.series) return;
   const { voters, w } = state.config;
   const isVoter = voters.includes(node.name);
   const peers = voters.map((name) => world.node(name)).filter((n) => n !== node && n !== primary);

@@ -57,6 +57,10 @@ function copy(world: World, node: Node, job: JobOf<'reseed'>): void {
     if (world.random.chance(0.1)) node.job = null;
     return;
   }
+  if (donor.mysql.series !== node.mysql.series) {
+    node.job = null;
+    return;
+  }
   if (world.random.chance(0.5)) return;
   job.copy = donor.mysql.binlog.filter((tx) => donor.mysql.committed.has(tx));
   job.stage = 2;

@@ -7,6 +7,7 @@ import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
 import { rebuiltBefore, whyNoSubstitute } from '../../../src/core/repair.ts';
 import { decideRewind, whyNotRewound } from '../../../src/core/rewind.ts';
+import { neededSeries } from '../../../src/core/series.ts';
 import { planVoterChange } from '../../../src/core/voter-change.ts';
 import { amnesiaAfterBoot, boundByLog } from '../../../src/disk/member-file.ts';
 
@@ -24,6 +25,8 @@ export interface Rules {
   readonly rebuiltBefore: typeof rebuiltBefore;
   readonly whyNoSubstitute: typeof whyNoSubstitute;
   readonly rebuildsStoppedAppliers: boolean;
+  readonly neededSeries: typeof neededSeries;
+  readonly restartsOlderMembers: boolean;
   /** Acknowledgements that the primary of so many voters waits for (I1, I2). */
   readonly waitFor: (voters: number) => number;
   readonly readersAcknowledge: boolean;
@@ -79,6 +82,8 @@ export const SOUND: Rules = Object.freeze({
   rebuiltBefore,
   whyNoSubstitute,
   rebuildsStoppedAppliers: true,
+  neededSeries,
+  restartsOlderMembers: true,
   waitFor: acknowledgementsFor,
   readersAcknowledge: false,
   promiseFencesThePrimary: true,

@@ -4,6 +4,7 @@ import { canLead, chooseAndPropose, collect, primaryIsLost, proposeRevoke } from
 import type { Node } from './node.ts';
 import { type Rules, SOUND } from './rules.ts';
 import { act } from './steps.ts';
+import { beginUpgrade, changesImage, restartsForSeries } from './upgrade.ts';
 import { beginsChange, proceedsWithChange, raftFollows, settleVoters } from './voters.ts';
 import { World } from './world.ts';
 
@@ -19,6 +20,8 @@ export interface RunOptions {
   readonly changes?: boolean;
   /** Some transactions cannot be applied by any replica. */
   readonly stopsAppliers?: boolean;
+  /** Members are restarted with a newer or an older MySQL series. */
+  readonly upgrades?: boolean;
   readonly traced?: boolean;
 }
 
@@ -45,6 +48,7 @@ export function run(options: RunOptions): Outcome {
     rules: { ...SOUND, ...options.rules },
     traced: options.traced ?? false,
   });
+  if (options.upgrades === true) beginUpgrade(world);
   let violation: string | null = null;
   let served = 0;
   try {
@@ -110,6 +114,7 @@ export function eventsOf({
   destroys,
   changes,
   stopsAppliers,
+  upgrades,
 }: Omit<RunOptions, 'seed'>): readonly Event[] {
   const events: Event[] = [
     [36, to(runs, acts)],
@@ -148,6 +153,7 @@ export function eventsOf({
   ];
   if (destroys === true) events.push([0.4, to(() => true, destroysData)]);
   if (stopsAppliers === true) events.push([1, (w) => clientWrites(w, true)]);
+  if (upgrades === true) events.push([0.6, changesImage], [1, restartsForSeries]);
   if (changes === true) {
     const hasChange: Able = (n) => runs(n) && (n.change !== null || n.memory.serving !== null);
     events.push([4, beginsChange], [16, to(hasChange, proceedsWithChange)], [1, raftFollows]);
@@ -318,6 +324,7 @@ export function calmRound(world: World, round: number): string | null {
     while (world.acks.length > 0) world.readAck(0);
   }
   settleVoters(world);
+  restartsForSeries(world);
   const raft = [...world.raft];
   const leader = raft[round % raft.length] as Node;
   if (canLead(world, leader)) {

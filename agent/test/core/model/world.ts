@@ -57,6 +57,8 @@ export class World {
   destroyed = 0;
   /** Rewinds that were verified. */
   rewound = 0;
+  /** The series that primaries have opened with. */
+  readonly openedSeries = new Set<string | undefined>();
   #nextTx = 1;
   #nextUuid = 1;
   readonly #traced: boolean;
@@ -153,6 +155,7 @@ export class World {
     const result = this.rules.applyEntry(this.truth, entry);
     if (!result.applied) return;
     this.truth = result.state;
+    if (entry.kind === 'open') this.openedSeries.add(entry.series);
     this.say(() => `log: ${JSON.stringify(entry)}`);
     // A lead need not hold every acknowledged write, unless it fixes its site's final history.
     if (entry.kind === 'elect' && (!isStandby(this.truth) || !this.truth.site?.writer)) {
@@ -199,7 +202,8 @@ export class World {
   write(node: Node, epoch: number, client: boolean, stopsAppliers = false): Tx {
     const { mysql } = node;
     const number = mysql.nextNumber();
-    const tx = { id: this.#nextTx, uuid: mysql.uuid, number, epoch, client, stopsAppliers };
+    const series = client && this.#nextTx % 3 === 0 ? mysql.series : undefined;
+    const tx = { id: this.#nextTx, uuid: mysql.uuid, number, epoch, client, stopsAppliers, series };
     this.#nextTx += 1;
     checkName(this, tx);
     mysql.binlog.push(tx);

@@ -7,6 +7,7 @@ import { Violation } from '../model/checks.ts';
 import { promiseOf } from '../model/leader.ts';
 import type { Node } from '../model/node.ts';
 import { SOUND } from '../model/rules.ts';
+import { checkSeries } from '../model/upgrade.ts';
 import type { ProtocolWorld } from './world.ts';
 
 const ANSWER_FRESH_MS = 3_000;
@@ -193,6 +194,7 @@ function elects(
   { member, uuid, base }: Extract<Choice, { kind: 'elect' }>,
 ): void {
   const { epoch } = node.state;
+  checkSeries(world, viewOf(world, node), member);
   const elected = { primary: member, uuid, base: formatGtidSet(base) };
   proposes(world, node, { kind: 'elect', epoch, ...elected, atMs: 0 });
 }

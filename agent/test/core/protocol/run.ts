@@ -7,6 +7,7 @@ import type { Node } from '../model/node.ts';
 import { type Rules, SOUND } from '../model/rules.ts';
 import { clientWrites } from '../model/run.ts';
 import { act } from '../model/steps.ts';
+import { beginUpgrade, changesImage, restartsForSeries } from '../model/upgrade.ts';
 import { proceedsWithChange } from '../model/voters.ts';
 import { changesInAmbush } from './ambush.ts';
 import { FAULTS, type Fault, type FaultName } from './faults.ts';
@@ -27,6 +28,8 @@ export interface ProtocolOptions {
   readonly peaceMs?: number;
   /** So many voters are wanted from the beginning, and the change is ambushed (ambush.ts). */
   readonly ambushedTo?: number;
+  /** Members are restarted with a newer or an older MySQL series. */
+  readonly upgrades?: boolean;
   readonly traced?: boolean;
 }
 
@@ -90,6 +93,10 @@ class Run {
     let violation: string | null = null;
     let healedAfterMs = 0;
     try {
+      if (this.#options.upgrades === true) {
+        beginUpgrade(world);
+        this.#upgradeLater();
+      }
       for (const node of world.nodes) {
         world.startAgent(node);
         this.#live(node);
@@ -177,6 +184,15 @@ class Run {
     world.say(() => `fault ${this.#count + 1}: ${name}`);
     world.touched = true;
     if (happen(world, world.random.pick(world.nodes))) this.#count += 1;
+  }
+
+  #upgradeLater(): void {
+    const world = this.#world;
+    world.later(200 + world.random.below(1_000), () => {
+      this.#upgradeLater();
+      if (this.#chaos) changesImage(world);
+      restartsForSeries(world);
+    });
   }
 
   #writeLater(): void {

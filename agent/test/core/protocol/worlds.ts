@@ -17,6 +17,7 @@ export const WORLDS = {
   'five that change': { voters: 5, spares: 1, faults: CHANGES },
   'three whose data vanish': { voters: 3, faults: { 'data destroyed': 1.5 } },
   'three with roles': { voters: 3, rules: { election: changingRoles } },
+  'three that are upgraded': { voters: 3, upgrades: true },
 } satisfies Readonly<Record<string, ProtocolWorldOptions>>;
 
 export type WorldName = keyof typeof WORLDS;

@@ -1,0 +1,77 @@
+/** What a member does and reports about MySQL series. The decisions are in core/series.ts. */
+import type { MemberReport } from '@radondb/api';
+import { seriesDiffer, seriesOf } from '@radondb/api/series';
+import { currentPrimaryship } from '../core/cluster-log.ts';
+import { neededSeries, whyNotSwitchTo } from '../core/series.ts';
+import { Sessions } from '../mysqld/sessions.ts';
+import { UpgradeChecks } from '../upgrade/checks.ts';
+import type { MemberContext } from './context.ts';
+
+const CHECK_MS = 3_600_000;
+
+/** The field `series` of a promise, a health report and an `open` entry. */
+export function seriesField({ series }: MemberContext): { readonly series?: string } {
+  return series?.program === undefined ? {} : { series: series.program };
+}
+
+export function seriesReport(context: MemberContext): {
+  readonly series?: string;
+  readonly needsSeries?: string;
+} {
+  const { series, cluster, memory, config, health } = context;
+  const primary = currentPrimaryship(cluster.state)?.primary ?? config.member;
+  const needsClone = cluster.caughtUp && (memory.reseed !== null || !memory.hasData);
+  const isStuck = memory.stoppedApplier !== null && cluster.state.phase !== 'open';
+  const needsSeries = neededSeries({
+    program: series?.program,
+    data: series?.data,
+    donor: needsClone && !memory.mayRewind ? health?.of(primary)?.health.series : undefined,
+    unapplied: isStuck ? cluster.state.series : undefined,
+    unelectedMs: cluster.state.phase === 'revoked' ? cluster.phaseForMs : 0,
+  });
+  return { ...seriesField(context), ...(needsSeries !== undefined && { needsSeries }) };
+}
+
+/** U5. @param primary this member itself if it leads a standby, and so clones the other site */
+export function whyCannotClone(context: MemberContext, primary: string): string | null {
+  const { series, config, health, memory } = context;
+  const isForeign = primary === config.member;
+  const donor = isForeign ? memory.site.heard?.status.series : health?.of(primary)?.health.series;
+  if (!seriesDiffer(donor, series?.program)) return null;
+  const name = isForeign ? 'the active site' : primary;
+  return `${config.member} runs MySQL ${series?.program} and ${name} runs ${donor}, but a clone works only within one series`;
+}
+
+/** U3, U4: why the primary must not switch over to each of the other voters. */
+export function seriesObjections(
+  { series, cluster }: MemberContext,
+  voters: readonly (MemberReport | null)[],
+  allowsNewer: boolean,
+): ReadonlyMap<string, string> {
+  const seen = {
+    cluster: cluster.state.series ?? series?.program,
+    primary: series?.program,
+    others: voters.map((report) => seriesOf(report?.mysql?.version)),
+    allowsNewer,
+  };
+  const objections = new Map<string, string>();
+  for (const { member, mysql } of voters.filter((report) => report !== null)) {
+    const why = whyNotSwitchTo(seriesOf(mysql?.version), seen);
+    if (why !== null) objections.set(member, why);
+  }
+  return objections;
+}
+
+/** Each check has a connection of its own, which ends with it. */
+export function upgradeChecksOf(context: MemberContext): UpgradeChecks {
+  const { clock, server, memory, config, credentials } = context;
+  return new UpgradeChecks({
+    clock,
+    series: () => (server.state === 'up' ? seriesOf(memory.observation?.version) : undefined),
+    withSession: async (work) => {
+      const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
+      const use = { what: 'upgrade check', deadlineMs: CHECK_MS };
+      return await sessions.use(use, work).finally(() => sessions.close());
+    },
+  });
+}
