@@ -705,6 +705,14 @@ spec:
                   message: "can be set only when the cluster is created: use a Restore, or create another cluster"
                   reason: FieldValueForbidden
                   fieldPath: .bootstrap
+                - rule: "!has(self.migration) || has(self.bootstrap) && has(self.bootstrap.migrate)"
+                  message: "requires spec.bootstrap.migrate: set or remove both together"
+                  reason: FieldValueForbidden
+                  fieldPath: .migration
+                - rule: "!has(self.sites) || !(has(self.bootstrap) && has(self.bootstrap.migrate))"
+                  message: "cannot be combined with spec.bootstrap.migrate: cut over and remove that field first"
+                  reason: FieldValueForbidden
+                  fieldPath: .sites
               properties:
                 replicas:
                   type: integer
@@ -2899,6 +2907,21 @@ spec:
                             - VerifyIdentity
                           type: string
                           description: Defaults to Required, which encrypts without verifying the source's certificate. VerifyCA checks it against ca.crt, and VerifyIdentity also checks the host name.
+                migration:
+                  type: object
+                  description: Controls spec.bootstrap.migrate.
+                  properties:
+                    cutOver:
+                      type: boolean
+                      description: The cluster starts to accept writes once its rows are verified and the source is read-only. That cannot be undone.
+                    acceptReadOnly:
+                      type: boolean
+                      description: Accepts read_only without super_read_only on the source, as managed services require. Administrators can then still write there, and such writes after the cutover are not migrated.
+                    maxCopyMiBPerSecond:
+                      type: integer
+                      minimum: 1
+                      maximum: 100000
+                      description: Limits the rate of the initial copy. Omit it for no limit.
                 sites:
                   type: object
                   required:

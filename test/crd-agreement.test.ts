@@ -18,6 +18,7 @@ import { ACCOUNT_CASES } from './integration/crd/account-cases.ts';
 import { BACKUP_CASES } from './integration/crd/backup-cases.ts';
 import { goodObject, type Kind, named, objectOf } from './integration/crd/case.ts';
 import { CLUSTER_CASES } from './integration/crd/cluster-cases.ts';
+import { MIGRATION_CASES } from './integration/crd/migration-cases.ts';
 import { RESTORE_CASES } from './integration/crd/restore-cases.ts';
 
 type Result = { readonly problems: readonly FieldProblem[] };
@@ -51,6 +52,7 @@ describe('our own checks say what the API server says', () => {
     ...ACCOUNT_CASES,
     ...BACKUP_CASES,
     ...RESTORE_CASES,
+    ...MIGRATION_CASES,
   ])) {
     const { name, kind, objectName, before, bad, refused } = rule;
     const check = (value: unknown): Result =>

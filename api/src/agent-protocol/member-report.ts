@@ -5,6 +5,7 @@ import { type Backlog, backlogSchema } from './backlog.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
 import { type InitSqlReport, initSqlReportSchema } from './init-sql.ts';
 import { type LinkReport, linkReportSchema } from './link.ts';
+import { type MigrationReport, migrationReportSchema } from './migration.ts';
 import {
   amount,
   amountOrNull,
@@ -197,6 +198,8 @@ export interface MemberReport {
   readonly siteSettings?: SiteSettings | null;
   /** Absent until the cluster log records that this cluster is one of two sites. */
   readonly site?: SiteReport;
+  /** Absent unless the cluster began with a migration. */
+  readonly migration?: MigrationReport;
   /** Absent without `spec.sites`. */
   readonly link?: LinkReport;
   /** Only from an open primary that archives its binlog. */
@@ -340,6 +343,7 @@ const memberReportSchema = Type.Object({
   draining: Type.Optional(flag),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
+  migration: Type.Optional(migrationReportSchema),
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
   initSql: Type.Optional(initSqlReportSchema),

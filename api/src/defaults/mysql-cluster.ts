@@ -8,6 +8,7 @@ import type { LabelSelector } from '../v1/label-selector.ts';
 import type { LogsSpec } from '../v1/logs.ts';
 import type { ReplaceLostMembers } from '../v1/lost-members.ts';
 import type { Maintenance } from '../v1/maintenance.ts';
+import type { MigrationSpec } from '../v1/migration.ts';
 import type { MonitoringSpec } from '../v1/monitoring.ts';
 import type { MysqlCluster, MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { NetworkPolicySpec } from '../v1/network-policy.ts';
@@ -92,6 +93,7 @@ export interface CompleteMysqlClusterSpec {
   };
   readonly backup?: ClusterBackupSpec;
   readonly bootstrap?: Bootstrap;
+  readonly migration?: MigrationSpec;
   readonly sites?: Sites;
   readonly primary?: PrimarySpec;
   readonly maintenance?: Maintenance;
@@ -161,6 +163,7 @@ const AS_GIVEN = [
   'initSql',
   'backup',
   'bootstrap',
+  'migration',
   'sites',
   'primary',
   'maintenance',

@@ -8,6 +8,7 @@ import { initSqlSchema } from './init-sql.ts';
 import { logsSchema } from './logs.ts';
 import { replaceLostMembersSchema } from './lost-members.ts';
 import { maintenanceSchema } from './maintenance.ts';
+import { MIGRATION_NEEDS_SOURCE, MIGRATION_WITHOUT_SITES, migrationSchema } from './migration.ts';
 import { monitoringSchema } from './monitoring.ts';
 import { networkPolicySchema } from './network-policy.ts';
 import { podSchema } from './pod.ts';
@@ -168,6 +169,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     tls: Type.Optional(tlsSchema),
     backup: Type.Optional(clusterBackupSchema),
     bootstrap: Type.Optional(bootstrapSchema),
+    migration: Type.Optional(migrationSchema),
     sites: Type.Optional(sitesSchema),
     monitoring: Type.Optional(monitoringSchema),
     logs: Type.Optional(logsSchema),
@@ -212,6 +214,8 @@ export const mysqlClusterSpecSchema = Type.Object(
       },
       STANDBY_KEEPS_SITES,
       BOOTSTRAP_ONLY_AT_CREATION,
+      MIGRATION_NEEDS_SOURCE,
+      MIGRATION_WITHOUT_SITES,
     ),
   },
 );

@@ -17,6 +17,7 @@ import { checkFlowControl } from './flow-control.ts';
 import { checkInitSql, checkInitSqlUpdate } from './init-sql.ts';
 import { checkMaintenance } from './maintenance.ts';
 import { checkMaxLag } from './max-lag.ts';
+import { checkMigration, checkMigrationUpdate, warnOfEarlyCutOver } from './migration.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
 import {
   checkLoadBalancerClass,
@@ -69,6 +70,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkInitSql,
   checkBackup,
   checkBootstrap,
+  checkMigration,
   checkSites,
   checkTls,
 ];
@@ -83,6 +85,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfRiskySettings,
   warnOfBinlogExpiry,
   warnOfForcedSite,
+  warnOfEarlyCutOver,
 ];
 
 /** Everything that there is to say about a cluster. */
@@ -133,6 +136,7 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ...checkInitSqlUpdate(old, now),
     ...checkLoadBalancerClass(old, now),
     ...checkBootstrapUpdate(before, after),
+    ...checkMigrationUpdate(before, after),
   ];
   const warnings = [
     ...validation.warnings,

@@ -14,13 +14,20 @@ import { type Answers, answerTo, applyBad, applyBefore, applyGood, run } from '.
 import { BACKUP_CASES } from './backup-cases.ts';
 import { named } from './case.ts';
 import { CLUSTER_CASES } from './cluster-cases.ts';
+import { MIGRATION_CASES } from './migration-cases.ts';
 import { RESTORE_CASES } from './restore-cases.ts';
 import { describeSamples } from './samples.ts';
 import { describeShape } from './shape.ts';
 
 const CRDS = fileURLToPath(new URL('../../../manifests/crds/', import.meta.url));
 const NAMESPACE = 'crd-rules';
-const CASES = named([...CLUSTER_CASES, ...ACCOUNT_CASES, ...BACKUP_CASES, ...RESTORE_CASES]);
+const CASES = named([
+  ...CLUSTER_CASES,
+  ...ACCOUNT_CASES,
+  ...BACKUP_CASES,
+  ...RESTORE_CASES,
+  ...MIGRATION_CASES,
+]);
 
 /** An API server that the suite may fill and that is stopped after it. */
 export interface Server extends KubectlTarget {
