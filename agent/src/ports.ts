@@ -83,6 +83,8 @@ export interface ReplicaAccount {
 
 /** How a replica reaches its source. */
 export interface ReplicationSource extends MysqlAddress {
+  /** Set when `host` is an IPv6 address, which CLONE does not accept. */
+  readonly dnsName?: string;
   readonly user: string;
   readonly password: string;
   /** PEM file of the CA that the source's certificate is checked against; null on a network without TLS; empty for TLS without that check. */

@@ -204,9 +204,11 @@ export function sourceOf(
 ): ReplicationSource {
   const peer = peerNamed(context, primary);
   const { user, password } = ownAccount(context);
+  // The server would ask DNS itself, and could not follow while that is away.
+  const host = context.book?.of(peer.host) ?? peer.host;
   return {
-    // The server would ask DNS itself, and could not follow while that is away.
-    host: context.book?.of(peer.host) ?? peer.host,
+    host,
+    ...(isIP(host) === 6 && { dnsName: peer.host }),
     port: peer.mysqlPort,
     user,
     password,

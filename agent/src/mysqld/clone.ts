@@ -130,7 +130,7 @@ async function takeClone(
   if (donor.caFile !== null)
     await sql.execute('clone', `SET GLOBAL clone_ssl_ca=${quote(donor.caFile)}`);
   const statement =
-    `CLONE INSTANCE FROM ${quoteAccount(donor.user, donor.host)}:${Math.trunc(donor.port)} IDENTIFIED BY ${quote(donor.password)} ` +
+    `CLONE INSTANCE FROM ${quoteAccount(donor.user, donor.dnsName ?? donor.host)}:${Math.trunc(donor.port)} IDENTIFIED BY ${quote(donor.password)} ` +
     `DATA DIRECTORY = ${quote(layout.incoming)} REQUIRE ${donor.caFile === null ? 'NO SSL' : 'SSL'}`;
   let isOver = false;
   const watching = watchProgress(sql, context, () => isOver);
@@ -216,7 +216,7 @@ async function endCleanly(child: MysqldProcess, deadlineMs: number): Promise<voi
 }
 
 function donorName(donor: ReplicationSource): string {
-  return `${donor.host}:${Math.trunc(donor.port)}`;
+  return `${donor.dnsName ?? donor.host}:${Math.trunc(donor.port)}`;
 }
 
 function messageOf(error: unknown): string {
