@@ -200,7 +200,7 @@ data:
       if it.type == "Ready" then
         health.message = it.message
         -- A standby replicates the object's result, and waiting for it would block later sync waves.
-        if it.status == "True" or it.reason == "ClusterIsStandby" then
+        if it.status == "True" or it.reason == "ClusterIsStandby" or it.reason == "ClusterIsMigrating" then
           health.status = "Healthy"
         end
       end
@@ -222,7 +222,7 @@ data:
       if it.type == "Ready" then
         health.message = it.message
         -- A standby replicates the object's result, and waiting for it would block later sync waves.
-        if it.status == "True" or it.reason == "ClusterIsStandby" then
+        if it.status == "True" or it.reason == "ClusterIsStandby" or it.reason == "ClusterIsMigrating" then
           health.status = "Healthy"
         end
       end

@@ -26,6 +26,8 @@ const settingsSchema = Type.Object({
   /** Changes with any of the other fields, and reveals nothing about the password. */
   revision: text,
   source: sourceSchema,
+  /** Of the cluster. Its MysqlUsers and MysqlDatabases may take over what is migrated. */
+  namespace: text,
   maxBytesPerSecond: Type.Optional(count),
   /** A verification that answers another request is repeated. Empty: any verification counts. */
   verifyRequest: text,

@@ -1,6 +1,8 @@
 /** The next step of an in-place Restore. Pure. See docs/design/restore.md. */
+
 import { applyDefaults, type MemberReport, type MysqlCluster } from '@radondb/api';
 import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { isMigrating } from '@radondb/api/status/migration';
 import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
 import type { Restore, RestoreStatus } from '@radondb/api/v1/restore';
 import { contentDigest } from '../../content-digest.ts';
@@ -79,6 +81,8 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
   if (restore.spec.outcome === 'Undo') return canceled();
   const refusal = timelineRefusal(restore, cluster);
   if (refusal !== null) return refusal;
+  if (isMigrating(cluster.object))
+    return failed('Unsupported', 'A cluster cannot be restored before its migration has cut over.');
   if (cluster.object.spec.sites !== undefined)
     return failed('Unsupported', 'A cluster with spec.sites can be restored only into a new one.');
   const busy = reports.find((it) => it !== known && isBusyWithRestore(it));

@@ -85,7 +85,9 @@ export async function withSecrets(
       throw isNotFound(error) ? new SourceError(`Secret ${name} does not exist`) : error;
     });
     const entries = Object.entries((secret['data'] ?? {}) as Record<string, string>);
-    return Object.fromEntries(entries.map(([key, value]) => [key, decode(String(value))]));
+    return Object.fromEntries(
+      entries.map(([key, value]) => [key, decodeSecretValue(String(value))]),
+    );
   };
   const { credentialsSecret, caSecret } = source.store.s3 ?? {};
   const all = await read(credentialsSecret);
@@ -103,7 +105,7 @@ export async function withSecrets(
 }
 
 /** PowerShell saves text as UTF-16. */
-function decode(base64: string): string {
+export function decodeSecretValue(base64: string): string {
   const bytes = Buffer.from(base64, 'base64');
   return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
 }

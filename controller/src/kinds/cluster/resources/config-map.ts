@@ -52,6 +52,7 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     durability: model.durability,
     ...(model.backup && { backup: backupConfigOf(model.backup, model.namespace) }),
     ...(model.sites && { sites: siteSettings(model.sites) }),
+    ...(model.migrates && { migrates: true }),
     dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
     mysql: {
       version: model.mysql.version,
@@ -104,6 +105,7 @@ export function restartConfig(model: ClusterModel): unknown {
     election: _e,
     autoscale: _a,
     sites: _s,
+    migrates: _migrates,
     mysql,
     ...rest
   } = withoutRevision(model);

@@ -35,6 +35,8 @@ export interface KeptDecisions {
   readonly isHalted?: boolean;
   /** The members report a standby. */
   readonly isStandby?: boolean;
+  /** `spec.bootstrap.migrate` has not cut over yet. */
+  readonly migrates?: boolean;
 }
 
 /** The operator's part of the model. */

@@ -13,7 +13,7 @@ for _, it in ipairs(obj.status.conditions or {}) do
   if it.type == "Ready" then
     health.message = it.message
     -- A standby replicates the object's result, and waiting for it would block later sync waves.
-    if it.status == "True" or it.reason == "ClusterIsStandby" then
+    if it.status == "True" or it.reason == "ClusterIsStandby" or it.reason == "ClusterIsMigrating" then
       health.status = "Healthy"
     end
   end
