@@ -666,6 +666,10 @@ spec:
               message: "must not end with -reader: that suffix is reserved for the readers of a cluster"
               reason: FieldValueForbidden
               fieldPath: .metadata.name
+            - rule: "!(has(self.spec.mysql) && has(self.spec.mysql.version) && has(oldSelf.spec.mysql) && has(oldSelf.spec.mysql.version)) || double(self.spec.mysql.version) >= double(oldSelf.spec.mysql.version) || has(oldSelf.status) && has(oldSelf.status.mysqlVersion) && oldSelf.status.mysqlVersion == self.spec.mysql.version"
+              message: "cannot be downgraded once a primary of the newer series has accepted writes: restore the previous version, or restore a backup into a new cluster"
+              reason: FieldValueForbidden
+              fieldPath: .spec.mysql.version
           properties:
             apiVersion:
               type: string
@@ -916,11 +920,7 @@ spec:
                         - "9.7"
                         - "8.4"
                       type: string
-                      description: MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.
-                      x-kubernetes-validations:
-                        - rule: double(self) >= double(oldSelf)
-                          message: "cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster"
-                          reason: FieldValueForbidden
+                      description: MySQL release series. Defaults to 9.7 and is pinned when the cluster is created. A newer series starts a checked, rolling upgrade.
                     image:
                       type: string
                       minLength: 1
@@ -1019,6 +1019,16 @@ spec:
                               anyOf:
                                 - type: integer
                                 - type: string
+                upgrade:
+                  type: object
+                  description: How a change of spec.mysql.version is rolled out.
+                  properties:
+                    holdBeforePrimary:
+                      type: boolean
+                      description: Stops an upgrade when only the primary is left. Set it to false to finish, or restore spec.mysql.version to roll back. Defaults to false.
+                    backup:
+                      type: boolean
+                      description: Whether an upgrade starts with a verified Backup, if spec.backup is set. Defaults to true.
                 storage:
                   type: object
                   description: Storage of the members.
@@ -5221,6 +5231,117 @@ spec:
                 clusterId:
                   type: string
                   description: The current timeline. Every recovery, restore and undo starts a new one.
+                mysqlVersion:
+                  type: string
+                  maxLength: 16
+                  description: The newest MySQL series that a primary has run. spec.mysql.version can be set back to it, but not below it.
+                upgrade:
+                  type: object
+                  required:
+                    - phase
+                    - message
+                    - from
+                    - to
+                    - fromImage
+                    - toImage
+                  description: Progress of a change of spec.mysql.version. Omitted when there is none.
+                  properties:
+                    phase:
+                      enum:
+                        - Checking
+                        - Blocked
+                        - WaitingForStandby
+                        - WaitingForWindow
+                        - BackingUp
+                        - UpgradingReplicas
+                        - Held
+                        - UpgradingPrimary
+                        - Finishing
+                        - Failed
+                        - RollingBack
+                      type: string
+                      description: The current step.
+                    message:
+                      type: string
+                      description: What is happening, or what to do.
+                    from:
+                      type: string
+                      description: The previous series.
+                    to:
+                      type: string
+                      description: The new series.
+                    fromImage:
+                      type: string
+                      description: The image of the previous series.
+                    toImage:
+                      type: string
+                      description: The image of the new series.
+                    backup:
+                      type: string
+                      description: The Backup that is taken before the first restart.
+                    findings:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The first 20 findings that stop the upgrade.
+                      items:
+                        type: object
+                        required:
+                          - reason
+                          - object
+                          - problem
+                          - fix
+                        description: One finding.
+                        properties:
+                          reason:
+                            type: string
+                            description: Machine-readable reason.
+                          object:
+                            type: string
+                            description: The account, table or other object.
+                          problem:
+                            type: string
+                            description: What is wrong.
+                          fix:
+                            type: string
+                            description: What to do.
+                    members:
+                      type: array
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
+                      description: The members that have been restarted with the new image.
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - verified
+                        description: One restarted member.
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the member.
+                          verified:
+                            type: boolean
+                            description: Whether it has opened every table.
+                    cloning:
+                      type: object
+                      required:
+                        - member
+                        - version
+                      description: Set while a member that needs a clone is restarted with the series of its donor.
+                      properties:
+                        member:
+                          type: string
+                          description: Name of the member.
+                        version:
+                          type: string
+                          description: The series that it needs.
+                    cloned:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: The members that have returned to the previous series for a clone.
+                      items:
+                        type: string
                 restore:
                   type: object
                   required:

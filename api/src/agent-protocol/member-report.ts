@@ -98,6 +98,8 @@ export interface LogReport {
   readonly readers?: readonly { readonly name: string; readonly delaySeconds: number }[];
   /** Names of raft's members: the voters, whoever joins, and whoever has not left yet. */
   readonly raftMembers?: readonly string[];
+  /** The newest MySQL series that a primary has opened with. Absent: unknown. */
+  readonly series?: string;
 }
 
 /** `asked`: it is begun or comes next; `done`: the data is that of the primary. */
@@ -214,6 +216,10 @@ export interface MemberReport {
   readonly capabilities?: readonly string[];
   /** Null: it has no restore. Absent: the agent cannot restore. */
   readonly restore?: RestoreReport | null;
+  /** The MySQL series of its mysqld, also while that is down. Absent: unknown. */
+  readonly series?: string;
+  /** It cannot rejoin until it is restarted with this series. */
+  readonly needsSeries?: string;
   readonly rssBytes: number;
   readonly eventLoopDelayP99Ms: number;
 }
@@ -299,6 +305,7 @@ const logSchema = Type.Object({
   wanted: Type.Optional(Type.Array(text)),
   readers: Type.Optional(Type.Array(Type.Object({ name: text, delaySeconds: count }))),
   raftMembers: Type.Optional(Type.Array(text)),
+  series: Type.Optional(text),
 });
 
 const memberReportSchema = Type.Object({
@@ -351,6 +358,8 @@ const memberReportSchema = Type.Object({
   tls: Type.Optional(Type.Object({ revision: text, required: flag })),
   capabilities: Type.Optional(Type.Array(text)),
   restore: Type.Optional(orNull(restoreReportSchema)),
+  series: Type.Optional(text),
+  needsSeries: Type.Optional(text),
   rssBytes: amount,
   eventLoopDelayP99Ms: amount,
 });

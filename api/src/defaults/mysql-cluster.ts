@@ -20,6 +20,7 @@ import type { Routing } from '../v1/routing.ts';
 import type { Sites } from '../v1/sites.ts';
 import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
 import type { TlsSpec } from '../v1/tls.ts';
+import type { UpgradeSpec } from '../v1/upgrade.ts';
 import type { ConfigValue } from '../v1/values.ts';
 
 type Texts = Readonly<Record<string, string>>;
@@ -99,6 +100,7 @@ export interface CompleteMysqlClusterSpec {
   readonly maintenance?: Maintenance;
   readonly monitoring?: MonitoringSpec;
   readonly logs?: LogsSpec;
+  readonly upgrade?: UpgradeSpec;
   readonly tls?: TlsSpec;
   readonly paused: boolean;
   readonly deletionProtection: boolean;

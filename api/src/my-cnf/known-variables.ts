@@ -234,6 +234,7 @@ export const NEW_IN_9: ReadonlySet<string> = new Set([
   'caching_sha2_password_enforce_storage_format',
   'caching_sha2_password_proxy_users',
   'caching_sha2_password_storage_format',
+  'check_table_functions',
   'connection_memory_status_limit',
   'container_aware',
   'enable_cascade_triggers',

@@ -20,6 +20,7 @@ import { STANDBY_KEEPS_SITES, sitesSchema } from './sites.ts';
 import { DEFAULT_STORAGE_SIZE, storageSchema } from './storage.ts';
 import { closed, rules } from './structural.ts';
 import { tlsSchema } from './tls.ts';
+import { upgradeSchema } from './upgrade.ts';
 import { configSchema, DURATION_PATTERN, durationSchema, MYSQL_VERSIONS } from './values.ts';
 
 const versionOf = (self: string): string =>
@@ -31,13 +32,7 @@ const mysqlSchema = Type.Object(
       Type.Enum([...MYSQL_VERSIONS], {
         type: 'string',
         description:
-          'MySQL release series. Defaults to 9.7 and is pinned when the cluster is created.',
-        ...rules({
-          rule: 'double(self) >= double(oldSelf)',
-          message:
-            'cannot be downgraded, because MySQL cannot read data of a newer series: restore the previous version, or load a dump into a new cluster',
-          reason: 'FieldValueForbidden',
-        }),
+          'MySQL release series. Defaults to 9.7 and is pinned when the cluster is created. A newer series starts a checked, rolling upgrade.',
       }),
     ),
     image: Type.Optional(
@@ -157,6 +152,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     ),
     readers: Type.Optional(readersSchema),
     mysql: Type.Optional(mysqlSchema),
+    upgrade: Type.Optional(upgradeSchema),
     storage: Type.Optional(storageSchema),
     binlog: Type.Optional(binlogSchema),
     ha: Type.Optional(haSchema),

@@ -9,6 +9,7 @@ import { placementStatusSchema } from './primary.ts';
 import { sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
+import { mysqlVersionStatusSchema, upgradeStatusSchema } from './upgrade.ts';
 
 const text = (description: string) => Type.String({ description });
 const count = (description: string) => Type.Integer({ description });
@@ -170,6 +171,8 @@ export const mysqlClusterStatusSchema = Type.Object(
     clusterId: Type.Optional(
       text('The current timeline. Every recovery, restore and undo starts a new one.'),
     ),
+    mysqlVersion: Type.Optional(mysqlVersionStatusSchema),
+    upgrade: Type.Optional(upgradeStatusSchema),
     restore: Type.Optional(bootstrapStatusSchema),
     migration: Type.Optional(migrationStatusSchema),
     recoverable: Type.Optional(recoverableSchema),

@@ -5,6 +5,7 @@ import { metadataSchema } from './metadata.ts';
 import { mysqlClusterSpecSchema } from './mysql-cluster-spec.ts';
 import { mysqlClusterStatusSchema } from './mysql-cluster-status.ts';
 import { rules } from './structural.ts';
+import { NO_DOWNGRADE } from './upgrade.ts';
 
 export const MYSQL_CLUSTER_KIND = 'MysqlCluster';
 
@@ -20,12 +21,15 @@ export const mysqlClusterSchema = Type.Object(
   {
     additionalProperties: false,
     description: 'A highly available cluster of MySQL servers.',
-    ...rules({
-      rule: `!self.metadata.name.endsWith('${READERS_SUFFIX}')`,
-      message: `must not end with ${READERS_SUFFIX}: that suffix is reserved for the readers of a cluster`,
-      reason: 'FieldValueForbidden',
-      fieldPath: '.metadata.name',
-    }),
+    ...rules(
+      {
+        rule: `!self.metadata.name.endsWith('${READERS_SUFFIX}')`,
+        message: `must not end with ${READERS_SUFFIX}: that suffix is reserved for the readers of a cluster`,
+        reason: 'FieldValueForbidden',
+        fieldPath: '.metadata.name',
+      },
+      NO_DOWNGRADE,
+    ),
   },
 );
 

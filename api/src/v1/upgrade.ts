@@ -77,6 +77,7 @@ export const upgradeStatusSchema = Type.Object(
         'Checking',
         'Blocked',
         'WaitingForStandby',
+        'WaitingForWindow',
         'BackingUp',
         'UpgradingReplicas',
         'Held',

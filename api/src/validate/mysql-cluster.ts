@@ -127,7 +127,11 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
   const after = value as MysqlCluster;
   const [old, now] = [applyDefaults(before), applyDefaults(after)];
   const changes = [
-    ...checkNoDowngrade(old.spec.mysql.version, now.spec.mysql.version),
+    ...checkNoDowngrade(
+      old.spec.mysql.version,
+      now.spec.mysql.version,
+      before.status?.mysqlVersion,
+    ),
     ...checkVersionKept(before.spec, after.spec),
     ...checkImageFollows(old, now),
     ...checkFixedSettings(before, after),

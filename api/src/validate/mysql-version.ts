@@ -1,16 +1,24 @@
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { isNewerSeries } from '../series.ts';
 import type { MysqlClusterSpec } from '../v1/mysql-cluster.ts';
 import type { ChangeRule } from './rule.ts';
 
-/** MySQL cannot open data that a later series has written. */
-export function checkNoDowngrade(before: string, after: string): readonly FieldProblem[] {
-  if (Number.parseFloat(after) >= Number.parseFloat(before)) return [];
+/**
+ * MySQL cannot open data that a later series has written.
+ * @param reached `status.mysqlVersion`, to which an upgrade can still be rolled back
+ */
+export function checkNoDowngrade(
+  before: string,
+  after: string,
+  reached?: string,
+): readonly FieldProblem[] {
+  if (!isNewerSeries(before, after) || after === reached) return [];
   return [
     {
       field: 'spec.mysql.version',
       reason: 'FieldValueForbidden',
-      message: `cannot be downgraded from ${before} to ${after}, because MySQL cannot read data of a newer series: restore "${before}", or load a dump into a new cluster`,
+      message: `cannot be downgraded from ${before} to ${after}, because MySQL cannot read data of a newer series: restore "${before}", or restore a backup into a new cluster`,
     },
   ];
 }

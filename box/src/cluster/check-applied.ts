@@ -47,7 +47,10 @@ export async function checkApplied(
     // It may have other members than the file says: somebody scaled it since, and the file says nothing new.
     if (!isNew) continue;
     changed.push(cluster);
-    const problems = before === null ? [] : validateMysqlClusterUpdate(before, cluster).problems;
+    // Only the API server knows whether an upgrade can still be rolled back.
+    const status = { mysqlVersion: applyDefaults(cluster).spec.mysql.version };
+    const problems =
+      before === null ? [] : validateMysqlClusterUpdate({ ...before, status }, cluster).problems;
     complaints.push(...problems.map((it) => `${name}: ${it.field} ${it.message}`));
   }
   if (complaints.length > 0) {
