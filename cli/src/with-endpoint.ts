@@ -1,4 +1,7 @@
 /** Reaches a cluster's primary or replicas as the application account, locally or in Kubernetes. */
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import type { Login } from '@radondb/box';
 import { type Context, layoutOf } from './context.ts';
@@ -24,10 +27,11 @@ export async function withEndpoint(
     return await work(await readLogin(layoutOf(context, options), name, endpoint));
   await withAccess(context, options, async (access) => {
     const target = await proxyOf(access, name, endpoint);
-    const login = await kubeLogin(access, name, endpoint);
+    const { ca, ...login } = await kubeLogin(access, name, endpoint);
     const forwarding = await forwardPort(access, target);
     try {
-      await work({ ...login, host: forwarding.host, port: forwarding.port });
+      const { host, port } = forwarding;
+      await withCaFile(context, ca, (caFile) => work({ ...login, host, port, caFile }));
     } catch (error) {
       // A client only knows that its connection was lost.
       assertForwarded(forwarding);
@@ -36,6 +40,26 @@ export async function withEndpoint(
       await forwarding.close();
     }
   });
+}
+
+async function withCaFile(
+  { terminal }: Context,
+  ca: string,
+  work: (caFile: string | null) => Promise<void>,
+): Promise<void> {
+  if (ca === '') {
+    terminal.err(
+      "warning: the server's certificate is not verified, because the credentials Secret has no ca.crt. Upgrade the operator.\n",
+    );
+    return await work(null);
+  }
+  const folder = await mkdtemp(join(tmpdir(), 'radondb-'));
+  try {
+    await writeFile(join(folder, 'ca.crt'), ca);
+    await work(join(folder, 'ca.crt'));
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
 }
 
 async function proxyOf(

@@ -6,12 +6,17 @@ import { SECRETS } from '@radondb/controller/runtime/resources';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 
+export interface KubeLogin extends Login {
+  /** The CA bundle as PEM. Empty if the operator is of a release that does not publish it. */
+  readonly ca: string;
+}
+
 /** Hosts are names that hold inside of the Kubernetes cluster. */
 export async function kubeLogin(
   access: KubeAccess,
   name: string,
   endpoint: 'primary' | 'replicas',
-): Promise<Login> {
+): Promise<KubeLogin> {
   const { client, namespace, call, command, place } = access;
   const secretName = credentialsSecretName(name);
   const secret = await client
@@ -32,6 +37,7 @@ export async function kubeLogin(
     );
   return {
     ...{ user, password, caFile: null },
+    ca: text('ca.crt'),
     host: text(endpoint === 'primary' ? 'host' : 'replicas-host'),
     port: Number(text('port') || '3306'),
     database: text('database') || null,

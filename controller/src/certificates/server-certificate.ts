@@ -10,6 +10,7 @@ export interface ServerCertificate {
   /** The leaf, then its intermediate CAs. */
   readonly certificate: string;
   readonly key: string;
+  /** With the intermediate CAs, because mysqld verifies its own certificate against this alone. */
   readonly ca: string;
   /** The earliest expiry in the chain (RFC 3339). */
   readonly expires: string;
@@ -55,7 +56,8 @@ export async function checkServerCertificate(
     return read;
   } catch (error) {
     if (error instanceof Unusable) return { reason: error.reason, message: error.message };
-    throw error;
+    // OpenSSL parses some fields, such as the public key, only when they are used.
+    return { reason: 'CertificateInvalid', message: `cannot be used: ${String(error)}` };
   }
 }
 
@@ -85,7 +87,7 @@ function readServerCertificate(
   return {
     certificate: [leaf, ...chain.slice(1, -1)].join(''),
     key: key.export({ type: 'pkcs8', format: 'pem' }).toString(),
-    ca: [...new Set(trusted.map(String))].join(''),
+    ca: [...new Set([...trusted, ...chain.slice(1)].map(String))].join(''),
     expires: new Date(Math.min(...chain.map((it) => it.validToDate.getTime()))).toISOString(),
   };
 }

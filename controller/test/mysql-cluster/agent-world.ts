@@ -46,6 +46,8 @@ export class AgentWorld extends ApiWorld {
   readonly rebuilds = new Map<string, { readonly id: string; readonly state: 'asked' | 'done' }>();
   /** The agents are of a version that takes no ID. */
   oldAgents = false;
+  /** Member → the certificates and the mode that it has loaded. Null: the agents cannot reload. */
+  tls: Map<string, { revision: string; required: boolean }> | null = null;
   /** Member → revision of the settings that its server runs with. */
   readonly settings = new Map<string, string>();
   /** Member → revision of what its agent read when it started. */
@@ -112,6 +114,7 @@ export class AgentWorld extends ApiWorld {
             },
       errant: null,
       endpoints: { mysql: 'x:1', primary: 'x:2', replicas: 'x:3' },
+      ...(this.tls && { tls: this.tls.get(member) ?? { revision: '', required: false } }),
       configRevision: this.settings.get(member) ?? '',
       restartRevision: this.started.get(member) ?? '',
       findings: [...(broken ? [DOES_NOT_START] : []), ...this.findings],

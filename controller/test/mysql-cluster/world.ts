@@ -60,7 +60,13 @@ export class World extends AgentWorld {
 
   async observe(): Promise<Observation> {
     const { readCached: read, members } = this;
-    const deps = { read, members, operator: this.operator, now: () => this.nowMs };
+    const deps = {
+      read,
+      members,
+      client: this.client,
+      operator: this.operator,
+      now: () => this.nowMs,
+    };
     const cluster = read(MYSQL_CLUSTERS, { namespace: 'shop', name: 'demo' });
     if (cluster === undefined) throw new Error('there is no cluster');
     return await observe(deps, cluster, new AbortController().signal);

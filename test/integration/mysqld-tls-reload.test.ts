@@ -1,0 +1,67 @@
+/** A real read-only mysqld takes a new certificate and mode without a restart or a transaction. */
+import assert from 'node:assert/strict';
+import { rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import mysql from 'mysql2/promise';
+import { TlsReloader } from '../../agent/src/config/tls-reloader.ts';
+import { TlsFiles } from '../../agent/src/http/tls-files.ts';
+import { checkServerCertificate } from '../../controller/src/certificates/server-certificate.ts';
+import { corporateCertificate } from '../support/corporate-ca.ts';
+import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+
+const found = await findRealMysqld();
+const skip = 'reason' in found ? found.reason : false;
+const log = { debug() {}, info() {}, warn() {}, error() {} };
+
+test('mysqld reloads its certificate and the TLS mode', { skip }, async (t) => {
+  const sandbox = await openMysqldSandbox(found.installation);
+  t.after(() => sandbox.close());
+  const { config, server } = await sandbox.running('a');
+  const { credentials } = sandbox;
+  const tls = new TlsFiles(config.tls);
+  const reloader = new TlsReloader({ config, credentials, tls, server, log });
+  const path = (name: string) => join(dirname(config.tls.caFile), name);
+  const mount = async (files: Record<string, string>) => {
+    for (const [name, text] of Object.entries(files)) writeFileSync(path(name), text);
+    await reloader.check(NEVER);
+  };
+  const login = async (ssl?: object) => {
+    const target = { ...config.listen.mysql, ...credentials.agent };
+    await (await mysql.createConnection({ ...target, ssl })).end();
+  };
+  const theirs = corporateCertificate(['db.example.com']);
+  const ca = theirs['ca.crt'];
+  const before = await server.sql.content();
+  await assert.rejects(login({ ca }), /certificate/);
+
+  config.requireTls = true;
+  const checked = await checkServerCertificate(theirs, [], Date.now());
+  await mount({
+    'mysql-ca.crt': tls.current().ca + checked.ca,
+    'server.crt': checked.certificate,
+    'server.key': checked.key,
+    revision: '1',
+  });
+  assert.deepEqual(reloader.report, { revision: '1', required: true });
+  await login({ ca });
+  await assert.rejects(login(), { errno: 3159 });
+
+  await assert.rejects(mount({ 'server.key': 'damaged', revision: '2' }), /SSL/);
+  assert.equal(reloader.report.revision, '1');
+  await login({ ca });
+
+  await mount({ 'server.key': theirs['tls.key'], revision: '3' });
+  await server.kill();
+  await server.start(NEVER);
+  await login({ ca });
+  await assert.rejects(login(), { errno: 3159 });
+
+  config.requireTls = false;
+  rmSync(path('server.crt'));
+  await mount({ revision: '4' });
+  await login();
+  await login({ ca: tls.current().ca });
+  assert.deepEqual(await server.sql.content(), before);
+  assert.equal(before.superReadOnly, true);
+});
