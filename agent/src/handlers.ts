@@ -8,6 +8,7 @@ import type {
 } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol/members';
 import { Accounts } from './accounts/accounts.ts';
+import { checkPassword } from './accounts/check-password.ts';
 import { NotPrimaryError } from './accounts/errors.ts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { type Settings, SettingsRefusedError } from './config/settings.ts';
@@ -64,6 +65,10 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     forceApply: async (request) => allowForceApply(context, request),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
+    checkPassword: (request, { signal }) =>
+      server.sql.write({ what: 'compare a password', deadlineMs: 5_000, signal }, (session) =>
+        checkPassword(session, request),
+      ),
     ...(settings && {
       configure: (request) => settings.apply(request, context.server),
       setSites: ({ sites }) => {

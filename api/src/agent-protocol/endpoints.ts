@@ -3,7 +3,6 @@
  * each other, and the controller's client. See docs/development/extending-the-agent.md.
  */
 
-import { parseMigrationSettings } from './migration.ts';
 import { parseAccountsAnswer, parseAccountsRequest } from './accounts.ts';
 import {
   DONOR_WAIT_MS,
@@ -21,6 +20,8 @@ import { parseForceApplyRequest } from './force-apply.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
+import { parseMigrationSettings } from './migration.ts';
+import { parsePasswordCheckAnswer, parsePasswordCheckRequest } from './password-check.ts';
 import { parseRebuildRequest } from './rebuild.ts';
 import {
   parseFindAnswer,
@@ -127,6 +128,13 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseAccountsRequest,
     answer: parseAccountsAnswer,
+  },
+  checkPassword: {
+    method: 'POST',
+    path: '/v1/accounts/password',
+    callers: OPERATORS,
+    request: parsePasswordCheckRequest,
+    answer: parsePasswordCheckAnswer,
   },
   /** A backup Job asks the primary which member to clone, and with which account. */
   backupDonor: {

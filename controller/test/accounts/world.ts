@@ -45,6 +45,8 @@ export class World implements AsyncDisposable {
   readonly events: EventToRecord<AccountEventReason>[] = [];
   /** What a member says. */
   answer: (member: string, request: AccountsRequest) => Answer = () => DONE;
+  /** What the active site has set, on a standby. */
+  replicatedPassword = '';
   readonly #api: TestApi;
 
   constructor(api: TestApi) {
@@ -152,6 +154,9 @@ export class World implements AsyncDisposable {
         record: (event: EventToRecord<AccountEventReason>) => void this.events.push(event),
       },
       members: {
+        checkPassword: async (_target: MemberTarget, { password }: { password: string }) => ({
+          differs: password !== this.replicatedPassword,
+        }),
         accounts: async ({ member }: MemberTarget, request: AccountsRequest) => {
           this.asked.push({ member, request });
           const answer = this.answer(member, request);

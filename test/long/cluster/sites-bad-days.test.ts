@@ -11,6 +11,7 @@ import { EMPTY_GTIDS, intersectGtids, parseGtidSet, unionGtids } from '@radondb/
 import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
 import {
   MYSQL_CLUSTERS,
+  MYSQL_USERS,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   SECRETS,
@@ -166,13 +167,49 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
 
   it('keeps replicating when the link keys are renewed', async () => {
     const password = async () => {
-      const sql = 'SELECT SHA2(User_password, 256) AS digest FROM mysql.slave_master_info';
-      return (await query(west, sql, 'agent'))[0]!['digest'];
+      const sql = `SELECT SHA2(authentication_string, 256) AS digest FROM mysql.user
+        WHERE User = 'radondb_replication_link'`;
+      return (await query(east, sql, 'agent'))[0]!['digest'];
     };
     const old = await password();
     await command(east, 'site', 'pair', 'east', '--secrets-only', '--renew');
-    await eventually('the receiver has the new password', async () => (await password()) !== old);
+    await eventually('the link account has changed', async () => (await password()) !== old);
     await replicates(east, west);
+  });
+
+  it('reports a MysqlUser whose password differs from that of the active site', async () => {
+    await withKube(east, async ({ client, call }) => {
+      const metadata = named('reader');
+      const write = { ...call, fieldManager: 'test', force: true };
+      const setPassword = (password: string) => {
+        const data = { password: btoa(password) };
+        return client.apply(SECRETS, { apiVersion: 'v1', kind: 'Secret', metadata, data }, write);
+      };
+      const declare = ({ name }: Site) => {
+        const passwordSecretRef = { name: 'reader', key: 'password' };
+        const spec = { clusterRef: { name }, passwordSecretRef, reclaimPolicy: 'Retain' };
+        const user = { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec };
+        return client.create(MYSQL_USERS, user, write);
+      };
+      const says = (reason: string) =>
+        eventually(`the MysqlUser says ${reason}`, async () => {
+          const { status } = await client.get(MYSQL_USERS, metadata, call);
+          return status.conditions.some((it) => it.reason === reason);
+        });
+      await setPassword('the-password-of-east');
+      await declare(east);
+      await says('InForce');
+      // Both sites share one API server here, so the same object is declared at one after the other.
+      await client.delete(MYSQL_USERS, metadata, call);
+      await replicates(east, west);
+      await eventually('it is declared at west', async () => Boolean(await declare(west)));
+      await says('ClusterIsStandby');
+      await setPassword('the-password-of-west');
+      await says('PasswordDiffers');
+      await setPassword('the-password-of-east');
+      await says('ClusterIsStandby');
+      await client.delete(MYSQL_USERS, metadata, call);
+    });
   });
 
   it('applies the archive instead of cloning when binlogs were purged', async (t) => {

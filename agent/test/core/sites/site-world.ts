@@ -160,7 +160,9 @@ export class SiteWorld extends World {
     for (const tx of spans.flatMap((span) => archive.transactionsOf(span))) {
       if (mysql.committed.has(tx)) continue;
       if (!isEmptyGtids(outsideOf(writer, collectGtids([tx]))))
-        throw new Violation(`${node.name} replays ${nameOf(tx)} of a writer that is not in its log`);
+        throw new Violation(
+          `${node.name} replays ${nameOf(tx)} of a writer that is not in its log`,
+        );
       mysql.binlog.push(tx);
       mysql.committed.add(tx);
       this.between.changes.push('archived transaction');

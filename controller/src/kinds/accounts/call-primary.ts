@@ -100,7 +100,10 @@ function membersInOrder({ metadata, status }: KubeObject): string[] {
     : [...all];
 }
 
-function objectsOf(read: ReadObject, { metadata }: KubeObject): ReadonlyMap<string, KubeObject> {
+export function objectsOf(
+  read: ReadObject,
+  { metadata }: KubeObject,
+): ReadonlyMap<string, KubeObject> {
   const { name, namespace = 'default' } = metadata;
   const found = new Map<string, KubeObject>();
   const look = (resource: typeof PODS, names: readonly string[]): void => {

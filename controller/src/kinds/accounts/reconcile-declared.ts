@@ -42,6 +42,8 @@ export interface Planned {
   readonly inForce: string;
   /** Fields of the status next to the conditions, once it is in force; before, those that are there stay. */
   readonly status: Readonly<Record<string, unknown>>;
+  /** For a verdict that can change without an event. */
+  readonly requeueAfterMs?: number;
 }
 
 export function reconcileDeclared(kind: DeclaredKind, deps: DeclaredDeps): Reconcile {
@@ -67,7 +69,7 @@ class Run {
 
   async run(): Promise<ReconcileResult> {
     const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
-    const { plan } = planned;
+    const { plan, requeueAfterMs } = planned;
     switch (plan.do) {
       case 'nothing':
         return { outcome: 'being deleted' };
@@ -82,7 +84,7 @@ class Run {
         return { outcome: 'let go' };
       case 'say':
         await this.#say(plan.verdict, null);
-        return { outcome: plan.verdict.reason };
+        return { outcome: plan.verdict.reason, ...(requeueAfterMs && { requeueAfterMs }) };
       case 'release':
         return await this.#release(plan);
       case 'ensure':

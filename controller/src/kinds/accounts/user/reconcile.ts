@@ -2,11 +2,17 @@
 
 import type { Reconcile } from '../../../runtime/ports.ts';
 import { MYSQL_USERS } from '../../../runtime/resources.ts';
+import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import { type ObserveUserDeps, observeUser } from './observe.ts';
 import { accountsOf, planUser } from './plan.ts';
+import {
+  COMPARE_EVERY_MS,
+  differingPassword,
+  type StandbyPasswordDeps,
+} from './standby-password.ts';
 
-export interface MysqlUserDeps extends DeclaredDeps, Pick<ObserveUserDeps, 'usersOf'> {}
+export type MysqlUserDeps = DeclaredDeps & StandbyPasswordDeps & Pick<ObserveUserDeps, 'usersOf'>;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
@@ -16,8 +22,12 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const observation = await observeUser(deps, object, signal);
         const accounts = observation.user === null ? [] : accountsOf(observation.user);
         const { password } = observation;
+        const plan = planUser(observation);
+        const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
+        const verdict = isStandby ? await differingPassword(deps, observation, signal) : null;
         return {
-          plan: planUser(observation),
+          plan: verdict === null ? plan : { do: 'say', verdict },
+          ...(isStandby && { requeueAfterMs: COMPARE_EVERY_MS }),
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,

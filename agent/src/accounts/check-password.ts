@@ -1,0 +1,20 @@
+import type {
+  PasswordCheckAnswer,
+  PasswordCheckRequest,
+} from '@radondb/api/agent-protocol/password-check';
+import { observeAccounts, type WriteSession } from './observe.ts';
+import { isPasswordOf } from './password.ts';
+
+/**
+ * Changes nothing. It compares only the owner's own accounts, so that a MysqlUser cannot be used to
+ * guess the password of another one.
+ */
+export async function checkPassword(
+  session: WriteSession,
+  { owner, user, password }: PasswordCheckRequest,
+): Promise<PasswordCheckAnswer> {
+  const accounts = await observeAccounts(session, { user, uid: owner.uid });
+  const own = accounts.find(({ name, mark }) => name.user === user && mark?.owner === owner.name);
+  const fingerprint = own?.mark?.fingerprint ?? null;
+  return { differs: fingerprint !== null && !(await isPasswordOf(password, fingerprint)) };
+}

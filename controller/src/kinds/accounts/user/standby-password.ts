@@ -1,0 +1,41 @@
+/** On a standby, a MysqlUser changes nothing. Its password is compared with the replicated one. */
+import type { MysqlCluster } from '@radondb/api';
+import type { MemberClient } from '../../../agent-client/member-client.ts';
+import { type ReadObject, targetOf } from '../../cluster/observe.ts';
+import { objectsOf, REQUEST_MS } from '../call-primary.ts';
+import { ownerOf } from '../plan.ts';
+import { ACCOUNT_REASONS as R } from '../reasons.ts';
+import type { Verdict } from '../verdict.ts';
+import type { UserObservation } from './observe.ts';
+
+/** No event tells this site that the other one has changed a password. */
+export const COMPARE_EVERY_MS = 60_000;
+
+export interface StandbyPasswordDeps {
+  readonly read: ReadObject;
+  readonly members: Pick<MemberClient, 'checkPassword'>;
+}
+
+/** Null if the passwords are equal, or if they cannot be compared now. */
+export async function differingPassword(
+  { read, members }: StandbyPasswordDeps,
+  { object, user, cluster, password }: UserObservation,
+  signal: AbortSignal,
+): Promise<Verdict | null> {
+  if (user === null || cluster?.object == null || password.kind !== 'found') return null;
+  const { lead = '' } = (cluster.object as Partial<MysqlCluster>).status?.sites ?? {};
+  const seen = { cluster: cluster.object, objects: objectsOf(read, cluster.object) };
+  const target = targetOf(seen, lead);
+  if (target === null) return null;
+  const request = { owner: ownerOf(object), user: user.spec.user, password: password.password };
+  const answer = await members
+    .checkPassword(target, request, { signal, timeoutMs: REQUEST_MS })
+    .catch(() => null);
+  signal.throwIfAborted();
+  if (answer?.differs !== true) return null;
+  return {
+    state: 'stalled',
+    reason: R.passwordDiffers,
+    message: `The password in Secret ${user.spec.passwordSecretRef.name} differs from the one at the active site, ${cluster.activeSite}. This standby rejects it, and a promotion would change the account's password. Copy the Secret from ${cluster.activeSite}.`,
+  };
+}
