@@ -84,7 +84,6 @@ describe('Argo CD', { skip: hasGo ? await whyNoControlPlane() : 'go is not on PA
     plane = await startControlPlane({ signal: AbortSignal.timeout(WITHIN_MS) });
     cleanUps.push(() => plane.stop());
     await run(['apply', ...SERVER_SIDE, '-f', `${MANIFESTS}install.yaml`, '-f', applicationCrd]);
-    await run(['wait', '--for=condition=Established', 'crd', '--all']);
     for (const name of ['argocd', ...NAMESPACES]) await run(['create', 'namespace', name]);
     await run(['create', '-n', 'argocd', 'configmap', 'argocd-cm']);
     const patch = ['--patch-file', `${MANIFESTS}argocd/argocd-cm.yaml`];

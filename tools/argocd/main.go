@@ -20,7 +20,6 @@ import (
 	"github.com/argoproj/argo-cd/v3/util/lua"
 	"github.com/argoproj/argo-cd/v3/util/settings"
 	"github.com/argoproj/gitops-engine/pkg/diff"
-	"github.com/argoproj/gitops-engine/pkg/health"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/managedfields"
 	"k8s.io/client-go/kubernetes"
@@ -76,8 +75,7 @@ func (a argo) answer(r request) (any, error) {
 	vm := lua.VM{ResourceOverrides: a.overrides}
 	switch r.Operation {
 	case "health":
-		// GetResourceHealth would answer for a deleted object without running the script.
-		return health.HealthOverride(lua.ResourceHealthOverrides(a.overrides)).GetResourceHealth(r.Live)
+		return lua.ResourceHealthOverrides(a.overrides).GetResourceHealth(r.Live)
 	case "discover":
 		scripts, err := vm.GetResourceActionDiscovery(r.Live)
 		if err != nil {
