@@ -5,6 +5,7 @@
 import { createServer } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import type { Logger } from 'pino';
+import { CAPABILITIES } from '../../api/src/agent-protocol/capabilities.ts';
 import { MEMBER_PORTS } from '../../api/src/cluster-config.ts';
 import { ROLE_LABEL } from '../../api/src/names.ts';
 import type {
@@ -123,9 +124,11 @@ export class SyntheticNodes {
     const data = secret['data'] as Readonly<Record<string, string>>;
     const pem = (key: string): string => Buffer.from(data[key] ?? '', 'base64').toString('utf8');
     const voters = [0, 1, 2].map((ordinal) => `${cluster}-${ordinal}`);
-    const report = JSON.stringify(
-      reportOf(name, { epoch: 1, primary: `${cluster}-0`, voters, w: 1 }),
-    );
+    const report = JSON.stringify({
+      ...reportOf(name, { epoch: 1, primary: `${cluster}-0`, voters, w: 1 }),
+      capabilities: CAPABILITIES,
+      load: { cpu: 1, activeSessions: 2, connections: 50 },
+    });
     const server = createServer(
       {
         ...{ cert: pem(`${name}.crt`), key: pem(`${name}.key`), ca: pem('ca.crt') },

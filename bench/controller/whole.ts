@@ -14,11 +14,13 @@ import { clientOf } from '../../box/src/control-plane/connection.ts';
 import { installDefinitions } from '../../box/src/control-plane/definitions.ts';
 import { startControlPlane } from '../../box/src/kube/control-plane.ts';
 import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
+import { isAlreadyExists, unless } from '../../controller/src/runtime/kube/api-error.ts';
 import type { KubeObject } from '../../controller/src/runtime/kube-object.ts';
 import { Reflector } from '../../controller/src/runtime/reflector/reflector.ts';
 import * as resources from '../../controller/src/runtime/resources.ts';
 import { CONTROL_PLANE, findKubeParts } from '../../scripts/src/index.ts';
 import { cpusBetween, cpuTimes } from './cpu-times.ts';
+import { createCluster } from './features.ts';
 import { SyntheticNodes } from './synthetic-nodes.ts';
 
 const CONTROLLER = fileURLToPath(new URL('../../controller/src/main.ts', import.meta.url));
@@ -29,6 +31,8 @@ const MIB = 1024 * 1024;
 const { values } = parseArgs({
   options: {
     clusters: { type: 'string', default: '1000' },
+    /** Of each cluster; a nightly schedule keeps seven by default. */
+    backups: { type: 'string', default: '7' },
     rate: { type: 'string', default: '20' },
     seconds: { type: 'string', default: '30' },
     /** Seconds without a change that are measured; 1,000 clusters are all looked at within 30. */
@@ -127,11 +131,14 @@ process.exit();
 async function makeFleet(program: string, fleet: Fleet): Promise<Running> {
   for (const name of ['radondb-system', NAMESPACE]) {
     const object = { apiVersion: 'v1', kind: 'Namespace', metadata: { name } };
-    await client.create(resources.NAMESPACES, object, { signal });
+    await client.create(resources.NAMESPACES, object, { signal }).catch(unless(isAlreadyExists));
   }
-  const running = await startController(program);
   const startedAt = performance.now();
+  // Before the controller starts, because it would take a Backup that has no status yet.
   await makeClusters();
+  print(`created   the custom resources in ${since(startedAt)}`);
+  const running = await startController(program);
+  controller = running;
   await until('every cluster is Ready', () => fleet.settled() === clusters, fleet.describe);
   print(
     `made      ${clusters} clusters, ${clusters * 3} pods and what belongs to them in ${since(startedAt)} (the API server's and the nodes' time, too)`,
@@ -141,13 +148,11 @@ async function makeFleet(program: string, fleet: Fleet): Promise<Running> {
 }
 
 async function makeClusters(): Promise<void> {
-  const names = Array.from({ length: clusters }, (_, n) => `db-${n}`);
+  let next = 0;
   const worker = async (): Promise<void> => {
-    for (let name = names.pop(); name !== undefined; name = names.pop()) {
-      const spec = { replicas: 3, mysql: { version: '9.7', config: { max_connections: 200 } } };
-      const metadata = { name, namespace: NAMESPACE };
-      const object = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec };
-      await client.create(resources.MYSQL_CLUSTERS, object, { signal, timeoutMs: 60_000 });
+    for (let index = next++; index < clusters; index = next++) {
+      const member = { namespace: NAMESPACE, name: `db-${index}`, index };
+      await createCluster(client, { ...member, backups: Number(values.backups) }, signal);
     }
   };
   await Promise.all(Array.from({ length: 4 }, worker));

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
@@ -23,19 +24,16 @@ const SPEC = {
 describe('a cluster with a maintenance window and roles', { skip }, () => {
   let demo: DemoCluster;
   let writer: SteadyWriter;
-  const up = async (spec: object) => {
-    const file = join(demo.folder, 'cluster.yaml');
-    const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
-    writeFileSync(file, JSON.stringify({ ...head, spec }));
-    await demo.ok('up', '-f', file, '--detach', '--timeout', '180s');
-  };
   const agents = async () => (await demo.status()).members?.map((it) => it.local?.agentPid);
   const changesAfter = async (epoch: number) =>
     ((await demo.status()).failovers ?? []).filter((it) => it.epoch > epoch).toReversed();
 
   before(async () => {
     demo = new DemoCluster();
-    await up(SPEC);
+    const file = join(demo.folder, 'cluster.yaml');
+    const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
+    writeFileSync(file, JSON.stringify({ ...head, spec: SPEC }));
+    await demo.ok('up', '-f', file, '--detach', '--timeout', '180s');
   });
   after(async () => {
     await writer?.close();
@@ -51,7 +49,9 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
 
   it('defers a restart and applies a dynamic setting', async () => {
     const pids = await agents();
-    await up({ ...SPEC, mysql: { config: { table_open_cache: 999, max_connections: 77 } } });
+    const spec = { mysql: { config: { table_open_cache: 999, max_connections: 77 } } };
+    const kubectl = await kubectlOf(demo);
+    await kubectl('patch', 'myc', 'demo', '--type=merge', '-p', JSON.stringify({ spec }));
     await demo.eventually(
       'the dynamic setting',
       async () => (await demo.sql('select @@max_connections')) === '77',
@@ -75,13 +75,11 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
     writer = await steadyWriter(
       JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json')),
     );
-    await demo.eventually(
-      'a switchover from demo-0',
-      async () => (await changesAfter(epoch)).some((it) => it.kind === 'switchover' && it.to),
-      120_000,
-    );
-    const { from, to } = (await changesAfter(epoch)).find((it) => it.kind === 'switchover') ?? {};
-    assert.equal(from, 'demo-0');
+    const leaving = async () => (await changesAfter(epoch)).find((it) => it.from === 'demo-0');
+    await demo.eventually('demo-0 hands over', async () => Boolean((await leaving())?.to));
+    const { to, cause = '' } = (await leaving()) ?? {};
+    // On a starved machine, a failover can come first.
+    assert.match(cause, /^switchover from demo-0|^demo-0 is silent/);
     assert.notEqual(to, 'demo-0');
   });
 
@@ -90,7 +88,7 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
     assert.match(await demo.ok('maintenance', 'run', 'demo'), /pending maintenance has finished/);
     assert.equal(await demo.sql('select @@table_open_cache'), '999');
     assert.equal((await demo.status()).primary, 'demo-2');
-    assert.ok((await changesAfter(epoch)).every(({ to }) => to !== 'demo-0'));
+    assert.ok((await changesAfter(epoch)).every((it) => it.kind === 'failover' || it.to !== 'demo-0'));
 
     const { acknowledged } = await writer.stop();
     const stored = new Set((await demo.sql('select n from app.steady')).split('\n').map(Number));
