@@ -7269,7 +7269,14 @@ rules:
     verbs: [get, list, watch, create, patch, update]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [get, list, watch, patch]
+    verbs: [get, list, watch, patch, delete]
+  # Only for spec.ha.replaceLostMembers: whether the node of a local volume still exists.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [""]
+    resources: [nodes]
+    verbs: [list]
   # patch: nobody can hand on a right that they do not have, and the members label their own pods and say when one is not ready.
   - apiGroups: [""]
     resources: [pods]

@@ -5,6 +5,7 @@
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { recordOf } from './kinds/cluster/observation.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
+import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
 import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
 import * as resources from './runtime/resources.ts';
 
@@ -22,8 +23,13 @@ export function cachedPart(resource: Resource): (object: KubeObject) => KubeObje
         const { disruptionsAllowed } = recordOf(object['status']);
         return { ...withoutStatus(object), status: { disruptionsAllowed } };
       };
-    case resources.SERVICES:
     case resources.PERSISTENT_VOLUME_CLAIMS:
+      return (object) => {
+        const { capacity, conditions, allocatedResourceStatuses } = recordOf(object['status']);
+        const status = { capacity, conditions, allocatedResourceStatuses };
+        return { ...withoutStatus(object), status };
+      };
+    case resources.SERVICES:
     case resources.NETWORK_POLICIES:
       return withoutStatus;
     default:
@@ -45,6 +51,7 @@ function pod(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
   const { nodeName } = recordOf(object['spec']);
   const image = installerImageOf(object['spec']);
+  const message = whyUnscheduled(object);
   const { podIP, containerStatuses } = recordOf(object['status']);
   const statuses = (Array.isArray(containerStatuses) ? containerStatuses : []).map(recordOf);
   return {
@@ -54,6 +61,7 @@ function pod(object: KubeObject): KubeObject {
       podIP,
       containerStatuses: statuses.map(({ name, state }) => ({ name, state })),
       ...(isPodReady(object['status']) && { conditions: [{ type: 'Ready', status: 'True' }] }),
+      ...(message !== null && { conditions: [{ type: 'PodScheduled', status: 'False', message }] }),
     },
   };
 }

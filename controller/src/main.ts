@@ -8,6 +8,7 @@ import { ConfigError, readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
+import { registerStorageMetrics } from './kinds/cluster/storage/metrics.ts';
 import { createKubeClient } from './runtime/kube/kube-client.ts';
 import { connectByKubeconfig } from './runtime/kube/kubeconfig-connection.ts';
 import { createTransport } from './runtime/kube/transport.ts';
@@ -58,6 +59,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
   });
   for (const reflector of sources.reflectors) metrics.watchReflector(reflector);
   registerBackupMetrics(registry, sources);
+  registerStorageMetrics(registry, sources);
   const health = await startHealthServer({
     ...listen,
     registry,

@@ -81,6 +81,16 @@ data:
     if ready == nil then
       return {status = "Progressing", message = "Waiting for the condition Ready"}
     end
+    -- A volume that needs more space and cannot get it without a person.
+    local expanded = condition("VolumesExpanded")
+    local blocked = {MaximumSizeReached = true, QuotaExceeded = true, ExpansionNotSupported = true, ExpansionRefused = true, ExpansionInfeasible = true}
+    if expanded ~= nil and blocked[expanded.reason] then
+      return {status = "Degraded", message = expanded.message}
+    end
+    local replaced = condition("VolumesReplaced")
+    if replaced ~= nil and replaced.reason == "ReplacingVolumes" then
+      return {status = "Progressing", message = replaced.message}
+    end
     if ready.status == "True" then
       -- Any other status would hold up the later sync waves until the window opens.
       local maintenance = condition("MaintenancePending")

@@ -257,3 +257,32 @@ spec:
             summary: The two sites of {{ $labels.namespace }}/{{ $labels.cluster }} have different application passwords
             description: A promotion would change the password. Run kubectl radondb site pair --secrets-only at the active site.
             runbook: docs/runbook/sites.md#radondbsitecredentialsdiffer
+    - name: radondb-storage
+      rules:
+        - alert: RadonDBVolumeCannotGrow
+          expr: max by (namespace, cluster) (radondb_storage_condition{condition="VolumesExpanded"}) == 1
+          for: 20m
+          labels:
+            severity: warning
+          annotations:
+            summary: A volume of {{ $labels.namespace }}/{{ $labels.cluster }} is not being expanded
+            description: A full volume stops writes. Run kubectl radondb status to see the cause, such as a reached maximum, a quota or an error of the provider.
+            runbook: docs/runbook/storage.md#radondbvolumecannotgrow
+        - alert: RadonDBVolumeReplacementRefused
+          expr: max by (namespace, cluster) (radondb_storage_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: The volumes of {{ $labels.namespace }}/{{ $labels.cluster }} cannot be replaced
+            description: The volumes keep their old size or class. Run kubectl radondb status to see what to change in the spec.
+            runbook: docs/runbook/storage.md#radondbvolumereplacementrefused
+        - alert: RadonDBLostMemberNotReplaced
+          expr: max by (namespace, cluster) (radondb_storage_condition{reason=~"RepairBlocked|NodeUnknown"}) == 1
+          for: 30m
+          labels:
+            severity: warning
+          annotations:
+            summary: A lost member of {{ $labels.namespace }}/{{ $labels.cluster }} is not being replaced
+            description: The cluster runs with fewer copies of its data. Run kubectl radondb status to see what the replacement is waiting for.
+            runbook: docs/runbook/storage.md#radondblostmembernotreplaced

@@ -25,12 +25,14 @@ import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenarios/operator.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
+import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
 
 const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--seed N] [--list] [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
   ...LOG_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
+  ...STORAGE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,
   ...AUTOSCALE_SCENARIOS,

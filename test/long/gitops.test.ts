@@ -86,8 +86,9 @@ describe('GitOps on a real kube-apiserver', { skip: await whyNoControlPlane() },
       const here = objectsOf(await run(['kustomize', `${MANIFESTS}overlays/namespaced`])).find(
         (it) => it.kind === 'Role' && it.metadata.namespace === 'databases',
       );
-      const isNotOfNamespaces = (rule: Json): boolean => !rule.resources.includes('namespaces');
-      assert.deepEqual(here?.rules, everywhere?.rules.filter(isNotOfNamespaces));
+      const isNamespaced = (rule: Json): boolean =>
+        !['namespaces', 'nodes', 'persistentvolumes'].includes(rule.resources[0]);
+      assert.deepEqual(here?.rules, everywhere?.rules.filter(isNamespaced));
     });
 
     it('clusters come before their accounts, and no manifest has a caBundle', () => {

@@ -5,7 +5,7 @@ import { applyTo, type ControlPlane } from './control-plane.ts';
 import type { RealNode } from './node.ts';
 
 /** Of each node: enough for what a run makes and leaves. */
-const VOLUMES = 12;
+const VOLUMES = 16;
 
 export async function makeVolumes(
   kubectl: ControlPlane['kubectl'],

@@ -8,6 +8,7 @@ import type { Terminal } from '../terminal.ts';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from './cluster-table.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
 import { recoverableOf } from './recoverable.ts';
+import { storageLineOf } from './storage-line.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'FENCED', 'VERSION'];
@@ -37,6 +38,7 @@ export function kubeClusterLines(
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),
+    ...storageLineOf(cluster, terminal),
     ...recoverableOf(cluster, terminal),
     ...lastChangeOf(cluster, terminal),
     ...endpointLines(cluster, terminal),

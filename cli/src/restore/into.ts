@@ -1,7 +1,9 @@
 /** `restore --into`: creates a cluster with `spec.bootstrap.restore`. */
 import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '@radondb/api';
 import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol/restore';
+import { parseQuantity } from '@radondb/api/quantity';
 import { FIXED_SETTINGS } from '@radondb/api/restore-point';
+import { volumeSizeOf } from '@radondb/api/status/volume-size';
 import type { Bootstrap } from '@radondb/api/v1/bootstrap';
 import { claimName } from '@radondb/controller/kinds/cluster/resources/volume-claim';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/controller/runtime/resources';
@@ -70,7 +72,21 @@ export function specOf(
   };
   const kept = Object.entries(original).filter(([field]) => !NOT_COPIED.includes(field));
   const count = replicas ?? cluster?.spec.replicas;
-  return { ...Object.fromEntries(kept), ...(count && { replicas: count }), bootstrap: { restore } };
+  return {
+    ...Object.fromEntries(kept),
+    ...(cluster && grownStorage(cluster)),
+    ...(count && { replicas: count }),
+    bootstrap: { restore },
+  };
+}
+
+/** The data needs the size that the original's volumes have grown to. */
+function grownStorage(cluster: MysqlCluster): MysqlCluster['spec'] {
+  if (cluster.status?.storage?.size === undefined) return {};
+  const size = volumeSizeOf(cluster);
+  const { expand, ...storage } = cluster.spec.storage ?? {};
+  const mayGrow = expand !== undefined && parseQuantity(expand.maximum) >= parseQuantity(size);
+  return { storage: { ...storage, size, ...(mayGrow && { expand }) } };
 }
 
 function mysqlOf({ backup }: PlanRestoreAnswer): MysqlCluster['spec'] {

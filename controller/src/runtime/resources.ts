@@ -17,6 +17,11 @@ export const SECRETS = core('secrets', 'Secret');
 export const SERVICE_ACCOUNTS = core('serviceaccounts', 'ServiceAccount');
 export const PERSISTENT_VOLUME_CLAIMS = core('persistentvolumeclaims', 'PersistentVolumeClaim');
 export const NAMESPACES: Resource = { ...core('namespaces', 'Namespace'), namespaced: false };
+export const NODES: Resource = { ...core('nodes', 'Node'), namespaced: false };
+export const PERSISTENT_VOLUMES: Resource = {
+  ...core('persistentvolumes', 'PersistentVolume'),
+  namespaced: false,
+};
 
 export const STATEFUL_SETS: Resource = {
   group: 'apps',

@@ -1,5 +1,7 @@
 /** The controller's randomized tests at full size; `npm test` runs a share. */
 process.env['WATCH_CUTS'] ??= '10000';
 process.env['ROLLOUT_RUNS'] ??= '40';
+process.env['STORAGE_RUNS'] ??= '60';
 await import('../runtime/cut-watches.test.ts');
 await import('../mysql-cluster/rollout-properties.test.ts');
+await import('../storage/deletion-properties.test.ts');

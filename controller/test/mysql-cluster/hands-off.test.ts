@@ -70,12 +70,6 @@ suite('the operator keeps its hands off', () => {
 
   for (const [what, before, after, expected] of [
     [
-      'a smaller volume',
-      { storage: { size: '20Gi' } },
-      { storage: { size: '10Gi' } },
-      /cannot shrink/,
-    ],
-    [
       'an older series',
       { mysql: { version: '9.7' } },
       { mysql: { version: '8.4' } },

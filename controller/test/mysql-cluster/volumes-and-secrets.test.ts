@@ -41,9 +41,9 @@ suite('volumes', () => {
     world.growthRefused = null;
     await converge(world);
     assert.deepEqual(notes('VolumeResized'), [
-      'Requested expansion of data-demo-0 from 10Gi to 20Gi',
-      'Requested expansion of data-demo-1 from 10Gi to 20Gi',
-      'Requested expansion of data-demo-2 from 10Gi to 20Gi',
+      'Requested expansion of data-demo-0 from 10Gi to 20Gi: spec.storage.size has increased',
+      'Requested expansion of data-demo-1 from 10Gi to 20Gi: spec.storage.size has increased',
+      'Requested expansion of data-demo-2 from 10Gi to 20Gi: spec.storage.size has increased',
     ]);
   });
 

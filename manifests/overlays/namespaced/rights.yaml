@@ -45,7 +45,7 @@ rules:
     verbs: [get, list, watch, create, patch, update]
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
-    verbs: [get, list, watch, patch]
+    verbs: [get, list, watch, patch, delete]
   # patch: nobody can hand on a right that they do not have, and the members label their own pods and say when one is not ready.
   - apiGroups: [""]
     resources: [pods]

@@ -161,7 +161,7 @@ async function mustNotCount(stage: Stage, oldData: string): Promise<void> {
 }
 
 /** When a server last wrote to its relay log. */
-function receivedAgoMs(dataFolder: string): number {
+export function receivedAgoMs(dataFolder: string): number {
   const logs = readdirSync(dataFolder).filter((name) => /^relay-log\.\d+$/.test(name));
   const writtenAtMs = logs.map((name) => statSync(join(dataFolder, name)).mtimeMs);
   return Date.now() - Math.max(0, ...writtenAtMs);

@@ -10,6 +10,7 @@ import {
 } from '@radondb/api/backup/job';
 import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
 import { readQuantity } from '@radondb/api/quantity';
+import { volumeSizeOf } from '@radondb/api/status/volume-size';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
 import type { ObjectToWrite } from '../../runtime/kube-object.ts';
 import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
@@ -144,7 +145,7 @@ function serverVolumes({ task }: JobRequest, { object, spec }: SourceCluster) {
   const storageClassName = spec.backup?.job?.storageClassName ?? spec.storage.storageClassName;
   const claim = {
     accessModes: ['ReadWriteOnce'],
-    resources: { requests: { storage: spec.storage.size } },
+    resources: { requests: { storage: volumeSizeOf(object) } },
     ...(storageClassName !== undefined && { storageClassName }),
   };
   const { volumes, volumeMounts, env } = mounted({

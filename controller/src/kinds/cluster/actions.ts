@@ -38,6 +38,11 @@ export const EVENT_REASONS = Object.freeze({
   scalingFailed: 'ScalingFailed',
   /** A volume was asked to grow. */
   volumeResized: 'VolumeResized',
+  /** The replacement of the volumes has started or finished. */
+  volumeReplacement: 'VolumeReplacement',
+  volumeDeleted: 'VolumeDeleted',
+  /** A storage condition has a new reason that may need the user. */
+  storageProblem: 'StorageProblem',
   /** The API server refused an object of the cluster. */
   applyFailed: 'ApplyFailed',
   /** Somebody else has an object of a name that the cluster needs. */
@@ -116,8 +121,21 @@ export type Action =
   | {
       readonly do: 'apply-claim';
       readonly claim: ObjectToWrite;
-      /** Said when the API server has taken it. */
-      readonly event: PlannedEvent | null;
+      /** Set if the claim asks for another size. */
+      readonly resize?: {
+        /** Recorded if the API server accepts it. */
+        readonly event: PlannedEvent;
+        /** The claim with its present size, on which a refusal is noted. */
+        readonly unchanged: ObjectToWrite;
+        /** The refusal that is noted already. */
+        readonly refusal: string | null;
+      };
+    }
+  | {
+      readonly do: 'delete-claim';
+      readonly name: string;
+      readonly preconditions: { readonly uid: string; readonly resourceVersion?: string };
+      readonly event: PlannedEvent;
     }
   /** Deletes it and leaves its pods; the next plan makes it anew. */
   | { readonly do: 'recreate-stateful-set'; readonly name: string; readonly uid: string }

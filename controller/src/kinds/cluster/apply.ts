@@ -6,13 +6,7 @@ import { renewCertificates } from '../../certificates/certificates.ts';
 import { ApiError, isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
 import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader, KubeWriter } from '../../runtime/ports.ts';
-import {
-  NETWORK_POLICIES,
-  PERSISTENT_VOLUME_CLAIMS,
-  PODS,
-  SECRETS,
-  STATEFUL_SETS,
-} from '../../runtime/resources.ts';
+import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '../../runtime/resources.ts';
 import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
@@ -29,6 +23,7 @@ import {
   internalSecret,
   tlsSecret,
 } from './resources/secrets.ts';
+import { applyClaim, deleteClaim } from './storage/carry-out.ts';
 
 /** One name for everything that the controller applies: what it no longer sends is taken away. */
 export const FIELD_MANAGER = 'radondb-controller';
@@ -101,7 +96,9 @@ async function carryOut(action: Action, step: Step): Promise<void> {
     case 'apply':
       return await apply(step, action.desired);
     case 'apply-claim':
-      return await applyClaim(step, action);
+      return await applyClaim({ ...deps, namespace, signal, fieldManager: FIELD_MANAGER }, action);
+    case 'delete-claim':
+      return await deleteClaim({ ...deps, namespace, signal }, action);
     case 'recreate-stateful-set':
       await client.delete(
         STATEFUL_SETS,
@@ -231,20 +228,6 @@ async function apply(step: Step, desired: DesiredObject): Promise<void> {
   const isKnown = step.observation.objects.has(objectKey(resource.kind, object.metadata.name));
   if (!isKnown) await refuseForeign(step, desired);
   await write(step, resource, object);
-}
-
-/** One that is refused (its storage class lets no volume grow) is asked again with a later plan, and holds up nothing else. */
-async function applyClaim(
-  step: Step,
-  { claim, event }: Extract<Action, { do: 'apply-claim' }>,
-): Promise<void> {
-  try {
-    await write(step, PERSISTENT_VOLUME_CLAIMS, claim);
-  } catch (error) {
-    if (isRefusal(error)) return;
-    throw error;
-  }
-  if (event !== null) step.deps.record(event);
 }
 
 async function write(

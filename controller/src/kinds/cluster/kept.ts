@@ -21,6 +21,7 @@ import { openPrimary } from './open-primary.ts';
 import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { votersNeeded } from './storage/state.ts';
 
 export interface Kept extends KeptDecisions {
   /** Series that the data was last run with; null: it has not been run. */
@@ -58,7 +59,7 @@ function recordedDecisions(
   observation: Observation,
   spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers'> | null,
 ): Kept | null {
-  const replicas = spec?.replicas ?? 0;
+  const replicas = votersNeeded(observation, spec?.replicas ?? 0);
   const { metadata } = observation.cluster;
   const found = readConfig(observation);
   const opened = hasOpened(observation);

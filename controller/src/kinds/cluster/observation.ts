@@ -9,6 +9,12 @@ import type { ResolvedSource, SourceError } from '../restore/source.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import type { ServerSource } from './tls/source.ts';
 
+/** What is known about the node of a member that cannot be scheduled. */
+export interface NodeVerdict {
+  readonly is: 'gone' | 'unknown';
+  readonly why: string;
+}
+
 export interface Observation {
   readonly nowMs: number;
   /** RFC 3339. */
@@ -22,6 +28,8 @@ export interface Observation {
   readonly operator: OperatorSettings;
   /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */
   readonly serverSource?: ServerSource;
+  /** Only with `spec.ha.replaceLostMembers`: the members whose node is gone, or may be. */
+  readonly nodes?: ReadonlyMap<string, NodeVerdict>;
   /** The in-place Restores of this cluster. */
   readonly restores?: readonly Restore[];
   /** Only while `spec.bootstrap.restore` has not been carried out. */

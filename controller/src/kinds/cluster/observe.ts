@@ -33,6 +33,7 @@ import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { observeNodes } from './storage/observe-nodes.ts';
 import { observeServerSource } from './tls/observe.ts';
 
 /** A stopped agent (SIGSTOP) takes the connection and never answers. Milliseconds. */
@@ -44,7 +45,7 @@ export interface ObserveDeps {
   readonly read: ReadObject;
   readonly members: Pick<MemberClient, 'status'>;
   readonly operator: OperatorSettings;
-  readonly client?: Pick<KubeReader, 'get'>;
+  readonly client?: Pick<KubeReader, 'get' | 'list'>;
   readonly restoresOf?: (cluster: KubeObject) => readonly Restore[];
   /** Unix milliseconds. */
   readonly now: () => number;
@@ -66,6 +67,7 @@ export async function observe(
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeServerSource(deps.client, { cluster, objects, nowMs }, signal)),
+    ...(await observeNodes(deps.client, { cluster, objects }, signal)),
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
   const reports = await Promise.all(

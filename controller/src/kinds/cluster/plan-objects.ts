@@ -14,8 +14,6 @@ import {
   readerTemplate,
   revisionOf,
 } from './resources/pod-template.ts';
-import { volumeClaim } from './resources/volume-claim.ts';
-import { claimSize } from './spec-problems.ts';
 
 export interface ObjectsPlan {
   readonly actions: readonly Action[];
@@ -116,26 +114,6 @@ function isSeen(set: KubeObject, revision: string): boolean {
   return (
     annotations[REVISION_ANNOTATION] === revision && observed >= (set.metadata.generation ?? 0)
   );
-}
-
-/** The claims that exist: what we own of them, never smaller than they are. Whom they go with comes first: growth may be refused. */
-export function planClaims({ objects }: Observation, model: ClusterModel): readonly Action[] {
-  const all = [...model.members, ...(model.readers?.members ?? [])];
-  return all.flatMap(({ name: member }): readonly Action[] => {
-    const claim = volumeClaim(model, member);
-    const { name } = claim.metadata;
-    const found = objects.get(objectKey('PersistentVolumeClaim', name));
-    if (found === undefined || found.metadata.deletionTimestamp !== undefined) return [];
-    const isRetained = model.storage.reclaimPolicy === 'Retain';
-    const isOwned = found.metadata.ownerReferences?.some(({ uid }) => uid === model.uid) === true;
-    const before = claimSize(found['spec']);
-    if (!covers(found.metadata, claim.metadata) || (isRetained && isOwned))
-      return [{ do: 'apply-claim', claim: volumeClaim(model, member, before), event: null }];
-    if (covers(found, claim)) return [];
-    const note = `Requested expansion of ${name} from ${before} to ${model.storage.size}`;
-    const resized = { type: 'Normal', reason: EVENT_REASONS.volumeResized } as const;
-    return [{ do: 'apply-claim', claim, event: { ...resized, action: 'Resize', note } }];
-  });
 }
 
 function created(model: ClusterModel): Action {

@@ -9,17 +9,19 @@ import { openPrimary } from './open-primary.ts';
 /**
  * @param isUpgrading some voter's agent may not know of readers yet: its state of the cluster log would be another one than the
  * others'. So readers stay as they are until all have restarted.
+ * @param names the members that should vote; not those of the spec while volumes are replaced
  */
 export function planVoters(
   observation: Observation,
   { spec }: CompleteMysqlCluster,
   kept: Kept,
   isUpgrading: boolean,
+  names: readonly string[],
 ): readonly Action[] {
   const primary = openPrimary(observation);
-  const members = kept.members.slice(0, spec.replicas);
+  const members = kept.members.filter(({ name }) => names.includes(name));
   // 0 hibernates; a pod of every one must be on its way.
-  if (primary === null || kept.bootstrap || spec.replicas === 0 || members.length < spec.replicas)
+  if (primary === null || kept.bootstrap || spec.replicas === 0 || members.length < names.length)
     return [];
   const { wanted, voters, readers: reading = [] } = primary.log;
   const readers = (kept.readers ?? []).flatMap((it, ordinal) => {

@@ -22,7 +22,7 @@ import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
 import { planBootstrap } from './plan-bootstrap.ts';
-import { planClaims, planObjects } from './plan-objects.ts';
+import { planObjects } from './plan-objects.ts';
 import { isCurrent, planRollout, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
 import { planSites } from './plan-sites.ts';
@@ -35,6 +35,9 @@ import { selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
+import { podsToRemount } from './storage/expansion.ts';
+import { judgeFit } from './storage/fit.ts';
+import { keepStorage, planStorage, type StoragePlan } from './storage/plan.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
 
@@ -71,9 +74,12 @@ export function planMysqlCluster(observation: Observation): Plan {
   const tls = planTls(observation, inForce, members);
   const work: Work =
     inForce === null || kept === null
-      ? { actions: [], claims: [], rollout: null, pods: [], unset: [] }
+      ? { actions: [], rollout: null, pods: [], unset: [] }
       : planWork(observation, inForce, kept, tls);
-  const { parts, pending } = work.automatic ?? keepAutomatic(observation);
+  const automatic = work.automatic ?? keepAutomatic(observation);
+  const { pending } = automatic;
+  const parts = [...automatic.parts, work.storage?.part ?? keepStorage(observation)];
+  const { claims = [], checkAgainMs = STEADY_MS } = work.storage ?? {};
   const decided = parts.flatMap((part) => part.events);
   const events = [...changes(observation, all), ...decided].map(
     (event): Action => ({ do: 'event', event }),
@@ -114,7 +120,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
   const steps = [...tls.actions, ...others, ...asked, ...calls, ...restoring];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
-  const actions = [...steps, ...events, ...tls.publications, ...work.claims];
+  const actions = [...steps, ...events, ...tls.publications, ...claims];
   const isBusy =
     steps.length + decided.length > 0 ||
     operations.isBusy ||
@@ -123,7 +129,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const isReady = status.conditions?.some(
     ({ type, status: is }) => type === 'Ready' && is === 'True',
   );
-  const steadyMs = status.sites === undefined ? STEADY_MS : SITES_MS;
+  const steadyMs = Math.min(checkAgainMs, status.sites === undefined ? STEADY_MS : SITES_MS);
   return {
     actions,
     status,
@@ -131,7 +137,7 @@ export function planMysqlCluster(observation: Observation): Plan {
       ...{
         problems: all,
         isPaused,
-        actions: [...steps, ...tls.publications, ...work.claims],
+        actions: [...steps, ...tls.publications, ...claims],
         rollout: work.rollout,
       },
     }),
@@ -155,14 +161,13 @@ function leavesPrimaryAlone(action: Action): boolean {
 
 interface Work {
   readonly actions: readonly Action[];
-  /** What comes last of all. */
-  readonly claims: readonly Action[];
   /** Null: it has not come to that yet. */
   readonly rollout: RolloutStep | null;
   readonly pods: readonly PodFacts[];
   /** Members that do not run with the present settings yet, though they need no restart for them. */
   readonly unset: readonly string[];
   readonly automatic?: AutomaticPlan;
+  readonly storage?: StoragePlan;
 }
 
 /** Secrets, then objects, then pods: each stage waits for the one before it. */
@@ -175,21 +180,23 @@ function planWork(
   const { members } = namesOf(kept);
   const pods = podFacts(observation, members);
   const secrets = planSecrets(observation, cluster, tls.podRevision);
-  if (secrets.digests === null)
-    return { actions: secrets.actions, claims: [], rollout: null, pods, unset: [] };
+  if (secrets.digests === null) return { actions: secrets.actions, rollout: null, pods, unset: [] };
   const { digests } = secrets;
   const gate = maintenanceGate(observation, cluster.spec);
   const { primary } = cluster.spec;
   const roles = primary && selectRoles(observation, primary, namesOf(kept).voters);
+  const fit = judgeFit(observation, cluster.spec, namesOf(kept).voters);
+  const declared = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
   const model = {
-    ...modelOf({ cluster, kept, secrets: digests, operator: observation.operator }),
+    ...declared,
+    storage: { ...declared.storage, size: fit.claimSize },
     election: roles?.election,
     autoscale: autoscaleSettings(observation, cluster),
   };
   const objects = planObjects(observation, model);
   const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
-  const asked = askedToRestart(observation.cluster);
+  const asked = restartsAskedFor(observation, members);
   const read = pods
     .map((pod) => withWhatItRead(observation, pod, restartRevision))
     .map((pod) => (tls.outdated.includes(pod.name) ? { ...pod, revision: '' } : pod));
@@ -212,7 +219,9 @@ function planWork(
   };
   const settings = unset.map((member): Action => ({ do: 'configure', member, request }));
   const isUpgrading = pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
-  const voters = planVoters(observation, cluster, kept, isUpgrading);
+  const isWindowOpen = gate.isOpen;
+  const storage = planStorage({ observation, cluster, kept, model, fit, rollout, isWindowOpen });
+  const voters = planVoters(observation, cluster, kept, isUpgrading, storage.voters);
   const fences = planFences(
     observation,
     members,
@@ -227,15 +236,28 @@ function planWork(
     roles,
     restarts: gated,
     rollout,
-    leaving: due.map(({ name }) => name),
-    pending: [],
+    leaving: [...due.map(({ name }) => name), ...storage.leaving],
+    pending: storage.pending,
   });
+  const moves = [...restarts, ...automatic.actions, ...storage.actions];
   return {
-    actions: [...actions, ...voters, ...settings, ...fences, ...restarts, ...automatic.actions],
+    actions: [...actions, ...voters, ...settings, ...fences, ...moves],
     automatic,
-    claims: planClaims(observation, model),
+    storage,
     ...{ rollout, pods, unset },
   };
+}
+
+/** Pods that are restarted whatever their revision and the window, by UID, with the cause. */
+function restartsAskedFor(
+  observation: Observation,
+  members: readonly string[],
+): ReadonlyMap<string, string> {
+  const causes = new Map<string, string>();
+  for (const uid of podsToRemount(observation, members))
+    causes.set(uid, 'to resize its file system');
+  for (const uid of askedToRestart(observation.cluster)) causes.set(uid, 'on request');
+  return causes;
 }
 
 /** A new pod can have mounted a ConfigMap that is older than itself: it is restarted once more. */
@@ -266,7 +288,7 @@ function planFences(
   });
 }
 
-function rolloutActions(step: RolloutStep, asked: ReadonlySet<string>): readonly Action[] {
+function rolloutActions(step: RolloutStep, asked: ReadonlyMap<string, string>): readonly Action[] {
   switch (step.kind) {
     case 'done':
     case 'wait':
@@ -279,7 +301,7 @@ function rolloutActions(step: RolloutStep, asked: ReadonlySet<string>): readonly
           EVENT_REASONS.memberRestarting,
           'Restart',
           asked.has(step.pod.uid)
-            ? `Restarting ${step.pod.name} on request`
+            ? `Restarting ${step.pod.name} ${asked.get(step.pod.uid)}`
             : `Restarting ${step.pod.name}: its configuration or image has changed`,
         ),
       ];

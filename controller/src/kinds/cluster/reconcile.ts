@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { MysqlClusterStatus } from '@radondb/api';
 import type { MemberClient } from '../../agent-client/member-client.ts';
 import { type KubeObject, nameOfKey, type ObjectToWrite } from '../../runtime/kube-object.ts';
-import type { EventRecorder, KubeWriter, Reconcile } from '../../runtime/ports.ts';
+import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '../../runtime/ports.ts';
 import { MYSQL_CLUSTERS } from '../../runtime/resources.ts';
 import type { ClusterBackups } from '../backup/cluster-backups.ts';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
@@ -19,7 +19,7 @@ export const STATUS_MANAGER = 'radondb-controller-status';
 const VOLATILE_EVERY_MS = 30_000;
 
 export interface MysqlClusterDeps extends ObserveDeps {
-  readonly client: ApplyDeps['client'];
+  readonly client: ApplyDeps['client'] & Pick<KubeReader, 'list'>;
   readonly members: MemberClient;
   readonly events: EventRecorder<EventReason>;
   readonly backups?: ClusterBackups;
@@ -92,7 +92,9 @@ function lasting(status: MysqlClusterStatus | undefined): unknown {
   };
   const recoverable = status?.recoverable?.map(({ from }) => from);
   const autoscale = status?.autoscale && { ...status.autoscale, loadPercent: 0, measuredAt: '' };
-  return { ...status, members, sites, recoverable, autoscale, estimatedFailover: undefined };
+  const storage = status?.storage && { ...status.storage, usedPercent: 0 };
+  const coarse = { members, sites, recoverable, autoscale, storage, estimatedFailover: undefined };
+  return { ...status, ...coarse };
 }
 
 async function writeStatus(

@@ -1,13 +1,11 @@
 /** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
 
 import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
-import { readQuantity } from '@radondb/api/quantity';
 import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
 import type { Kept } from './kept.ts';
-import { type Observation, objectKey, recordOf, staying } from './observation.ts';
+import { type Observation, objectKey, staying } from './observation.ts';
 import { checkKeptSites } from './plan-sites.ts';
 import { authoritySecretName } from './resources/secrets.ts';
-import { claimName } from './resources/volume-claim.ts';
 import { checkUndoCopies } from './restores.ts';
 
 export function keptProblems(
@@ -19,7 +17,6 @@ export function keptProblems(
   const { spec } = cluster;
   return [
     ...(kept.version === null ? [] : checkNoDowngrade(kept.version, spec.mysql.version)),
-    ...checkSize(observation, spec.storage.size, kept),
     ...checkPasswords(observation),
     ...checkUndoCopies(observation, spec.replicas),
     ...checkAuthority(observation, spec.replicas),
@@ -54,30 +51,4 @@ function checkAuthority(observation: Observation, replicas: number): readonly Fi
         'is missing, and running members trust no other CA: restore it from a backup, with its labels, or stop all members with spec.replicas: 0; new certificates are then issued, and the members can be started again',
     },
   ];
-}
-
-function checkSize(
-  { objects }: Observation,
-  size: string,
-  { members, readers }: Kept,
-): readonly FieldProblem[] {
-  const asked = readQuantity(size) ?? 0;
-  const larger = [...members, ...(readers ?? [])]
-    .map(({ name }) => objects.get(objectKey('PersistentVolumeClaim', claimName(name))))
-    .map((claim) => claimSize(claim?.['spec']))
-    .find((text) => (readQuantity(text) ?? 0) > asked);
-  if (larger === undefined) return [];
-  return [
-    {
-      field: 'spec.storage.size',
-      reason: 'FieldValueForbidden',
-      message: `is ${size}, but the volumes are already ${larger}: volumes cannot shrink; set it to ${larger} or more`,
-    },
-  ];
-}
-
-/** What a claim asks for; empty when it cannot be read. */
-export function claimSize(spec: unknown): string {
-  const requests = recordOf(recordOf(recordOf(spec)['resources'])['requests']);
-  return String(requests['storage'] ?? '');
 }

@@ -23,6 +23,7 @@ import { bootstrapConditions } from '../plan-bootstrap.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import { memberSelector } from '../resources/metadata.ts';
 import type { RolloutStep } from '../rollout.ts';
+import { votersNeeded } from '../storage/state.ts';
 import { initSqlConditions } from './init-sql.ts';
 import { describeMissingLogs } from './logs.ts';
 import type { StatusPart } from './part.ts';
@@ -97,7 +98,8 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
 /** As many as the spec asks for; those that there are while it cannot be read, hibernates, or nothing is to be changed. */
 function declared(input: ClusterStatusInput): MysqlCluster {
   const { cluster, kept, problems, isPaused, observation } = input;
-  const { replicas = 0, readers } = cluster?.spec ?? {};
+  const { readers } = cluster?.spec ?? {};
+  const replicas = votersNeeded(observation, cluster?.spec.replicas ?? 0);
   const isKept = replicas === 0 || problems.length > 0 || isPaused;
   const { sites } = recordOf(observation.cluster['spec']);
   const spec = {

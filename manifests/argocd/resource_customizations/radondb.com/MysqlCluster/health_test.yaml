@@ -63,3 +63,11 @@ tests:
       status: Healthy
       message: "Waiting for the maintenance window at 2026-11-28T02:00:00Z: restart of demo-0."
     inputPath: testdata/waiting_for_window.yaml
+  - healthStatus:
+      status: Degraded
+      message: "data-demo-0 is more than 80% full and has reached the maximum of 20Gi."
+    inputPath: testdata/maximum_size.yaml
+  - healthStatus:
+      status: Progressing
+      message: "Replacing the volumes one at a time: demo-1 is leaving the voters."
+    inputPath: testdata/replacing_volumes.yaml

@@ -1,0 +1,68 @@
+/** Writes and deletes claims. */
+import { ApiError, isConflict, isNotFound } from '../../../runtime/kube/api-error.ts';
+import type { ObjectToWrite } from '../../../runtime/kube-object.ts';
+import type { KubeWriter } from '../../../runtime/ports.ts';
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '../../../runtime/resources.ts';
+import { type Action, EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import { RESIZE_REFUSED } from './volume.ts';
+
+const REFUSAL_LENGTH = 500;
+
+export interface ClaimContext {
+  readonly client: Pick<KubeWriter, 'apply' | 'delete'>;
+  readonly record: (event: PlannedEvent) => void;
+  readonly namespace: string;
+  readonly fieldManager: string;
+  readonly signal: AbortSignal;
+}
+
+/** A refusal holds up nothing else. It is noted on the claim, where the next plan finds it. */
+export async function applyClaim(
+  context: ClaimContext,
+  { claim, resize }: Extract<Action, { do: 'apply-claim' }>,
+): Promise<void> {
+  const outcome = await write(context, claim);
+  if (outcome === 'stale') return;
+  if (outcome === 'written') return resize && context.record(resize.event);
+  const refusal = outcome.message.slice(0, REFUSAL_LENGTH).replace(/[.\s]+$/, '');
+  if (refusal === resize?.refusal) return;
+  context.record(failure(claim.metadata.name, outcome));
+  if (resize === undefined) return;
+  const { metadata } = resize.unchanged;
+  const annotations = { ...metadata.annotations, [RESIZE_REFUSED]: refusal };
+  await write(context, { ...resize.unchanged, metadata: { ...metadata, annotations } });
+}
+
+async function write(
+  { client, fieldManager, signal }: ClaimContext,
+  claim: ObjectToWrite,
+): Promise<'written' | 'stale' | ApiError> {
+  try {
+    await client.apply(CLAIMS, claim, { signal, fieldManager, force: true });
+    return 'written';
+  } catch (error) {
+    if (isConflict(error) || isNotFound(error)) return 'stale';
+    if (error instanceof ApiError && error.code < 500 && error.code !== 429) return error;
+    throw error;
+  }
+}
+
+/** @throws ApiError unless the claim is gone, so that the pod is not deleted in vain */
+export async function deleteClaim(
+  { client, record, namespace, signal }: Omit<ClaimContext, 'fieldManager'>,
+  { name, preconditions, event }: Extract<Action, { do: 'delete-claim' }>,
+): Promise<void> {
+  try {
+    await client.delete(CLAIMS, { namespace, name }, { signal, preconditions });
+    record(event);
+  } catch (error) {
+    if (isNotFound(error)) return;
+    if (error instanceof ApiError && error.code === 403) record(failure(name, error));
+    throw error;
+  }
+}
+
+function failure(name: string, { message }: ApiError): PlannedEvent {
+  const note = `${CLAIMS.kind} ${name}: ${message}`;
+  return { type: 'Warning', reason: EVENT_REASONS.applyFailed, action: 'Apply', note };
+}

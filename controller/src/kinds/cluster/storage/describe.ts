@@ -1,0 +1,76 @@
+/** The storage conditions, and an event for each change of them. Pure. */
+import type { ConditionDraft } from '@radondb/api/status/view';
+import type { StorageStatus } from '@radondb/api/v1/storage-status';
+import { EVENT_REASONS, type EventReason, type PlannedEvent } from '../actions.ts';
+import type { Observation } from '../observation.ts';
+import { type StatusPart, storedReason, storedStatus } from '../status/part.ts';
+import {
+  type Notice,
+  STORAGE_REASONS as R,
+  STORAGE_CONDITIONS,
+  type StorageReason,
+} from './reasons.ts';
+
+/** These pass without the user. */
+const PROGRESS: readonly StorageReason[] = [R.expanding, R.fileSystem, R.waiting, R.replacing];
+
+type Notices = Readonly<Record<keyof typeof STORAGE_CONDITIONS, Notice | undefined>>;
+
+export function describeStorage(
+  observation: Observation,
+  storage: StorageStatus,
+  notices: Notices,
+): StatusPart {
+  const conditions: ConditionDraft[] = [];
+  const events = [...replacementEvents(observation, storage, notices.replaced)];
+  for (const [which, type] of Object.entries(STORAGE_CONDITIONS)) {
+    const notice = notices[which as keyof Notices];
+    if (notice === undefined) continue;
+    const { reason, message } = notice;
+    conditions.push({ type, status: 'False', reason, message });
+    if (PROGRESS.includes(reason) || storedReason(observation, type) === reason) continue;
+    events.push({ ...eventOf(EVENT_REASONS.storageProblem, message), type: 'Warning' });
+  }
+  const fields = Object.keys(storage).length === 0 ? {} : { storage };
+  return { fields, conditions: [...conditions, ...summary(observation, notices)], events };
+}
+
+/** Reconciling and Stalled, which GitOps tools read. */
+function summary(
+  observation: Observation,
+  { replaced, expanded }: Notices,
+): readonly ConditionDraft[] {
+  const stalling = [replaced, expanded].find((notice) => notice?.stalls === true);
+  if (stalling !== undefined) {
+    const { reason, message } = stalling;
+    const idle = 'Manual action is required: see the condition Stalled.';
+    return [
+      { type: 'Stalled', status: 'True', reason, message },
+      { type: 'Reconciling', status: 'False', reason, message: idle },
+    ];
+  }
+  const wasStalled = storedStatus(observation).conditions?.some(
+    ({ type, status }) => type === 'Stalled' && status === 'True',
+  );
+  if (replaced?.reason !== R.replacing || wasStalled === true) return [];
+  return [{ type: 'Reconciling', status: 'True', reason: R.replacing, message: replaced.message }];
+}
+
+function replacementEvents(
+  observation: Observation,
+  { replacement }: StorageStatus,
+  notice: Notice | undefined,
+): readonly PlannedEvent[] {
+  const before = storedStatus(observation).storage?.replacement;
+  if (replacement?.phase === 'Replacing' && before?.phase !== 'Replacing')
+    return [
+      eventOf(EVENT_REASONS.volumeReplacement, `spec.storage has changed. ${notice?.message}`),
+    ];
+  if (replacement === undefined && before !== undefined && notice === undefined)
+    return [eventOf(EVENT_REASONS.volumeReplacement, 'All volumes match spec.storage.')];
+  return [];
+}
+
+function eventOf(reason: EventReason, note: string): PlannedEvent {
+  return { type: 'Normal', reason, action: 'Resize', note };
+}

@@ -1,0 +1,57 @@
+/** The only place that plans the deletion of a claim. Its callers hold the conditions. Pure. */
+import { type Action, EVENT_REASONS } from '../actions.ts';
+import { isTemplateCurrent, podOf, type StorageState, whyUnscheduled } from './state.ts';
+import { bytesOf, hasOldClass, isUnbound, type Volume, volumeOf } from './volume.ts';
+
+/**
+ * Deletes the claim and then the pod, which keeps the claim from disappearing. After an
+ * interruption, the same call plans what is left.
+ */
+export function discard(
+  { observation }: StorageState,
+  volume: Volume,
+  why: string,
+): readonly Action[] {
+  const { name, uid, resourceVersion } = volume.claim.metadata;
+  const pod = podOf(observation, volume.member)?.metadata;
+  const deletion: Action = {
+    do: 'delete-claim',
+    name,
+    // A claim that was judged to be empty must not have been bound since.
+    preconditions: isUnbound(volume) ? { uid, resourceVersion } : { uid },
+    event: {
+      type: 'Normal',
+      reason: EVENT_REASONS.volumeDeleted,
+      action: 'Delete',
+      note: `Deleted the claim ${name}: ${why}`,
+    },
+  };
+  const hasPod = pod !== undefined && pod.deletionTimestamp === undefined;
+  return [
+    ...(volume.isTerminating ? [] : [deletion]),
+    ...(hasPod ? [{ do: 'delete-pod', name: pod.name, uid: pod.uid } as const] : []),
+  ];
+}
+
+/** Pods that can never start: their claim is gone, or asks for storage that the spec has given up. */
+export function planStuckPods(state: StorageState): readonly Action[] {
+  const { observation, spec, claimSize } = state;
+  return [...state.voters, ...state.readers].flatMap((member): readonly Action[] => {
+    const pod = podOf(observation, member);
+    const why = whyUnscheduled(pod);
+    if (pod === undefined || why === null || !isTemplateCurrent(state, member)) return [];
+    const volume = volumeOf(observation, member);
+    if (volume === null) {
+      // A StatefulSet does not always recreate the claim of a pod that already exists.
+      const isOrphan = /persistentvolumeclaim "data-.* (not found|is being deleted)/.test(why);
+      const { name, uid, deletionTimestamp } = pod.metadata;
+      return isOrphan && deletionTimestamp === undefined ? [{ do: 'delete-pod', name, uid }] : [];
+    }
+    if (!isUnbound(volume) || volume.declared === null) return [];
+    const hasOldSize =
+      bytesOf(volume.declared.size) !== bytesOf(spec.storage.size) &&
+      bytesOf(volume.request) !== bytesOf(claimSize);
+    if (!hasOldSize && !hasOldClass(volume, spec.storage)) return [];
+    return discard(state, volume, 'it was never bound, and spec.storage has changed');
+  });
+}

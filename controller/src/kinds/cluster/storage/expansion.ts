@@ -1,0 +1,88 @@
+/** Applies the growth decision to every volume of a cluster. Pure. */
+import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
+import type { Action } from '../actions.ts';
+import type { Observation } from '../observation.ts';
+import type { ClusterModel } from '../resources/model.ts';
+import { claimAction } from './claims.ts';
+import { decideGrowth, type GrowthInput, usedShare } from './growth.ts';
+import { type Notice, STORAGE_REASONS } from './reasons.ts';
+import { podOf, type StorageState, volumesOf } from './state.ts';
+import { hasOldClass, MIB } from './volume.ts';
+
+/** The kubelet resizes a mounted file system within two minutes, if the driver can. */
+const RESTART_AFTER_MS = 5 * 60_000;
+const MEASURED_WITHIN_MS = 30_000;
+/** A volume is checked again before it can fill up at this rate. */
+const FASTEST_BYTES_PER_MS = (200 * MIB) / 1_000;
+const SHORTEST_PAUSE_MS = 1_000;
+const URGENCY: readonly string[] = Object.values(STORAGE_REASONS);
+
+export interface Expansion {
+  readonly actions: readonly Action[];
+  /** The most urgent one. */
+  readonly notice: Notice | undefined;
+  readonly usedPercent: number | undefined;
+  readonly checkAgainMs: number;
+}
+
+export function planExpansion(
+  state: StorageState,
+  model: ClusterModel,
+  dataBytes: number | null,
+): Expansion {
+  const { observation, claimSize } = state;
+  const spec = state.spec.storage;
+  const voters = volumesOf(observation, state.voters);
+  const plans = [...voters, ...volumesOf(observation, state.readers)]
+    .filter(({ isTerminating }) => !isTerminating)
+    .map((volume) => {
+      const usage = usageOf(observation, volume.member);
+      const { request, notice } = decideGrowth({
+        volume,
+        spec,
+        usage,
+        dataBytes,
+        usualSize: claimSize,
+      });
+      const measured: VolumeReport | null = usage === 'unsupported' ? null : usage;
+      const mayGrow = spec.expand !== undefined && notice === undefined;
+      return {
+        action: claimAction({ model, spec, volume, voters, request }),
+        // Moving to another class is the remedy for one that cannot expand.
+        notice: notice && hasOldClass(volume, spec) ? { ...notice, stalls: false } : notice,
+        share: measured && usedShare(volume, measured),
+        freeBytes: mayGrow ? measured?.freeBytes : undefined,
+      };
+    });
+  const shares = plans.flatMap(({ share }) => share ?? []);
+  const leastFree = Math.min(...plans.flatMap(({ freeBytes }) => freeBytes ?? []));
+  return {
+    actions: plans.flatMap(({ action }) => action ?? []),
+    notice: plans
+      .flatMap(({ notice }) => notice ?? [])
+      .toSorted((a, b) => URGENCY.indexOf(a.reason) - URGENCY.indexOf(b.reason))[0],
+    usedPercent: shares.length === 0 ? undefined : Math.floor(100 * Math.max(...shares)),
+    checkAgainMs: Math.max(SHORTEST_PAUSE_MS, Math.floor(leastFree / FASTEST_BYTES_PER_MS)),
+  };
+}
+
+function usageOf({ reports, nowMs }: Observation, member: string): GrowthInput['usage'] {
+  const report = reports.get(member) ?? null;
+  if (report === null) return null;
+  return report.volume ?? (nowMs - report.startedAtMs > MEASURED_WITHIN_MS ? 'unsupported' : null);
+}
+
+/** The UIDs of the pods whose driver resizes a file system only when it is mounted again. */
+export function podsToRemount(
+  observation: Observation,
+  members: readonly string[],
+): ReadonlySet<string> {
+  const uids = volumesOf(observation, members).flatMap(({ member, resize }) => {
+    const pod = podOf(observation, member)?.metadata;
+    if (pod === undefined || resize?.is !== 'waiting-for-node') return [];
+    // A pod that was created since has had its chance, and is not restarted again.
+    const isOlder = Date.parse(pod.creationTimestamp ?? '') < resize.sinceMs;
+    return isOlder && observation.nowMs - resize.sinceMs > RESTART_AFTER_MS ? [pod.uid] : [];
+  });
+  return new Set(uids);
+}

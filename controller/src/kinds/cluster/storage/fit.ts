@@ -1,0 +1,39 @@
+/** Which size new claims get, and whether the data fits into it. Pure. */
+import type { CompleteMysqlClusterSpec } from '@radondb/api';
+import type { Observation } from '../observation.ts';
+import { openPrimary } from '../open-primary.ts';
+import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
+import { replacementOf, volumesOf } from './state.ts';
+import { bytesOf, GIB, isTooLarge, MIB, usualSize } from './volume.ts';
+
+/** A clone runs through an empty server on the same volume. */
+const CLONE_RESERVE_BYTES = 256 * MIB;
+/** The rest is for binary logs. The two differ so that a replacement does not start and stop. */
+const MOST_FULL = { toStart: 0.8, toContinue: 0.9 } as const;
+
+export interface Fit {
+  /** The size in the claim templates. It shrinks only while a replacement is in progress. */
+  readonly claimSize: string;
+  /** What a clone of the primary copies. Null: unknown. */
+  readonly dataBytes: number | null;
+  /** Set if the data does not fit into the volumes that a replacement would create. */
+  readonly refusal: Notice | null;
+}
+
+export function judgeFit(
+  observation: Observation,
+  { storage, replicas }: Pick<CompleteMysqlClusterSpec, 'storage' | 'replicas'>,
+  voters: readonly string[],
+): Fit {
+  const volumes = volumesOf(observation, voters);
+  const usual = usualSize(volumes, storage);
+  const target = volumes.some((volume) => isTooLarge(volume, storage)) ? storage.size : usual;
+  const isReplacing = replacementOf(observation, replicas)?.phase === 'Replacing';
+  const dataBytes = openPrimary(observation)?.volume?.dataBytes ?? null;
+  const neededBytes = (dataBytes ?? 0) + CLONE_RESERVE_BYTES;
+  if (neededBytes <= bytesOf(target) * (isReplacing ? MOST_FULL.toContinue : MOST_FULL.toStart))
+    return { claimSize: isReplacing ? target : usual, dataBytes, refusal: null };
+  const enough = Math.ceil(neededBytes / MOST_FULL.toStart / GIB);
+  const message = `The volumes are not replaced, because the data would not fit into ${target}. Set spec.storage.size to ${enough}Gi or more, or delete data.`;
+  return { claimSize: usual, dataBytes, refusal: { reason: R.doesNotFit, message, stalls: true } };
+}

@@ -1,0 +1,32 @@
+/** Why no volume may be replaced now, although the members may be healthy. Pure. */
+import { needsAttention } from '@radondb/api/status/polarity';
+import type { RolloutStep } from '../rollout.ts';
+import { storedStatus } from '../status/part.ts';
+import type { StorageState } from './state.ts';
+
+const ENDED_RESTORE = /^(Confirmed|Undone|Failed)$/;
+/** A clone has no binary logs, so the old volumes may hold the only ones that these still need. */
+const NEED_BINLOGS: readonly string[] = ['Archiving', 'StandbyCurrent'];
+
+export function replacementObstacle(
+  { observation, view, log }: StorageState,
+  rollout: RolloutStep,
+): string | null {
+  const { operations = [], conditions = [] } = storedStatus(observation);
+  const reports = [...view.members.values()].filter((report) => report !== null);
+  if (rollout.kind !== 'done') return 'members are being restarted';
+  const running = operations.find((it) => it.state === 'Running' && it.operation !== 'maintenance');
+  if (running !== undefined) return `the operation ${running.operation} is running`;
+  const restore = observation.restores?.find((it) => !ENDED_RESTORE.test(it.status?.phase ?? ''));
+  if (restore !== undefined) return `the Restore ${restore.metadata.name} has not ended`;
+  const holder = reports.find((report) => report.restore?.hasUndo === true);
+  if (holder !== undefined) return `${holder.member} holds the undo copy of a restore`;
+  const fenced = reports.find(({ fencedByHand }) => fencedByHand === true);
+  if (fenced !== undefined) return `${fenced.member} is fenced`;
+  const behind = conditions.find((it) => NEED_BINLOGS.includes(it.type) && needsAttention(it));
+  if (behind !== undefined)
+    return `the binary logs may still be needed (see the condition ${behind.type})`;
+  if (view.members.get(log?.primary ?? '')?.volume?.dataBytes === undefined)
+    return 'the primary has not reported the size of its data (if this lasts, its agent is older than the operator: restart the cluster)';
+  return null;
+}

@@ -1,0 +1,111 @@
+/** Expansion, replacement and repair of the volumes of one cluster. Pure. */
+import { type CompleteMysqlCluster, memberNames } from '@radondb/api';
+import type { Action } from '../actions.ts';
+import { type Kept, namesOf } from '../kept.ts';
+import type { Observation } from '../observation.ts';
+import { openPrimary } from '../open-primary.ts';
+import { viewOf } from '../plan-rollout.ts';
+import type { ClusterModel } from '../resources/model.ts';
+import type { RolloutStep } from '../rollout.ts';
+import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { describeStorage } from './describe.ts';
+import { planStuckPods } from './discard.ts';
+import { planExpansion } from './expansion.ts';
+import type { Fit } from './fit.ts';
+import { nextRepairStep } from './lost-members.ts';
+import { replacementObstacle } from './obstacles.ts';
+import { STORAGE_REASONS } from './reasons.ts';
+import { nextReplacementStep, outdatedVolumes } from './replacement.ts';
+import { type StorageState, volumesOf, votersNeeded } from './state.ts';
+import { usualSize } from './volume.ts';
+
+const REPLACING_MS = 1_000;
+
+export interface StorageInput {
+  readonly observation: Observation;
+  readonly cluster: CompleteMysqlCluster;
+  readonly kept: Kept;
+  readonly model: ClusterModel;
+  readonly fit: Fit;
+  readonly rollout: RolloutStep;
+  readonly isWindowOpen: boolean;
+}
+
+export interface StoragePlan {
+  /** Deletions and switchovers. */
+  readonly actions: readonly Action[];
+  /** Writes to claims. They may be refused indefinitely, so nothing waits for them. */
+  readonly claims: readonly Action[];
+  /** The members that should vote now. */
+  readonly voters: readonly string[];
+  /** Members that are about to be replaced, and so should not become the primary. */
+  readonly leaving: readonly string[];
+  /** Unfinished work that needs the maintenance window. */
+  readonly pending: readonly string[];
+  readonly part: StatusPart;
+  readonly checkAgainMs: number;
+}
+
+export function planStorage(input: StorageInput): StoragePlan {
+  const { observation, cluster, model, fit, isWindowOpen } = input;
+  const state = stateOf(input);
+  const expansion = planExpansion(state, model, fit.dataBytes);
+  const repair = nextRepairStep(state);
+  const step = nextReplacementStep({
+    ...state,
+    refusal: fit.refusal,
+    obstacle: replacementObstacle(state, input.rollout),
+    isWindowOpen,
+    rankOf: (member) => rankOf(model, member),
+  });
+  const volumes = volumesOf(observation, state.voters);
+  const isBound = volumes.some(({ capacityBytes }) => capacityBytes !== null);
+  const status = {
+    ...(isBound && { size: usualSize(volumes, { size: '0' }) }),
+    ...(expansion.usedPercent !== undefined && { usedPercent: expansion.usedPercent }),
+    ...(step.record && { replacement: step.record }),
+    ...(repair.lost.length > 0 && { lostMembers: [...repair.lost] }),
+  };
+  const notices = { expanded: expansion.notice, replaced: step.notice, repaired: repair.notice };
+  const isWorking = step.notice?.reason === STORAGE_REASONS.replacing;
+  const isUnfinished = step.notice !== undefined && step.notice.stalls !== true;
+  const voters = memberNames(cluster, votersNeeded(observation, cluster.spec.replicas));
+  const isMoving = step.record?.phase === 'Replacing' && isWindowOpen;
+  return {
+    actions: [...(repair.actions ?? step.actions ?? []), ...planStuckPods(state)],
+    claims: expansion.actions,
+    voters: voters.filter((member) => member !== step.without),
+    leaving: isMoving ? outdatedVolumes(state).map(({ member }) => member) : [],
+    pending: isUnfinished ? ['replacement of the volumes'] : [],
+    part: describeStorage(observation, status, notices),
+    checkAgainMs: isWorking ? REPLACING_MS : expansion.checkAgainMs,
+  };
+}
+
+/** While nothing is planned, a replacement keeps its temporary member. */
+export function keepStorage(observation: Observation): StatusPart {
+  const { size, replacement } = storedStatus(observation).storage ?? {};
+  const storage = { ...(size && { size }), ...(replacement && { replacement }) };
+  return Object.keys(storage).length === 0 ? NO_PART : { ...NO_PART, fields: { storage } };
+}
+
+function stateOf({ observation, cluster, kept, fit }: StorageInput): StorageState {
+  const view = viewOf(observation, kept);
+  const { log } = openPrimary(observation) ?? {};
+  const isCurrent = view.open && log !== undefined && log.epoch === view.log?.epoch;
+  const { voters, readers } = namesOf(kept);
+  return {
+    observation,
+    spec: cluster.spec,
+    view,
+    log: isCurrent && log.primary !== null ? { ...log, primary: log.primary } : null,
+    voters,
+    readers,
+    claimSize: fit.claimSize,
+  };
+}
+
+function rankOf({ election }: ClusterModel, member: string): number {
+  if (election?.nonPromotable.includes(member)) return 4;
+  return election?.preferred.includes(member) ? 0 : 1;
+}
