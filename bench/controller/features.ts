@@ -5,14 +5,24 @@ import type { StoredBackup } from '../../controller/src/kinds/backup/backups.ts'
 import { withConditions } from '../../controller/src/kinds/backup/conditions.ts';
 import { FIELD_MANAGER } from '../../controller/src/kinds/backup/reconcile.ts';
 import { isAlreadyExists, unless } from '../../controller/src/runtime/kube/api-error.ts';
-import type { KubeObject, ObjectToWrite, Resource } from '../../controller/src/runtime/kube-object.ts';
+import type {
+  KubeObject,
+  ObjectToWrite,
+  Resource,
+} from '../../controller/src/runtime/kube-object.ts';
 import type { KubeClient } from '../../controller/src/runtime/ports.ts';
-import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '../../controller/src/runtime/resources.ts';
+import {
+  BACKUP_SCHEDULES,
+  BACKUPS,
+  MYSQL_CLUSTERS,
+} from '../../controller/src/runtime/resources.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TIME_ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Shanghai'];
 /** Nothing connects to it: only Jobs and agents use a store. */
-const STORE = { s3: { endpoint: 'http://127.0.0.1:9', bucket: 'backups', credentialsSecret: 's3' } };
+const STORE = {
+  s3: { endpoint: 'http://127.0.0.1:9', bucket: 'backups', credentialsSecret: 's3' },
+};
 
 interface Member {
   readonly namespace: string;
@@ -29,7 +39,9 @@ export async function createCluster(client: KubeClient, member: Member, signal: 
   const create = async (resource: Resource, metadata: object, spec: object) => {
     const { kind } = resource;
     const object = { apiVersion: API_VERSION, kind, metadata: { namespace, ...metadata }, spec };
-    return await client.create(resource, object as ObjectToWrite, call).catch(unless(isAlreadyExists));
+    return await client
+      .create(resource, object as ObjectToWrite, call)
+      .catch(unless(isAlreadyExists));
   };
   // Each cluster has a schedule of its own, and none is due during a measurement.
   const day = (new Date().getUTCDay() + 3) % 7;
@@ -55,8 +67,17 @@ export async function createCluster(client: KubeClient, member: Member, signal: 
     const backup = await create(BACKUPS, metadata, { clusterRef });
     if (backup === null) continue;
     const status = finished(backup, cluster, Date.now() - age * DAY_MS);
-    const object = { apiVersion: API_VERSION, kind: BACKUPS.kind, metadata: { namespace, name: metadata.name }, status };
-    await client.apply(BACKUPS, object, { ...call, fieldManager: FIELD_MANAGER, subresource: 'status' });
+    const object = {
+      apiVersion: API_VERSION,
+      kind: BACKUPS.kind,
+      metadata: { namespace, name: metadata.name },
+      status,
+    };
+    await client.apply(BACKUPS, object, {
+      ...call,
+      fieldManager: FIELD_MANAGER,
+      subresource: 'status',
+    });
   }
 }
 

@@ -68,13 +68,25 @@ export class Monitor implements MetricsAppDeps {
       eventLoopDelayP99Ms: this.#loop.p99Ms(),
       rssBytes: process.memoryUsage.rss(),
     });
-    const report = { ...own, ...this.#parts.reported(), ...(link && { link }) };
+    const report = {
+      ...own,
+      ...this.#parts.reported(),
+      ...(link && { link }),
+      ...(own.draining && { proxyConnections: this.#proxyConnections() }),
+    };
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
     const { restartRevision, revision } = settings;
     findings.push(...settings.findings);
     const siteSettings = settings.sites ?? null;
     return { ...report, findings, restartRevision, configRevision: revision, siteSettings };
+  }
+
+  #proxyConnections(): number {
+    const proxies = this.#parts.proxies();
+    return proxies === null
+      ? 0
+      : proxies.primary.counters().active + proxies.replicas.counters().active;
   }
 
   health(): ReturnType<MetricsAppDeps['health']> {

@@ -196,6 +196,8 @@ export interface MemberReport {
   readonly load?: Load;
   /** It is a reader that gets no new connections. */
   readonly draining?: boolean;
+  /** While it drains: the clients that its proxies lead to any member. */
+  readonly proxyConnections?: number;
   /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
   readonly siteSettings?: SiteSettings | null;
   /** Absent until the cluster log records that this cluster is one of two sites. */
@@ -348,6 +350,7 @@ const memberReportSchema = Type.Object({
   throttleDelayMs: Type.Optional(amount),
   load: Type.Optional(loadSchema),
   draining: Type.Optional(flag),
+  proxyConnections: Type.Optional(count),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
   migration: Type.Optional(migrationReportSchema),

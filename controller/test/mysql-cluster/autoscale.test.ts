@@ -21,10 +21,11 @@ const draining = (world: World): string[] =>
 /** Two voters serve reads. All sessions are on demo-1, and stay there like pooled connections. */
 async function underLoad(readers: number, change = {}) {
   const world = await aRunningCluster({ readers: { replicas: readers } });
-  const clients = { active: 0, onReaders: 0 };
+  const clients = { active: 0, onReaders: 0, proxied: 0 };
   reporting(world, ({ member, mysql }) => ({
     load: { cpu: 0, connections: 0, activeSessions: member === 'demo-1' ? clients.active : 0 },
     draining: draining(world).includes(member),
+    proxyConnections: clients.proxied,
     mysql: { ...mysql, connections: clients.onReaders },
   }));
   world.spec({ readers: { autoscale: { ...POLICY, ...change } } });
@@ -80,7 +81,9 @@ test('a reader drains first, and stays if the load returns', async () => {
   assert.equal(notesOf(world, 'ReaderKept').length, 1);
 
   assert.equal(await run(0, 9), 1);
-  clients.onReaders = 0;
+  Object.assign(clients, { onReaders: 0, proxied: 1 });
+  assert.equal(await run(0, 2), 1);
+  clients.proxied = 0;
   assert.equal(await run(0, 4), 0);
   assert.match(notesOf(world, 'ReaderRemoved').join(), /demo-reader-0: it has no connections left/);
 });

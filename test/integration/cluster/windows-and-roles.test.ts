@@ -88,7 +88,9 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
     assert.match(await demo.ok('maintenance', 'run', 'demo'), /pending maintenance has finished/);
     assert.equal(await demo.sql('select @@table_open_cache'), '999');
     assert.equal((await demo.status()).primary, 'demo-2');
-    assert.ok((await changesAfter(epoch)).every((it) => it.kind === 'failover' || it.to !== 'demo-0'));
+    assert.ok(
+      (await changesAfter(epoch)).every((it) => it.kind === 'failover' || it.to !== 'demo-0'),
+    );
 
     const { acknowledged } = await writer.stop();
     const stored = new Set((await demo.sql('select n from app.steady')).split('\n').map(Number));

@@ -33,7 +33,8 @@ export function measure(input: {
   if (highest === undefined) return null;
   const pod = pods.find((it) => it.name === readers.at(-1));
   const last = view.members.get(readers.at(-1) ?? '');
-  const isIdle = last?.draining === true && (last.mysql?.connections ?? 0) === 0;
+  const connections = (last?.mysql?.connections ?? 0) + (last?.proxyConnections ?? 0);
+  const isIdle = last?.draining === true && connections === 0;
   return {
     ...highest,
     voters: serving.filter((it) => !isReaderName(name, it)).length,
