@@ -133,7 +133,7 @@ function disagreements(declared: readonly AccountGrant[]): readonly AccountProbl
 }
 
 /** Partial revokes that go with the global privileges: `*` does not reach the system's schemas. */
-function restrictionsOf(grants: readonly Grant[]): readonly Grant[] {
+export function restrictionsOf(grants: readonly Grant[]): readonly Grant[] {
   return grants.flatMap(({ scope, privilege }) => {
     if (scope.kind !== 'global' || !SCHEMA_PRIVILEGES.includes(privilege)) return [];
     return BEYOND_GLOBAL.filter(

@@ -13,6 +13,8 @@ import type {
 } from './types.ts';
 
 export const PASSWORD_PLUGIN = 'caching_sha2_password';
+/** The owner of a locked account that a migration has created without its password. */
+export const MIGRATED = 'migrated';
 
 /** An account that is there, and whether its mark was made for the password that is wanted. */
 export interface ObservedWithPassword extends ObservedAccount {
@@ -33,7 +35,11 @@ export function planAccounts(
   // MySQL lets a client in by the narrowest host that fits, and adds up what all accounts of that user name may do: a new one would take over others' clients.
   const namesake = ({ user }: AccountName) =>
     observed.find(({ name, mark }) => name.user === user && mark?.owner !== owner.name);
-  const inTheWay = new Set(desired.map(({ name }) => find(name) ?? namesake(name)));
+  const inTheWay = new Set(
+    desired
+      .filter(({ name }) => find(name)?.mark?.owner !== MIGRATED)
+      .map(({ name }) => find(name) ?? namesake(name)),
+  );
   const conflicts = [...inTheWay].flatMap((account) => conflictOf(account, owner));
   if (conflicts.length > 0) return { statements: [], problems: conflicts };
   const kept = desired.flatMap((account) => {
@@ -81,6 +87,10 @@ function conflictOf(
 ): readonly AccountProblem[] {
   if (before === undefined || before.mark?.owner === owner.name) return [];
   const who = `'${before.name.user}'@'${before.name.host}'`;
+  if (before.mark?.owner === MIGRATED) {
+    const message = `${who} was migrated without its password and is locked: add its host to spec.hosts to take it over`;
+    return [{ code: 'CONFLICT', field: 'user', message }];
+  }
   const message =
     before.mark === null
       ? `${who} exists and was not created by the operator: choose another name, or drop that account`
@@ -135,6 +145,7 @@ function planOptions(
   if (password !== null) Object.assign(change, password);
   if (!isEqual(desired.tls, before.tls)) change.tls = desired.tls;
   if (!isEqual(desired.limits, before.limits)) change.limits = desired.limits;
+  if (before.mark?.owner === MIGRATED) change.mark = { ...change.mark, owner: owner.name };
   if (before.mark?.uid !== owner.uid) change.mark = { ...change.mark, uid: owner.uid };
   if (before.mark?.retained === true) change.mark = { ...change.mark, retained: null };
   const isNoted = password === null && before.mark?.stored === before.stored;

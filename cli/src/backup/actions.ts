@@ -7,6 +7,7 @@ import {
   timeInName,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1/backup';
+import { printable } from '@radondb/box/sql-text';
 import { ApiError } from '@radondb/controller/runtime/kube/api-error';
 import { BACKUPS } from '@radondb/controller/runtime/resources';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
@@ -15,7 +16,6 @@ import type { KubeAccess } from '../kube/connect.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { newRequestId } from '../kube/operation.ts';
 import type { Terminal } from '../terminal.ts';
-import { printable } from '../transfer/names.ts';
 import { megabytes } from '../transfer/progress.ts';
 import { conditionOf } from './describe.ts';
 import { findBackup, listBackups, noSuchBackup } from './objects.ts';

@@ -1,8 +1,8 @@
 /** Backups in words and as a table. Pure. */
 import type { Condition } from '@radondb/api';
 import type { Backup } from '@radondb/api/v1/backup';
+import { printable } from '@radondb/box/sql-text';
 import { renderTable } from '../output/table.ts';
-import { printable } from '../transfer/names.ts';
 import { megabytes } from '../transfer/progress.ts';
 
 export function conditionOf({ status }: Backup, type: string): Condition | undefined {

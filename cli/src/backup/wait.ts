@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Backup } from '@radondb/api/v1/backup';
+import { printable } from '@radondb/box/sql-text';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { isPassing } from '../kube/patient-look.ts';
 import type { Terminal } from '../terminal.ts';
-import { printable } from '../transfer/names.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { progressOf } from './describe.ts';
 import { findBackup } from './objects.ts';

@@ -1,10 +1,9 @@
 import type { Login } from '@radondb/box';
+import { limitGarbage, printable, quoteName } from '@radondb/box/sql-text';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { limitGarbage } from '../transfer/memory.ts';
-import { printable, quoteName } from '../transfer/names.ts';
 import { count, megabytes, withProgress } from '../transfer/progress.ts';
 import { withEndpoint } from '../with-endpoint.ts';
 
@@ -24,9 +23,10 @@ export function dumpCommand(context: Context): Command {
 
 async function runDump({ terminal }: Context, login: Login, names: readonly string[]) {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { ByteConnection, SqlError } = await import('../transfer/connection.ts');
+  const { SqlError } = await import('@radondb/box/sql-session');
+  const { connectToPrimary } = await import('../transfer/connection.ts');
   const { Dumper } = await import('../dump/dumper.ts');
-  const connection = await ByteConnection.open(login);
+  const connection = await connectToPrimary(login);
   const dumper = new Dumper(connection, process.stdout);
   const amount = (): string => `${count(dumper.rows, 'row')}, ${megabytes(dumper.bytes)}`;
   const place = (): string =>

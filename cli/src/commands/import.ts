@@ -1,12 +1,11 @@
 import type { Login } from '@radondb/box';
+import { isSystemSchema, limitGarbage } from '@radondb/box/sql-text';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import type { Source } from '../import/importer.ts';
 import { findSource } from '../import/source.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { limitGarbage } from '../transfer/memory.ts';
-import { isSystemSchema } from '../transfer/names.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 import { withEndpoint } from '../with-endpoint.ts';
@@ -43,10 +42,10 @@ async function runImport(
   { database, overwrite = false }: LoadOptions,
 ): Promise<void> {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { ByteConnection } = await import('../transfer/connection.ts');
+  const { connectToPrimary } = await import('../transfer/connection.ts');
   const { Importer } = await import('../import/importer.ts');
   const { describeFailure, describeProgress } = await import('../import/explain.ts');
-  const connection = await ByteConnection.open(login);
+  const connection = await connectToPrimary(login);
   const stop = new AbortController();
   const importer = new Importer(connection, source, stop.signal);
   const restoreSignals = onStopSignals(

@@ -90,8 +90,9 @@ async function sample(
   show: (activity: Activity) => boolean,
 ): Promise<void> {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { ByteConnection, SqlError } = await import('../transfer/connection.ts');
-  const connection = await ByteConnection.open(login);
+  const { SqlError } = await import('@radondb/box/sql-session');
+  const { connectToPrimary } = await import('../transfer/connection.ts');
+  const connection = await connectToPrimary(login);
   const next = async () => {
     const deadline = setTimeout(() => connection.close(), SAMPLE_DEADLINE_MS);
     return await takeSample((sql) => connection.rows(sql)).finally(() => clearTimeout(deadline));

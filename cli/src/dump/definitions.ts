@@ -1,8 +1,8 @@
 /** Reads the definitions of views and stored programs, and writes them as SQL in byte strings. */
+
+import { type ByteConnection, showProgram, showView, VIEW_INVALID } from '@radondb/box/sql-session';
+import { inDependencyOrder, quoteName, toBytes } from '@radondb/box/sql-text';
 import { NotDoneError } from '../exit-codes.ts';
-import { type ByteConnection, SqlError } from '../transfer/connection.ts';
-import { quoteName, textLiteral, toBytes } from '../transfer/names.ts';
-import { inDependencyOrder } from './selection.ts';
 
 export interface Named {
   readonly schema: string;
@@ -21,28 +21,6 @@ export interface Schema {
   readonly collation: string;
 }
 
-const VIEW_INVALID = 1356;
-
-/** Routines and events, as [kind, name]. */
-export async function listPrograms(connection: ByteConnection, schema: string) {
-  const name = textLiteral(schema);
-  return [
-    ...(await connection.rows(
-      `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ${name} ORDER BY 1, 2`,
-    )),
-    ...(await connection.rows(
-      `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${name} ORDER BY 2`,
-    )),
-  ];
-}
-
-/** Triggers in the order in which they fire, as [kind, name, table]. */
-export async function listTriggers(connection: ByteConnection, schema: string) {
-  return await connection.rows(
-    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${textLiteral(schema)} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
-  );
-}
-
 /** A routine, trigger or event, with the session settings that it was created under. */
 export async function readProgram(
   connection: ByteConnection,
@@ -50,12 +28,8 @@ export async function readProgram(
   [kind = '', name = '']: readonly string[],
 ): Promise<Definition> {
   const qualified = quoteName(schema.name, name);
-  const [[, mode, ...rest] = []] = await connection.rows(
-    `SHOW CREATE ${kind} ${qualified}`,
-    'latin1',
-  );
-  const zone = kind === 'EVENT' ? rest.shift() : '+00:00';
-  const [create = '', charset, collation, schemaCollation] = rest;
+  const program = await showProgram(connection, { kind, schema: schema.name, name });
+  const { create, mode, zone, charset, collation, schemaCollation } = program;
   if (create === '')
     throw new NotDoneError(
       `The application account may not read the definition of the ${kind.toLowerCase()} ${qualified}.`,
@@ -92,22 +66,11 @@ export async function readViews(connection: ByteConnection, views: readonly Name
 }
 
 async function readView(connection: ByteConnection, { schema, name }: Named): Promise<Definition> {
-  // The server omits the current schema from names, which lets the dump load under another name.
-  await connection.rows(`USE ${quoteName(schema)}`);
   const view = quoteName(name);
-  const [[, create, charset, collation] = []] = await connection.rows(
-    `SHOW CREATE VIEW ${view}`,
-    'latin1',
-  );
-  const isInvalid = await connection.rows(`SELECT 1 FROM ${view} LIMIT 0`).then(
-    () => false,
-    (error: unknown) => {
-      if (error instanceof SqlError && error.errno !== null) return error.errno === VIEW_INVALID;
-      throw error;
-    },
-  );
+  const { create, charset, collation, errno } = await showView(connection, { schema, name });
+  const isInvalid = errno === VIEW_INVALID;
   const sql = isInvalid
-    ? `-- Invalid view: ${create?.replaceAll(/[\r\n]/g, '\n-- ')};\n`
+    ? `-- Invalid view: ${create.replaceAll(/[\r\n]/g, '\n-- ')};\n`
     : `${toBytes(`DROP VIEW IF EXISTS ${view};`)}\nSET sql_mode = '', character_set_client = ${charset}, collation_connection = ${collation};\n${create};\nSET NAMES utf8mb4;\n`;
   return { kind: 'VIEW', schema, name, sql, isInvalid };
 }

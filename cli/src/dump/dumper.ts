@@ -1,11 +1,9 @@
 /** Writes a snapshot as SQL that both `radondb import` and the mysql client can load. */
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
+import type { ByteConnection } from '@radondb/box/sql-session';
+import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/box/sql-text';
 import { DUMP_HEADER, DUMP_TRAILER, SINGLE_DATABASE } from '../import/origin.ts';
-import type { ByteConnection } from '../transfer/connection.ts';
-import { noteGarbage } from '../transfer/memory.ts';
-import { quoteName, textLiteral, toBytes } from '../transfer/names.ts';
-import { codecFor } from './literals.ts';
 import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
 
 /** An INSERT is longer than this only if a single row is. */
@@ -66,12 +64,10 @@ export class Dumper {
     const columns = await this.#connection.rows(
       `SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND GENERATION_EXPRESSION = '' ORDER BY ORDINAL_POSITION`,
     );
-    const codecs = columns.map(([name = '', type = '', charset = '']) =>
-      codecFor({ name, type, charset }),
+    const codec = rowCodec(
+      columns.map(([name = '', type = '', charset = '']) => ({ name, type, charset })),
     );
-    const list = columns.map(([column = '']) => quoteName(column)).join(', ');
-    const head = toBytes(`INSERT INTO ${quoteName(name)} (${list}) VALUES\n`);
-    const selected = codecs.map(({ select }) => select).join(', ') || '1';
+    const head = toBytes(`INSERT INTO ${quoteName(name)} (${codec.names}) VALUES\n`);
     let values = '';
     const flush = (): Promise<void> | undefined => {
       const statement = values === '' ? '' : `${head}${values};\n`;
@@ -79,10 +75,9 @@ export class Dumper {
       return this.#write(statement);
     };
     await this.#connection.run(
-      toBytes(`SELECT ${selected} FROM ${quoteName(schema, name)}`),
+      toBytes(`SELECT ${codec.select} FROM ${quoteName(schema, name)}`),
       (row) => {
-        const literals = codecs.map((codec, at) => (row[at] ? codec.literal(row[at]) : 'NULL'));
-        const tuple = `(${literals.join(',')})`;
+        const tuple = codec.tuple(row);
         const drained = values.length + tuple.length > STATEMENT_BYTES ? flush() : undefined;
         values += values === '' ? tuple : `,\n${tuple}`;
         this.rows += 1;

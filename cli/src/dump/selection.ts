@@ -1,7 +1,7 @@
-/** Which schemas and tables the arguments of `dump` name, and the order of views. Pure. */
+/** Which schemas and tables the arguments of `dump` name. Pure. */
 import { NotFoundError } from '@radondb/box';
+import { isSystemSchema, quoteName } from '@radondb/box/sql-text';
 import { UsageError } from '../exit-codes.ts';
-import { isSystemSchema, quoteName } from '../transfer/names.ts';
 
 /** By schema: the tables and views that were named, or null for the whole schema. */
 export type Selection = ReadonlyMap<string, ReadonlySet<string> | null>;
@@ -37,15 +37,4 @@ function parse(name: string): [string, string | undefined] {
   const unquote = (part: string): string =>
     part.startsWith('`') ? part.slice(1, -1).replaceAll('``', '`') : part;
   return [unquote(schema), table === undefined ? undefined : unquote(table)];
-}
-
-/** Puts each item after the items that it uses. */
-export function inDependencyOrder<T>(items: readonly T[], uses: (item: T) => readonly T[]): T[] {
-  const seen = new Set<T>();
-  const visit = (item: T): T[] => {
-    if (seen.has(item)) return [];
-    seen.add(item);
-    return [...uses(item).flatMap(visit), item];
-  };
-  return items.flatMap(visit);
 }

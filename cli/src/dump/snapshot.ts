@@ -1,18 +1,9 @@
 /** Opens the transaction that a dump reads from, and reads the definitions that belong to it. */
 import { NotFoundError } from '@radondb/box';
+import { type ByteConnection, listPrograms, listTriggers } from '@radondb/box/sql-session';
+import { type Correction, findCorrections, quoteName, textLiteral } from '@radondb/box/sql-text';
 import { NotDoneError } from '../exit-codes.ts';
-import type { ByteConnection } from '../transfer/connection.ts';
-import { quoteName, textLiteral } from '../transfer/names.ts';
-import {
-  type Definition,
-  listPrograms,
-  listTriggers,
-  type Named,
-  readProgram,
-  readViews,
-  type Schema,
-} from './definitions.ts';
-import { type Correction, findCorrections } from './exact-columns.ts';
+import { type Definition, type Named, readProgram, readViews, type Schema } from './definitions.ts';
 import { type Selection, select } from './selection.ts';
 
 export interface Table extends Named {

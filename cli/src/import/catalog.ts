@@ -1,6 +1,7 @@
 /** The schemas on the server, and the objects that existed before the import and still do. */
-import { quoteName } from '../transfer/names.ts';
-import type { ObjectKind } from './statement.ts';
+
+import type { ObjectKind } from '@radondb/box/sql-text';
+import { quoteName } from '@radondb/box/sql-text';
 
 export interface SchemaObject {
   readonly kind: ObjectKind;

@@ -1,9 +1,8 @@
 /** The messages of an import that is running or has stopped early. Pure. */
-import { SqlError } from '../transfer/connection.ts';
-import { printable, quoteName } from '../transfer/names.ts';
+import { SqlError } from '@radondb/box/sql-session';
+import { InputError, printable, quoteName } from '@radondb/box/sql-text';
 import { megabytes } from '../transfer/progress.ts';
 import type { Importer } from './importer.ts';
-import { InputError } from './input-error.ts';
 
 const DENIED =
   'Import has only the privileges of the application account. If the account may not create the database, declare it as a MysqlDatabase, or load the dump into another one with --database.';

@@ -2,9 +2,16 @@
  * mariadb-dump writes values for generated columns, which MySQL rejects. These rules put DEFAULT in
  * their place, and MySQL computes them again. Pure.
  */
-import type { Rewrite } from './changes.ts';
-import { type Statement, tableElements } from './statement.ts';
-import { type Edit, matches, type Token, tokenize, unquote } from './tokens.ts';
+import type { Rewrite } from '@radondb/box/sql-text';
+import {
+  type Edit,
+  matches,
+  type Statement,
+  type Token,
+  tableElements,
+  tokenize,
+  unquote,
+} from '@radondb/box/sql-text';
 
 export interface Column {
   /** In lower case. */

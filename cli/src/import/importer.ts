@@ -1,15 +1,19 @@
 /** Runs an import: an optional dry run over the whole input, then one statement at a time. */
-import type { ByteConnection } from '../transfer/connection.ts';
-import { noteGarbage } from '../transfer/memory.ts';
+import type { ByteConnection } from '@radondb/box/sql-session';
+import {
+  InputError,
+  isInsert,
+  noteGarbage,
+  readStatement,
+  type Statement,
+} from '@radondb/box/sql-text';
 import type { SchemaObject } from './catalog.ts';
 import { openInput } from './input.ts';
-import { InputError } from './input-error.ts';
 import { type Plan, Planner, type PlannerOptions } from './planner.ts';
 import { Report } from './report.ts';
 import { assertSurvivedUtf16 } from './screening.ts';
 import { readServerFacts, readSessionValues, readWarnings, runOwn } from './server.ts';
 import { type Piece, rejectClientCommand, Splitter } from './splitter.ts';
-import { isInsert, readStatement, type Statement } from './statement.ts';
 
 export interface Source {
   /** In bytes; null for a pipe, which can be read only once. */

@@ -1,6 +1,7 @@
 /** What a dump says about its source and about its own completeness. */
-import { InputError } from './input-error.ts';
-import type { Statement } from './statement.ts';
+
+import type { Statement } from '@radondb/box/sql-text';
+import { InputError } from '@radondb/box/sql-text';
 
 /** The first and last lines of `radondb dump`. The last one is also mysqldump's. */
 export const DUMP_HEADER = '-- RadonDB MySQL dump';

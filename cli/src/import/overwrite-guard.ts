@@ -1,10 +1,8 @@
 /** Protects the objects that existed before the import, or replaces them with `--overwrite`. */
-import { quoteName } from '../transfer/names.ts';
+
+import type { Rewrite, Statement } from '@radondb/box/sql-text';
+import { InputError, matches, quoteName } from '@radondb/box/sql-text';
 import { type Catalog, describe, type ExistingObject, type SchemaObject } from './catalog.ts';
-import type { Rewrite } from './changes.ts';
-import { InputError } from './input-error.ts';
-import type { Statement } from './statement.ts';
-import { matches } from './tokens.ts';
 
 export interface Verdict {
   /** Statements that remove what is in the way. */

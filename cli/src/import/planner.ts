@@ -1,5 +1,24 @@
 /** Decides what to do with each statement of a dump. It does no I/O, so a dry run can use it too. */
-import { isSystemSchema, quoteName, toBytes } from '../transfer/names.ts';
+
+import type { Change, Rewrite } from '@radondb/box/sql-text';
+import {
+  applyEdits,
+  convertTables,
+  InputError,
+  isInsert,
+  isSystemSchema,
+  mapMariadbCollations,
+  matches,
+  nameDefaultCollation,
+  parenthesizeDefaults,
+  qualifiers,
+  quoteName,
+  remove,
+  removeDefiner,
+  replace,
+  type Statement,
+  toBytes,
+} from '@radondb/box/sql-text';
 import {
   Catalog,
   describe,
@@ -7,17 +26,11 @@ import {
   type Inventory,
   type SchemaObject,
 } from './catalog.ts';
-import type { Change, Rewrite } from './changes.ts';
-import { mapMariadbCollations, nameDefaultCollation } from './collation-rules.ts';
-import { convertTables, parenthesizeDefaults, removeDefiner } from './definition-rules.ts';
 import { type Column, columnsOf, defaultGeneratedValues } from './generated-columns.ts';
-import { InputError } from './input-error.ts';
 import { Origin } from './origin.ts';
 import { OverwriteGuard } from './overwrite-guard.ts';
 import { screen } from './screening.ts';
 import { rewriteSet, SessionSettings, type SessionValues } from './settings.ts';
-import { isInsert, qualifiers, type Statement } from './statement.ts';
-import { applyEdits, matches, remove, replace } from './tokens.ts';
 
 export interface PlannerOptions {
   readonly inventory: Inventory;

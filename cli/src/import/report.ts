@@ -1,8 +1,7 @@
 /** Counts what an import has loaded and changed, and puts that into words. Pure. */
-import { printable, quoteName } from '../transfer/names.ts';
+import { CHANGES, type Change, printable, quoteName } from '@radondb/box/sql-text';
 import { count } from '../transfer/progress.ts';
 import type { SchemaObject } from './catalog.ts';
-import { CHANGES, type Change } from './changes.ts';
 
 const DETAILS_SHOWN = 6;
 const WARNINGS_SHOWN = 10;

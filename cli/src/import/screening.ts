@@ -1,8 +1,6 @@
 /** Statements that import skips or refuses whatever schema they are in. Pure. */
-import type { Change } from './changes.ts';
-import { InputError } from './input-error.ts';
-import type { Statement } from './statement.ts';
-import { tokenize } from './tokens.ts';
+import type { Change, Statement } from '@radondb/box/sql-text';
+import { InputError, tokenize } from '@radondb/box/sql-text';
 
 /** Matched against the first keywords. */
 const SKIPPED: readonly (readonly [RegExp, Change['kind']])[] = [

@@ -1,9 +1,9 @@
 /** What the import asks of the server besides the dump's own statements. */
-import type { ByteConnection } from '../transfer/connection.ts';
-import { printable, textLiteral, toBytes } from '../transfer/names.ts';
+import type { ByteConnection } from '@radondb/box/sql-session';
+import type { ObjectKind } from '@radondb/box/sql-text';
+import { printable, textLiteral, toBytes } from '@radondb/box/sql-text';
 import type { Inventory, SchemaObject } from './catalog.ts';
 import type { SessionValues } from './settings.ts';
-import type { ObjectKind } from './statement.ts';
 
 export interface ServerFacts {
   readonly inventory: Inventory;

@@ -1,8 +1,15 @@
 /** Rewrites SET statements, and follows the settings that decide how later statements are read. */
-import type { Rewrite } from './changes.ts';
-import type { Dialect } from './lexis.ts';
-import type { Statement } from './statement.ts';
-import { matches, remove, replace, splitAt, type Token, unquote } from './tokens.ts';
+
+import type { Dialect, Rewrite, Statement } from '@radondb/box/sql-text';
+import {
+  matches,
+  OBSOLETE_MODES,
+  remove,
+  replace,
+  splitAt,
+  type Token,
+  unquote,
+} from '@radondb/box/sql-text';
 
 interface Assignment {
   readonly tokens: readonly Token[];
@@ -17,11 +24,6 @@ const REPLICATION_VARIABLE = /^(SQL_LOG_BIN|GTID_\w+|BINLOG_\w+|PSEUDO_\w+|WSREP
 const PRIVILEGED_VARIABLE = /^(SQL_REQUIRE_PRIMARY_KEY|SQL_LOG_OFF|MAX_ALLOWED_PACKET)$/;
 const NO_ESCAPES = /NO_BACKSLASH_ESCAPES/i;
 const ANSI_QUOTES = /\bANSI(_QUOTES)?\b/i;
-const OBSOLETE_MODES = new Set(
-  `NO_AUTO_CREATE_USER NO_FIELD_OPTIONS NO_KEY_OPTIONS NO_TABLE_OPTIONS DB2 MAXDB MSSQL MYSQL323
-  MYSQL40 ORACLE POSTGRESQL EMPTY_STRING_IS_NULL IGNORE_BAD_TABLE_OPTIONS SIMULTANEOUS_ASSIGNMENT
-  TIME_ROUND_FRACTIONAL`.split(/\s+/),
-);
 
 function assignmentsOf({ tokens }: Statement): Assignment[] {
   // A scope keyword also applies to the following assignments that name no scope.

@@ -1,6 +1,7 @@
 /** Progress of a long transfer, on standard error. */
+
+import { printable } from '@radondb/box/sql-text';
 import type { Terminal } from '../terminal.ts';
-import { printable } from './names.ts';
 
 const REDRAW_MS = 500;
 const LOG_LINE_MS = 5000;

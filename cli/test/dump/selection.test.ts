@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inDependencyOrder, select } from '../../src/dump/selection.ts';
+import { inDependencyOrder } from '@radondb/box/sql-text';
+import { select } from '../../src/dump/selection.ts';
 
 const SCHEMAS = ['a', 'a.b', 'shop', 'sys', 'information_schema'];
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { readStatement } from '@radondb/box/sql-text';
 import fc from 'fast-check';
 import { Planner } from '../../src/import/planner.ts';
 import { assertSurvivedUtf16 } from '../../src/import/screening.ts';
-import { readStatement } from '../../src/import/statement.ts';
 
 const existing = (kind, name, hasForeignKeys = false) => ({
   kind,

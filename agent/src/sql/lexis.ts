@@ -1,5 +1,5 @@
 /**
- * Where MySQL's quoted strings and comments end. All SQL text in this folder is a byte string (one
+ * Where MySQL's quoted strings and comments end. All SQL text that is tokenized is a byte string (one
  * character per byte, Node's "latin1"), so that binary data passes through unchanged.
  */
 

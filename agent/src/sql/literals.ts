@@ -1,5 +1,5 @@
 /** How each column type is read and written so that it loads again exactly. Pure; byte strings. */
-import { quoteName } from '../transfer/names.ts';
+import { quoteName } from './names.ts';
 
 export interface ColumnType {
   readonly name: string;
@@ -8,7 +8,7 @@ export interface ColumnType {
   readonly charset: string;
 }
 
-export interface ColumnCodec {
+interface ColumnCodec {
   /** The expression to select, with `character_set_results = binary`. */
   readonly select: string;
   literal(value: Buffer): string;
@@ -17,13 +17,25 @@ export interface ColumnCodec {
 /** Above this size, hexadecimal would bring a statement too close to max_allowed_packet. */
 const MAX_HEX_BYTES = 1024 * 1024;
 
-export function codecFor({ name, type, charset }: ColumnType): ColumnCodec {
+/** How the rows of a table are selected, and written as the values of an INSERT. */
+export function rowCodec(columns: readonly ColumnType[]) {
+  const codecs = columns.map(codecFor);
+  return {
+    names: columns.map(({ name }) => quoteName(name)).join(', '),
+    select: codecs.map(({ select }) => select).join(', ') || '1',
+    tuple: (row: readonly (Buffer | null)[]): string =>
+      `(${codecs.map((codec, at) => (row[at] ? codec.literal(row[at]) : 'NULL')).join(',')})`,
+  };
+}
+
+function codecFor({ name, type, charset }: ColumnType): ColumnCodec {
   const select = quoteName(name);
   if (/^(\w*int|decimal|year)$/.test(type) && !type.endsWith('point'))
     return { select, literal: (value) => value.toString('latin1') };
-  // The server prints a FLOAT with only 6 digits. Every FLOAT is exactly some DOUBLE.
+  // The server prints a FLOAT with only 6 digits. Every FLOAT is exactly some DOUBLE, and
+  // MySQL 5.7 cannot CAST to one.
   if (type === 'float' || type === 'double')
-    return { select: `CAST(${select} AS DOUBLE)`, literal: (it) => double(it.toString('latin1')) };
+    return { select: `${select} * 1e0`, literal: (it) => double(it.toString('latin1')) };
   if (/^(date|time)/.test(type)) return { select, literal: (it) => quote(it.toString('latin1')) };
   if (type === 'json') return { select, literal: (value) => json(value.toString('latin1')) };
   const literal = (value: Buffer): string => stringLiteral(value, charset || 'binary');
@@ -65,15 +77,18 @@ function quote(bytes: string): string {
 }
 
 const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.e+-]*|[[\]{},]/gs;
-/** Fractions with an exponent, more than 15 digits, or a trailing zero as a DECIMAL has it. */
-const INEXACT = /^(?=-?\d+[.e])(?:.*e|-?[\d.]{17}|.*\.\d+0$)/;
+/**
+ * Fractions with an exponent, more than 15 digits, or a trailing zero as a DECIMAL has it. MySQL
+ * 5.7 prints a negative zero without a fraction.
+ */
+const INEXACT = /^-0$|^(?=-?\d+[.e])(?:.*e|-?[\d.]{17}|.*\.\d+0$)/;
 
 /**
  * The server's JSON parser can miss a long fraction by one bit, and it never produces a DECIMAL.
  * Such numbers are therefore set again from SQL literals.
  */
 function json(text: string): string {
-  if (!/\d[.e]/.test(text)) return quote(text);
+  if (!/\d[.e]|-0\b/.test(text)) return quote(text);
   const exact = [...inexactNumbers(text)].join(',');
   return exact === '' ? quote(text) : `JSON_REPLACE(${quote(text)},${exact})`;
 }

@@ -1,10 +1,21 @@
 /** Names in SQL and in messages. */
 
-const SYSTEM_SCHEMAS = ['mysql', 'sys', 'information_schema', 'performance_schema', 'radondb'];
+export const SYSTEM_SCHEMAS: readonly string[] = [
+  'mysql',
+  'sys',
+  'information_schema',
+  'performance_schema',
+  'radondb',
+];
 
 /** The server's own schemas and the operator's. They are neither dumped nor imported. */
 export function isSystemSchema(name: string): boolean {
   return SYSTEM_SCHEMAS.includes(name) || name.toLowerCase() === 'information_schema';
+}
+
+/** A condition on a column of information_schema that excludes the system schemas. */
+export function isUserSchema(column: string): string {
+  return `CAST(${column} AS BINARY) NOT IN ('${SYSTEM_SCHEMAS.join("', '")}')`;
 }
 
 /** `a`.`b` */

@@ -13,7 +13,7 @@ let collect = (_options?: { flavor: 'last-resort' }): void => {};
 let intervalBytes = INTERVAL_BYTES;
 let bytesSinceCollection = 0;
 
-/** Changes the settings of the whole process, so only a command calls it. */
+/** Changes the settings of the whole process, so only a command or a worker calls it. */
 export function limitGarbage(isForwarded: boolean): void {
   if (isForwarded) intervalBytes = FORWARDED_INTERVAL_BYTES;
   setFlagsFromString('--semi-space-growth-factor=1');

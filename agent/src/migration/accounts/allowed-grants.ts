@@ -1,0 +1,79 @@
+/** Which grants of a source's account come along: those that a MysqlUser could have. Pure. */
+import {
+  GLOBAL_PRIVILEGES,
+  SCHEMA_PRIVILEGES,
+  SYSTEM_SCHEMA_PRIVILEGES,
+} from '@radondb/api/v1/privileges';
+import { GRANT_OPTION, restrictionsOf } from '../../accounts/desired-grants.ts';
+import { uniqueGrants } from '../../accounts/grant-set.ts';
+import type { Grant } from '../../accounts/types.ts';
+import { isSystemSchema } from '../../sql/names.ts';
+import { objectKey, type SourceAccounts } from './source-accounts.ts';
+
+export interface AllowedGrants {
+  /** Restrictions come last, after the global privileges that they restrict. */
+  readonly kept: readonly Grant[];
+  /** In words, such as `SUPER` or `SELECT on mysql`. */
+  readonly removed: readonly string[];
+  /** Schema patterns that were replaced by the schemas that they match today. */
+  readonly patterns: readonly string[];
+}
+
+export function allowedGrants(grants: readonly Grant[], source: SourceAccounts): AllowedGrants {
+  const removed = new Set<string>();
+  const patterns = new Set<string>();
+  const kept = grants
+    .filter((grant) => exists(grant, source.objects))
+    .flatMap((grant) => {
+      if (grant.scope.kind !== 'schema' || !source.hasSchemaPatterns) return [grant];
+      const schemas = matchingSchemas(grant.scope.schema, source.schemas);
+      if (schemas.length > 1 || /(?<!\\)%/.test(grant.scope.schema))
+        patterns.add(grant.scope.schema);
+      return schemas.map((schema): Grant => ({ ...grant, scope: { kind: 'schema', schema } }));
+    })
+    .filter((grant) => {
+      if (isAllowed(grant)) return true;
+      const { scope, privilege } = grant;
+      if (scope.kind !== 'restriction')
+        removed.add('schema' in scope ? `${privilege} on ${scope.schema}` : privilege);
+      return false;
+    });
+  const isRestriction = ({ scope }: Grant): boolean => scope.kind === 'restriction';
+  const restrictions = [...kept.filter(isRestriction), ...restrictionsOf(kept)];
+  return {
+    kept: uniqueGrants([...kept.filter((it) => !isRestriction(it)), ...restrictions]),
+    removed: [...removed],
+    patterns: [...patterns],
+  };
+}
+
+/** MySQL keeps the grants on a table that is dropped, but refuses to grant them again. */
+function exists({ scope, column }: Grant, objects: ReadonlySet<string>): boolean {
+  if (scope.kind === 'routine') return objects.has(objectKey(scope.schema, scope.name, scope.type));
+  return scope.kind !== 'table' || objects.has(objectKey(scope.schema, scope.table, column ?? ''));
+}
+
+function isAllowed({ scope, privilege }: Grant): boolean {
+  if (scope.kind === 'role') return true;
+  if (scope.kind === 'proxy') return false;
+  const isOrdinary = SCHEMA_PRIVILEGES.includes(privilege) || privilege === GRANT_OPTION;
+  if (scope.kind === 'global' || scope.kind === 'dynamic')
+    return isOrdinary || GLOBAL_PRIVILEGES.includes(privilege);
+  if (scope.kind === 'restriction') return isOrdinary;
+  const safe = SYSTEM_SCHEMA_PRIVILEGES.get(scope.schema.toLowerCase());
+  // The tables and routines of the system schemas differ between series.
+  return safe === undefined || (scope.kind === 'schema' && safe.includes(privilege));
+}
+
+/** Members run with partial_revokes, under which `_` and `%` in a grant are ordinary characters. */
+function matchingSchemas(pattern: string, schemas: readonly string[]): string[] {
+  const parts: string[] = pattern.match(/\\.|./gsu) ?? [];
+  const literal = parts.map((part) => (part.length > 1 ? part.replace(/^\\/, '') : part));
+  const regex = parts.map((part, at) => {
+    if (part === '%') return '.*';
+    return part === '_' ? '.' : `\\u{${literal[at]?.codePointAt(0)?.toString(16)}}`;
+  });
+  const matcher = new RegExp(`^${regex.join('')}$`, 'su');
+  const matching = schemas.filter((schema) => !isSystemSchema(schema) && matcher.test(schema));
+  return [...new Set(parts.includes('%') ? matching : [literal.join(''), ...matching])];
+}

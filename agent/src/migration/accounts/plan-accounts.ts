@@ -1,0 +1,156 @@
+/** The statements that create a source's accounts on the target, and what is left out. Pure. */
+import { hash } from 'node:crypto';
+import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
+import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1/identifiers';
+import { GRANT_OPTION } from '../../accounts/desired-grants.ts';
+import { groupByScope } from '../../accounts/grant-set.ts';
+import { MIGRATED } from '../../accounts/plan-account.ts';
+import { renderStatement } from '../../accounts/render.ts';
+import type { AccountName, Grant } from '../../accounts/types.ts';
+import { quote, quoteAccount } from '../../mysqld/quote.ts';
+import { inDependencyOrder } from '../../sql/dependency-order.ts';
+import { type AccountNote, accountFindings } from './account-findings.ts';
+import { allowedGrants } from './allowed-grants.ts';
+import { accountKey, type SourceAccount, type SourceAccounts } from './source-accounts.ts';
+
+export interface PlannedAccount extends AccountName {
+  /** They can be repeated. They contain the hash of the password, so they must not be logged. */
+  readonly statements: readonly string[];
+}
+
+export interface AccountPlan {
+  /** A role precedes the accounts that have it. */
+  readonly accounts: readonly PlannedAccount[];
+  readonly findings: readonly SourceFinding[];
+}
+
+const PLUGINS = ['caching_sha2_password', 'sha256_password'];
+/** The accounts with which hosting providers and distributions administer a server. */
+const PROVIDER =
+  /^(rds\w*admin|rdswriteforwarduser|cloudsql(?!super)\w+|azure_superuser|debian-sys-maint)$/;
+const ADDRESS = new RegExp(HOST_PATTERN);
+/** The form of a caching_sha2_password hash, which no password produces. */
+const NO_PASSWORD = Buffer.from(`$A$005$${'NoPasswordMatchesThis'.padEnd(63, '0')}`).toString(
+  'hex',
+);
+
+/** @param reservedUsers the users that the target's agent manages itself, for every host */
+export function planSourceAccounts(
+  source: SourceAccounts,
+  reservedUsers: readonly string[],
+): AccountPlan {
+  const { chosen, notes } = choose(source, reservedUsers);
+  const planned = new Map<string, PlannedAccount>();
+  const order = inDependencyOrder([...chosen.values()], ({ account }) =>
+    rolesOf(account.grants).flatMap((role) => chosen.get(accountKey(role)) ?? []),
+  );
+  for (const { account, canLogIn } of order) {
+    const { name } = account;
+    const { kept, removed, patterns } = allowedGrants(account.grants, source);
+    if (removed.length > 0) notes.push({ reason: 'PrivilegesRemoved', name, details: removed });
+    if (patterns.length > 0) notes.push({ reason: 'GrantPatterns', name, details: patterns });
+    const granted = rolesOf(kept).flatMap((role) => planned.get(accountKey(role)) ?? []);
+    const statements = [
+      ...createStatements(account, canLogIn),
+      ...grantStatements(name, kept),
+      ...roleStatements(account, granted),
+      // Last, so that nobody logs in before the restrictions are in place.
+      ...(canLogIn && !account.locked ? [`ALTER USER ${sqlName(name)} ACCOUNT UNLOCK`] : []),
+    ];
+    planned.set(accountKey(name), { ...name, statements });
+  }
+  return { accounts: [...planned.values()], findings: accountFindings(notes) };
+}
+
+/** An account that cannot log in still comes along if it is a definer or a role. */
+function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
+  const notes: AccountNote[] = [];
+  const definers = new Set(source.definers.map(accountKey));
+  const roles = new Set(source.accounts.flatMap(({ grants }) => rolesOf(grants).map(accountKey)));
+  const chosen = new Map<string, { account: SourceAccount; canLogIn: boolean }>();
+  for (const account of source.accounts) {
+    const { name } = account;
+    const key = accountKey(name);
+    const obstacle = obstacleOf(account, reservedUsers);
+    const isOnTarget = key === 'root\0localhost' || reservedUsers.includes(name.user);
+    const isNeeded = (definers.has(key) || roles.has(key)) && !isOnTarget;
+    if (obstacle === null || isNeeded) chosen.set(key, { account, canLogIn: obstacle === null });
+    if (obstacle !== null && obstacle !== 'internal') notes.push({ reason: obstacle, name });
+    if (obstacle === null && !account.locked && !ADDRESS.test(name.host))
+      notes.push({ reason: 'AccountHostNames', name });
+  }
+  const known = new Set(source.accounts.map(({ name }) => accountKey(name)));
+  for (const name of source.definers)
+    if (!known.has(accountKey(name))) notes.push({ reason: 'DefinersMissing', name });
+  return { chosen, notes };
+}
+
+function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: readonly string[]) {
+  if (user.startsWith('mysql.') || PROVIDER.test(user)) return 'internal';
+  if (user === 'root' && host === 'localhost') return 'internal';
+  const isReserved =
+    ['', 'root', ...reserved].includes(user) ||
+    RESERVED_USER_PREFIXES.some((prefix) => user.toLowerCase().startsWith(prefix));
+  if (isReserved) return 'AccountsReserved';
+  if (plugin === 'mysql_native_password') return 'NativePasswords';
+  return PLUGINS.includes(plugin) ? null : 'AuthenticationPlugins';
+}
+
+/** An account that cannot log in exists for its stored programs. A MysqlUser can take it over. */
+function createStatements(account: SourceAccount, canLogIn: boolean): string[] {
+  const { name, tls, limits, passwordLifetime } = account;
+  const plugin = canLogIn ? account.plugin : 'caching_sha2_password';
+  const passwordHash = canLogIn ? account.passwordHash : NO_PASSWORD;
+  const metadata = canLogIn ? account.metadata : JSON.stringify({ radondb: { owner: MIGRATED } });
+  const lifetime = passwordLifetime === 0 ? 'NEVER' : `INTERVAL ${passwordLifetime} DAY`;
+  const options = [
+    `IDENTIFIED WITH ${plugin} AS ${passwordHash === '' ? "''" : `0x${passwordHash}`}`,
+    ...(passwordLifetime === null ? [] : [`PASSWORD EXPIRE ${lifetime}`]),
+    'ACCOUNT LOCK',
+    ...(metadata === null ? [] : [`ATTRIBUTE ${quote(metadata)}`]),
+  ];
+  return [
+    `DROP USER IF EXISTS ${sqlName(name)}`,
+    `CREATE USER ${sqlName(name)} ${options.join(' ')}`,
+    renderStatement({ do: 'alterUser', account: name, tls, limits }, 'shown'),
+    ...(account.expired ? [`ALTER USER ${sqlName(name)} PASSWORD EXPIRE`] : []),
+  ];
+}
+
+function grantStatements(account: AccountName, all: readonly Grant[]): string[] {
+  return groupByScope(all.filter(({ scope }) => scope.kind !== 'role')).map(({ scope, grants }) =>
+    renderStatement(
+      {
+        do: scope.kind === 'restriction' ? 'revoke' : 'grant',
+        account,
+        scope,
+        privileges: grants.filter(({ privilege }) => privilege !== GRANT_OPTION),
+        grantOption:
+          grants.some(({ privilege }) => privilege === GRANT_OPTION) ||
+          (scope.kind === 'dynamic' && scope.grantOption),
+      },
+      'shown',
+    ),
+  );
+}
+
+/** Dropping a role revokes it, so the digest makes these statements change whenever a role's do. */
+function roleStatements({ name, defaultRoles }: SourceAccount, roles: readonly PlannedAccount[]) {
+  if (roles.length === 0) return [];
+  const digest = hash('sha256', JSON.stringify(roles)).slice(0, 16);
+  const active = roles.filter((role) =>
+    defaultRoles.some((it) => accountKey(it) === accountKey(role)),
+  );
+  return [
+    `GRANT ${roles.map(sqlName).join(', ')} TO ${sqlName(name)} /* ${digest} */`,
+    `SET DEFAULT ROLE ${active.map(sqlName).join(', ') || 'NONE'} TO ${sqlName(name)}`,
+  ];
+}
+
+function rolesOf(grants: readonly Grant[]): AccountName[] {
+  return grants.flatMap(({ scope }) => (scope.kind === 'role' ? [scope.role] : []));
+}
+
+function sqlName({ user, host }: AccountName): string {
+  return quoteAccount(user, host);
+}

@@ -1,0 +1,108 @@
+/** Reads the accounts of a source from its grant tables. */
+import { nameOf, parseAccount, type Row } from '../../accounts/parse-rows.ts';
+import type { AccountName, ObservedAccount } from '../../accounts/types.ts';
+import { MYSQL_8, seriesOf } from '../../rows/session.ts';
+import type { ByteConnection } from '../../sql/connection.ts';
+import { readDefiners } from '../copy/source-schema.ts';
+
+export interface SourceAccount extends ObservedAccount {
+  /** In hexadecimal. */
+  readonly passwordHash: string;
+  /** In days; null for the server's default. */
+  readonly passwordLifetime: number | null;
+  /** The account's ATTRIBUTE as JSON, or null. */
+  readonly metadata: string | null;
+  readonly defaultRoles: readonly AccountName[];
+}
+
+export interface SourceAccounts {
+  readonly accounts: readonly SourceAccount[];
+  readonly definers: readonly AccountName[];
+  readonly schemas: readonly string[];
+  /** `_` and `%` in the schema of a grant are wildcards. */
+  readonly hasSchemaPatterns: boolean;
+  /** The `objectKey` of each table, view, column and routine that a grant may name. */
+  readonly objects: ReadonlySet<string>;
+}
+
+export function objectKey(schema: string, name: string, columnOrType = ''): string {
+  return [schema, name, columnOrType].join('\0').toLowerCase();
+}
+
+const OBJECTS = [
+  `SELECT TABLE_SCHEMA, TABLE_NAME, '' FROM information_schema.TABLES
+    WHERE TABLE_TYPE <> 'VIEW' OR TABLE_COMMENT NOT LIKE '%references invalid%'`,
+  'SELECT ROUTINE_SCHEMA, ROUTINE_NAME, ROUTINE_TYPE FROM information_schema.ROUTINES',
+  'SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS',
+];
+
+export async function readSourceAccounts(source: ByteConnection): Promise<SourceAccounts> {
+  const hasRoles = seriesOf(await source.value('SELECT @@version')) >= MYSQL_8;
+  const byAccount = async (table: string, exists = true, columns = '*') => {
+    const rows = exists ? await source.records(`SELECT ${columns} FROM mysql.${table}`) : [];
+    const groups = new Map<string, Row[]>();
+    for (const row of rows) {
+      const key = accountKey(nameOf(row));
+      groups.set(key, [...(groups.get(key) ?? []), row]);
+    }
+    return {
+      isEmpty: rows.length === 0,
+      of: (name: AccountName) => groups.get(accountKey(name)) ?? [],
+    };
+  };
+  const db = await byAccount('db');
+  const tables = await byAccount('tables_priv');
+  const columns = await byAccount('columns_priv');
+  const routines = await byAccount('procs_priv');
+  const proxies = await byAccount('proxies_priv');
+  const dynamic = await byAccount('global_grants', hasRoles);
+  const roles = await byAccount('role_edges', hasRoles, '*, TO_USER AS USER, TO_HOST AS HOST');
+  const defaultRoles = await byAccount('default_roles', hasRoles);
+  const users = await source.records(
+    'SELECT *, HEX(authentication_string) AS password_hash FROM mysql.user ORDER BY User, Host',
+  );
+  const accounts = users.map((user): SourceAccount => {
+    const name = nameOf(user);
+    const { metadata } = JSON.parse(user['User_attributes'] ?? '{}') as { metadata?: unknown };
+    const parsed = parseAccount({
+      user,
+      db: db.of(name),
+      tablesPriv: tables.of(name),
+      columnsPriv: columns.of(name),
+      procsPriv: routines.of(name),
+      proxiesPriv: proxies.of(name),
+      globalGrants: dynamic.of(name),
+      roleEdges: roles.of(name),
+    });
+    return {
+      ...parsed,
+      passwordHash: user['password_hash'] ?? '',
+      passwordLifetime: user['password_lifetime'] ? Number(user['password_lifetime']) : null,
+      metadata: metadata === undefined ? null : JSON.stringify(metadata),
+      defaultRoles: defaultRoles.of(name).map((row) => ({
+        user: String(row['DEFAULT_ROLE_USER']),
+        host: String(row['DEFAULT_ROLE_HOST']),
+      })),
+    };
+  });
+  // A cutover waits for this, so only the lists that some grant needs are read.
+  const objects = new Set<string>();
+  const needed = [tables, routines, columns].map(({ isEmpty }) => !isEmpty);
+  for (const query of OBJECTS.filter((_, at) => needed[at]))
+    for (const [schema = '', name = '', part] of await source.rows(query))
+      objects.add(objectKey(schema, name, part));
+  const [[, partialRevokes] = []] = await source.rows(
+    "SHOW GLOBAL VARIABLES LIKE 'partial_revokes'",
+  );
+  return {
+    accounts,
+    definers: await readDefiners(source),
+    schemas: (await source.rows('SHOW DATABASES')).flat(),
+    hasSchemaPatterns: partialRevokes !== 'ON',
+    objects,
+  };
+}
+
+export function accountKey({ user, host }: AccountName): string {
+  return `${user}\0${host.toLowerCase()}`;
+}

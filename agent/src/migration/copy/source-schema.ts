@@ -1,0 +1,87 @@
+/** Every definition that a copy creates. Statements are byte strings. */
+import {
+  type Named,
+  readTables,
+  showCreateTable,
+  type Table,
+  withoutCounter,
+} from '../../rows/catalog.ts';
+import { seriesOf } from '../../rows/session.ts';
+import type { ByteConnection } from '../../sql/connection.ts';
+import { isUserSchema } from '../../sql/names.ts';
+import { listPrograms, listTriggers, showProgram, showView } from '../../sql/programs.ts';
+
+export interface SourceTable extends Table {
+  readonly create: string;
+}
+
+export interface Program extends Named, Awaited<ReturnType<typeof showProgram>> {
+  readonly kind: string;
+}
+
+export interface View extends Named, Awaited<ReturnType<typeof showView>> {}
+
+export interface SourceSchema {
+  readonly series: number;
+  /** The default collation of each database. */
+  readonly databases: ReadonlyMap<string, string>;
+  readonly tables: readonly SourceTable[];
+  readonly views: readonly View[];
+  /** Triggers are in the order in which they fire. */
+  readonly programs: readonly Program[];
+}
+
+export async function readSourceSchema(source: ByteConnection): Promise<SourceSchema> {
+  const listed = await source.rows(
+    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')} ORDER BY 1`,
+  );
+  // MySQL 5.7 lists every folder of its data directory, such as lost+found, as a database.
+  const databases = new Map(
+    listed.flatMap(([name = '', collation = '']) =>
+      name.startsWith('#mysql50#') ? [] : [[name, collation] as const],
+    ),
+  );
+  const tables: SourceTable[] = [];
+  for (const table of await readTables(source))
+    tables.push({ ...table, create: await showCreateTable(source, table) });
+  const programs: Program[] = [];
+  for (const schema of databases.keys()) {
+    const found = [
+      ...(await listPrograms(source, schema)),
+      ...(await listTriggers(source, schema)),
+    ];
+    for (const [kind = '', name = ''] of found)
+      programs.push({ kind, schema, name, ...(await showProgram(source, { kind, schema, name })) });
+  }
+  const views: View[] = [];
+  for (const [schema = '', name = ''] of await source.rows(
+    `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.VIEWS WHERE ${isUserSchema('TABLE_SCHEMA')} ORDER BY 1, 2`,
+  ))
+    views.push({ schema, name, ...(await showView(source, { schema, name })) });
+  const series = seriesOf(await source.value('SELECT @@version'));
+  return { series, databases, tables, views, programs };
+}
+
+/** Equal for two readings if no DDL ran between them. */
+export function fingerprint({ databases, tables, views, programs }: SourceSchema): string {
+  const identities = tables.map((it) => [it.schema, it.createdAt, withoutCounter(it.create)]);
+  return JSON.stringify([[...databases], identities, views, programs]);
+}
+
+/** The definers of views and stored programs. */
+export async function readDefiners(source: ByteConnection) {
+  const definers = new Set<string>();
+  for (const [view, schema] of [
+    ['VIEWS', 'TABLE_SCHEMA'],
+    ['ROUTINES', 'ROUTINE_SCHEMA'],
+    ['TRIGGERS', 'TRIGGER_SCHEMA'],
+    ['EVENTS', 'EVENT_SCHEMA'],
+  ] as const) {
+    const query = `SELECT DEFINER FROM information_schema.${view} WHERE ${isUserSchema(schema)}`;
+    for (const [definer = ''] of await source.rows(query)) definers.add(definer);
+  }
+  return [...definers].sort().map((definer) => {
+    const at = definer.lastIndexOf('@');
+    return { user: definer.slice(0, at), host: definer.slice(at + 1) };
+  });
+}

@@ -1,0 +1,38 @@
+/** Adapts the source's definitions to the target. Pure; byte strings. */
+import { PRINTED } from '../../rows/canonical-sql.ts';
+import { MYSQL_8 } from '../../rows/session.ts';
+import { nameDefaultCollation } from '../../sql/collation-rules.ts';
+import { convertTables } from '../../sql/definition-rules.ts';
+import { readStatement, type Statement } from '../../sql/statement.ts';
+import { applyEdits, type Edit, matches, remove } from '../../sql/tokens.ts';
+import type { Program } from './source-schema.ts';
+
+/** The edits that remove tablespaces, directories and encryption from an InnoDB table. */
+export function storageEdits(statement: Statement): Edit[] {
+  const { tokens } = statement;
+  const encryption = tokens.flatMap((token, at) =>
+    token.depth === 0 && matches(tokens, at, 'ENCRYPTION', '=') ? tokens.slice(at, at + 3) : [],
+  );
+  return [...convertTables(statement).flatMap(({ edits }) => edits), ...remove(encryption)];
+}
+
+export function createTable(create: string, sourceSeries: number): string {
+  const statement = readStatement(create, PRINTED);
+  const edits = [...storageEdits(statement), ...collationEdits(statement, sourceSeries)];
+  return applyEdits(create, edits);
+}
+
+export function createProgram(program: Program, sourceSeries: number): string {
+  return applyEdits(program.create, collationEdits(parseProgram(program), sourceSeries));
+}
+
+export function parseProgram({ create, mode, charset }: Program): Statement {
+  const backslashEscapes = !mode.includes('NO_BACKSLASH_ESCAPES');
+  const ansiQuotes = mode.includes('ANSI_QUOTES');
+  return readStatement(create, { ...PRINTED, backslashEscapes, ansiQuotes, charset });
+}
+
+function collationEdits(statement: Statement, sourceSeries: number): Edit[] {
+  if (sourceSeries >= MYSQL_8) return [];
+  return nameDefaultCollation(statement).flatMap(({ edits }) => edits);
+}

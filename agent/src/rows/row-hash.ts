@@ -1,0 +1,60 @@
+/** The queries that hash the rows of a range. Pure. */
+import { quoteName } from '../sql/names.ts';
+import type { Column, Table } from './catalog.ts';
+
+const LARGE = /blob$|text$|^geom|point$|linestring$|polygon$|^vector$/;
+/** A range with more rows than this is narrowed down to groups of rows instead of single rows. */
+const MAX_SINGLE_ROWS = 50_000;
+const GROUPS = 32_768;
+
+export class RowHash {
+  readonly #sum: string;
+  readonly #identity: string;
+
+  /** @param hasMysql57 one of the servers prints the JSON number 1.0 as 1 */
+  constructor({ columns, primaryKey }: Table, hasMysql57: boolean) {
+    const text = (of: readonly Column[]): string =>
+      `CONCAT_WS(',', _binary '', ${of.map((it) => cell(it, hasMysql57)).join(', ') || "''"})`;
+    const stored = columns.filter(({ generated }) => generated !== 'virtual');
+    const key = primaryKey.map(({ column }) => column);
+    // A sum does not depend on the order of rows and, unlike XOR, sees duplicates.
+    this.#sum = `COUNT(*), SUM(CAST(CONV(LEFT(SHA2(${text(stored)}, 256), 16), 16, 10) AS UNSIGNED))`;
+    this.#identity = `CRC32(${text(key.length > 0 ? key : stored)})`;
+  }
+
+  /** Returns the number of rows and their hash. */
+  total(range: string): string {
+    return `SELECT ${this.#sum} FROM ${range}`;
+  }
+
+  /** Returns a number that identifies each row or group, then its count and hash. */
+  byRow(range: string, rows: number, only: readonly string[] | null): string {
+    const group = rows > MAX_SINGLE_ROWS ? `${this.#identity} % ${GROUPS}` : this.#identity;
+    const filter = only === null ? '' : ` AND ${group} IN (${only.map(Number).join(',')})`;
+    return `SELECT ${group}, ${this.#sum} FROM ${range}${filter} GROUP BY 1`;
+  }
+}
+
+/**
+ * A cell as text that is never NULL and cannot run into its neighbor. Large values are hashed
+ * first, because a longer result than max_allowed_packet would become NULL.
+ */
+function cell({ name, type }: Column, hasMysql57: boolean): string {
+  const column = quoteName(name);
+  const quoted = (value: string): string => `QUOTE(CAST(${value} AS BINARY))`;
+  if (type === 'json') return quoted(`SHA2(${hasMysql57 ? wholeNumbers(column) : column}, 256)`);
+  if (LARGE.test(type)) return quoted(`SHA2(${column}, 256)`);
+  // A FLOAT is printed with only 6 digits.
+  if (type === 'float' || type === 'double') return quoted(`${column} * 1e0`);
+  if (type === 'bit') return quoted(`${column} + 0`);
+  // The error value of an ENUM prints like a member that is the empty string.
+  if (type === 'enum' || type === 'set') return `${quoted(`${column} + 0`)}, ${quoted(column)}`;
+  return quoted(column);
+}
+
+function wholeNumbers(json: string): string {
+  return [',', ']', '}'].reduce(
+    (text, end) => `REPLACE(${text}, '.0${end}', '${end}')`,
+    `CONCAT(CAST(${json} AS BINARY), ',')`,
+  );
+}
