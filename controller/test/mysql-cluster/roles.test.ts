@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { observeZones } from '../../src/kinds/cluster/roles/observe-zones.ts';
 import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
@@ -137,4 +138,22 @@ test('older agents are reported, and the controller places their primary all the
   await pass(world, 3);
   assert.deepEqual(restarts(world), ['switchover from demo-0 to demo-1']);
   assert.equal(placed(world), 'False AgentTooOld');
+});
+
+test('without a label on the pod, the zone is read from the node once', async () => {
+  const world = await withSpec({ primary: { preferred: { zones: ['b'] } } });
+  world.edit(PODS, 'demo-0', { spec: { nodeName: 'forbidden' } });
+  world.edit(PODS, 'demo-1', { spec: { nodeName: 'in-b' } });
+  const asked: string[] = [];
+  const list = async (_resource, { fieldSelector }) => {
+    asked.push(fieldSelector);
+    if (fieldSelector.endsWith('forbidden')) throw new Error('403');
+    return { items: [{ metadata: { labels: { 'topology.kubernetes.io/zone': 'b' } } }] };
+  };
+  const seen = await world.observe();
+  for (let time = 0; time < 2; time += 1) {
+    const { zones } = await observeZones({ list }, seen, new AbortController().signal);
+    assert.deepEqual(zones, new Map([['demo-1', 'b']]));
+  }
+  assert.deepEqual(asked, ['metadata.name=forbidden', 'metadata.name=in-b']);
 });

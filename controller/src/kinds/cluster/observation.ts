@@ -26,6 +26,8 @@ export interface Observation {
   /** What the members say; null: asked, and no answer. Only of pods that exist. */
   readonly reports: ReadonlyMap<string, MemberReport | null>;
   readonly operator: OperatorSettings;
+  /** The zone of each voter, where `spec.primary` names zones. */
+  readonly zones?: ReadonlyMap<string, string>;
   /** Only while the certificate of mysqld comes from a user's Secret or from cert-manager. */
   readonly serverSource?: ServerSource;
   /** Only with `spec.ha.replaceLostMembers`: the members whose node is gone, or may be. */

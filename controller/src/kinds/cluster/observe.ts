@@ -33,6 +33,7 @@ import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeServerSource } from './tls/observe.ts';
 
@@ -68,6 +69,7 @@ export async function observe(
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeServerSource(deps.client, { cluster, objects, nowMs }, signal)),
     ...(await observeNodes(deps.client, { cluster, objects }, signal)),
+    ...(await observeZones(deps.client, { cluster, objects, nowMs }, signal)),
   };
   const before = (cluster['status'] as MysqlClusterStatus | undefined)?.primary;
   const reports = await Promise.all(

@@ -6,7 +6,7 @@ import { type StatusPart, storedReason } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { PlacementContext } from './context.ts';
 import type { Placement } from './decide.ts';
-import { ZONE_LABEL } from './select.ts';
+import { ZONE_LABEL } from './observe-zones.ts';
 
 type Verdict = Omit<ConditionDraft, 'type'>;
 
@@ -81,7 +81,7 @@ function whenPlaced({ cluster, roles, view }: PlacementContext, primary: string)
   if (roles.withoutZone.length > 0)
     return no(
       R.zoneUnknown,
-      `The zone of ${roles.withoutZone.join(', ')} is unknown: the label ${ZONE_LABEL} is missing. Select the voters by name instead.`,
+      `The zone of ${roles.withoutZone.join(', ')} is unknown: its node lacks the label ${ZONE_LABEL}, or the controller may not list nodes. Label the node, or select voters by name.`,
     );
   const { members = [], zones = [] } = cluster.spec.primary?.preferred ?? {};
   if (members.length + zones.length > 0 && roles.election.preferred.length === 0)

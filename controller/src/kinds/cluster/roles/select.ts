@@ -2,10 +2,8 @@
 import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
 import type { PrimarySpec } from '@radondb/api/v1/primary';
 import { contentDigest } from '../../../content-digest.ts';
-import { type Observation, objectKey } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';
-
-export const ZONE_LABEL = 'topology.kubernetes.io/zone';
 
 export interface Roles {
   readonly election: ElectionSettings;
@@ -27,7 +25,7 @@ export function selectRoles(
     voters.filter((name) => {
       const { members = [], zones = [] } = spec[role] ?? {};
       if (members.includes(name)) return true;
-      const zone = zoneOf(observation, name);
+      const zone = observation.zones?.get(name);
       // A member keeps its role while its pod is being recreated.
       return zone === undefined ? before?.[role].includes(name) === true : zones.includes(zone);
     });
@@ -35,15 +33,10 @@ export function selectRoles(
   const preferred = select('preferred').filter((name) => !nonPromotable.includes(name));
   const usesZones = [spec.preferred, spec.nonPromotable].some((it) => it?.zones?.length);
   const lacksZone = (name: string): boolean =>
-    Boolean(observation.reports.get(name)) && zoneOf(observation, name) === undefined;
+    Boolean(observation.reports.get(name)) && observation.zones?.get(name) === undefined;
   return {
     election: { preferred, nonPromotable },
     revision,
     withoutZone: usesZones ? voters.filter(lacksZone) : [],
   };
-}
-
-/** Since 1.35, Kubernetes copies the label from the node when it schedules a pod. */
-function zoneOf({ objects }: Observation, member: string): string | undefined {
-  return objects.get(objectKey('Pod', member))?.metadata.labels?.[ZONE_LABEL];
 }
