@@ -5751,9 +5751,6 @@ spec:
                     credentialsRevision:
                       type: string
                       description: Identifies the application password that all members use.
-                    certificatesRevision:
-                      type: string
-                      description: Identifies the certificates that all members use.
                 placement:
                   type: object
                   required:
@@ -7297,6 +7294,10 @@ rules:
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [roles, rolebindings]
     verbs: [get, list, watch, create, patch]
+  # Only for clusters with spec.tls.certManager.
+  - apiGroups: [cert-manager.io]
+    resources: [certificates]
+    verbs: [get, create, patch]
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]

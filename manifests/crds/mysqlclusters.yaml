@@ -5158,9 +5158,6 @@ spec:
                     credentialsRevision:
                       type: string
                       description: Identifies the application password that all members use.
-                    certificatesRevision:
-                      type: string
-                      description: Identifies the certificates that all members use.
                 placement:
                   type: object
                   required:

@@ -63,6 +63,20 @@ RadonDBCertificateExpires:
       radondb_certificate_expiry_timestamp_seconds{demo-0}: 10368000
     fires: []
 
+RadonDBServerCertificateExpires:
+  - when: a certificate for 90 days has 10 days left
+    at: 11m
+    series:
+      mysql_global_status_ssl_server_not_before{demo-0,job="radondb-system/radondb-members"}: -6912000
+      mysql_global_status_ssl_server_not_after{demo-0,job="radondb-system/radondb-members"}: 864000
+    fires: ["{demo}"]
+  - when: a certificate for one day has 9 hours left
+    at: 11m
+    series:
+      mysql_global_status_ssl_server_not_before{demo-0,job="radondb-system/radondb-members"}: -54000
+      mysql_global_status_ssl_server_not_after{demo-0,job="radondb-system/radondb-members"}: 32400
+    fires: []
+
 RadonDBWebhookCertificateExpires:
   - when: 10 days are left
     at: 11m

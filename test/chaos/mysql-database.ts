@@ -47,6 +47,7 @@ export interface Credentials {
   readonly port: number;
   readonly user: string;
   readonly password: string;
+  readonly ssl?: { readonly ca: string } | undefined;
 }
 
 export class MysqlDatabase implements ChaosDatabase {
@@ -154,7 +155,7 @@ export class MysqlDatabase implements ChaosDatabase {
   }
 
   #options(): ConnectionOptions {
-    const { host, port, user, password } = this.#credentials;
-    return { host, port, user, password };
+    const { host, port, user, password, ssl } = this.#credentials;
+    return { host, port, user, password, ...(ssl && { ssl }) };
   }
 }

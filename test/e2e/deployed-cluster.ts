@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { anyServiceName, credentialsSecretName, primaryServiceName } from '@radondb/api';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { caBundleName } from '@radondb/api/tls';
 import type { Credentials } from '../chaos/mysql-database.ts';
 import type { NodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';
@@ -88,6 +89,11 @@ export class DeployedCluster {
     const { data } = JSON.parse(await this.kubectl(secret)) as { data: Record<string, string> };
     const text = (key: string) => Buffer.from(data[key] ?? '', 'base64').toString();
     return { user: text('username'), password: text('password') };
+  }
+
+  async caBundle(): Promise<string> {
+    const path = 'jsonpath={.data.ca\\.crt}';
+    return await this.kubectl(['get', 'configmap', caBundleName(this.name), '-o', path]);
   }
 
   /** Their addresses, which stay as long as they do. */

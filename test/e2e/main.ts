@@ -26,9 +26,12 @@ import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenar
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
 import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
+import { TLS_SCENARIOS } from './scenarios/tls.ts';
 
 const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--seed N] [--list] [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
+  // First, so that their own cluster is gone before the shared one starts.
+  ...TLS_SCENARIOS,
   ...LOG_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
@@ -99,13 +102,13 @@ async function main(): Promise<number> {
       for (const archive of images) await nodes.importImages(archive);
     }
     onStep('controller and webhook are Available');
-    const mysql = await create(nodes);
-    onStep('a cluster of three members is Ready');
+    const clusters = clustersOn(nodes, onStep);
     let members = 3;
     const random = seededRandom(seed);
     const times = Array.from({ length: Number(values.times) }, () => chosen).flat();
     for (const scenario of times) {
       signal.throwIfAborted();
+      const mysql = await clusters.next(scenario);
       const outcome = await runScenario(scenario, {
         ...{ nodes, mysql, members, signal },
         random: random.fork(scenario.name),
@@ -165,12 +168,35 @@ const NOTHING: Outcome = {
   ...{ lost: null, wholeAfterMs: null, timeline: [], problems: [] },
 };
 
-async function create(nodes: NodeCluster): Promise<DeployedCluster> {
-  await ok(nodes, ['create', 'namespace', NAMESPACE]);
+/** The shared cluster starts when it is first needed. Others last until the next scenario. */
+function clustersOn(nodes: NodeCluster, onStep: (what: string) => void) {
+  let shared: DeployedCluster | undefined;
+  let own: DeployedCluster | undefined;
+  return {
+    async next({ cluster }: Scenario): Promise<DeployedCluster> {
+      if (own !== undefined) await ok(nodes, ['delete', 'namespace', own.namespace], 180_000);
+      own = undefined;
+      if (cluster === undefined && shared !== undefined) return shared;
+      const made = await create(nodes, cluster === undefined ? NAMESPACE : 'tenant', cluster);
+      onStep('a cluster of three members is Ready');
+      if (cluster === undefined) shared = made;
+      else own = made;
+      return made;
+    },
+  };
+}
+
+async function create(
+  nodes: NodeCluster,
+  namespace: string,
+  own: Scenario['cluster'],
+): Promise<DeployedCluster> {
+  await ok(nodes, ['create', 'namespace', namespace]);
   const restricted = 'pod-security.kubernetes.io/enforce=restricted';
-  await ok(nodes, ['label', 'namespace', NAMESPACE, restricted]);
-  const mysql = new DeployedCluster(nodes, NAMESPACE, NAME);
-  await mysql.create({ replicas: 3, mysql: { version: '9.7' } });
+  await ok(nodes, ['label', 'namespace', namespace, restricted]);
+  const mysql = new DeployedCluster(nodes, namespace, NAME);
+  if (own) await mysql.kubectl(['create', 'quota', 'limits', `--hard=${own.quota.join(',')}`]);
+  await mysql.create({ replicas: 3, mysql: { version: '9.7' }, ...own?.spec });
   const wait = ['wait', `myc/${NAME}`, '--for=condition=Ready', `--timeout=${READY_WITHIN_S}s`];
   await mysql.kubectl(wait, (READY_WITHIN_S + 10) * 1_000);
   return mysql;

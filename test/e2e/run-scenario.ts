@@ -57,7 +57,7 @@ export async function runScenario(scenario: Scenario, play: Play): Promise<Outco
   const nobody = new Set<string>();
   const before = { members: play.members, gone: nobody, withinMs: WHOLE_WITHIN_MS, signal };
   await untilWhole(mysql, before);
-  const clients = await openClients(play);
+  const clients = await openClients(play, scenario.cluster !== undefined);
   const { database, workload, labelled } = clients;
   const end = new AbortController();
   workload.start();
@@ -127,9 +127,10 @@ function errorsOf(tally: ReturnType<Workload['tally']>): number {
 }
 
 /** Most go through the members' proxies, one through the Service of the primary's label. */
-async function openClients({ mysql, random }: Play) {
+async function openClients({ mysql, random }: Play, usesTls: boolean) {
   const account = await mysql.credentials();
   const places = await mysql.services();
+  const trust = { ca: usesTls ? await mysql.caBundle() : '' };
   const ipOf = async (member: string): Promise<string> =>
     (await mysql.pods()).find(({ name }) => name === member)?.ip ?? '';
   const through = (service: keyof typeof places) => {
@@ -137,6 +138,9 @@ async function openClients({ mysql, random }: Play) {
     const where = {
       get host() {
         return places[service];
+      },
+      get ssl() {
+        return usesTls ? { ...trust } : undefined;
       },
       ...{ port: 3306, user, password },
     };
@@ -152,12 +156,12 @@ async function openClients({ mysql, random }: Play) {
     process: CLIENTS + 2,
     deadlines: PROBER_DEADLINES,
   });
-  return { database, workload, labelled, places };
+  return { database, workload, labelled, places, trust };
 }
 
 async function setTheStage(
   { nodes, mysql, signal, members }: Play,
-  { workload: { prober }, places }: Awaited<ReturnType<typeof openClients>>,
+  { workload: { prober }, places, trust }: Awaited<ReturnType<typeof openClients>>,
   say: (what: string) => void,
 ): Promise<{ readonly stage: Stage; readonly gone: ReadonlySet<string> }> {
   const gone = new Set<string>();
@@ -175,6 +179,7 @@ async function setTheStage(
     },
     mustGo: (id) => void gone.add(id),
     findServices: async () => void Object.assign(places, await mysql.services()),
+    loadCaBundle: async () => void Object.assign(trust, { ca: await mysql.caBundle() }),
     writesGoOn: async () => await answeredSince(prober, nowMs(), signal),
     whole: async (count = members) =>
       await untilWhole(mysql, { members: count, gone, withinMs: WHOLE_WITHIN_MS, signal }),

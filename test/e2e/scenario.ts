@@ -22,6 +22,8 @@ export interface Stage {
   writesGoOn(withinMs?: number): Promise<void>;
   /** Clients go to the Services' addresses of now: Services that were made anew have others, as their names in DNS tell. */
   findServices(): Promise<void>;
+  /** Clients that use TLS trust the CA bundle as it is now. */
+  loadCaBundle(): Promise<void>;
   /** Settles when all members work. @throws Error at the deadline, with what is missing */
   whole(members?: number): Promise<void>;
 }
@@ -36,5 +38,7 @@ export interface Scenario {
   readonly members?: number;
   /** Longer than the usual time to be whole again. Milliseconds. */
   readonly wholeWithinMs?: number;
+  /** It plays on a cluster of its own, in a namespace with this quota. Its clients use TLS. */
+  readonly cluster?: { readonly spec: object; readonly quota: readonly string[] };
   act(stage: Stage): Promise<void>;
 }

@@ -107,6 +107,7 @@ describe('the controller on a real kube-apiserver', { skip: await whyNoControlPl
       .split('\n')
       .sort();
     assert.deepEqual(names, [
+      'configmap/demo-ca-bundle',
       'configmap/demo-config',
       'persistentvolumeclaim/data-demo-0',
       'persistentvolumeclaim/data-demo-1',

@@ -57,6 +57,7 @@ const ALLOWED: readonly {
       'create,delete,get,list,patch,watch networkpolicies.networking.k8s.io',
       'create,get,list,patch,watch roles.rbac.authorization.k8s.io',
       'create,get,list,patch,watch rolebindings.rbac.authorization.k8s.io',
+      'create,get,patch certificates.cert-manager.io',
       'create,patch events.events.k8s.io',
       'get,patch mutatingwebhookconfigurations.admissionregistration.k8s.io radondb-webhook',
       'get,patch validatingwebhookconfigurations.admissionregistration.k8s.io radondb-webhook',

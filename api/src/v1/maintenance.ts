@@ -44,7 +44,6 @@ export const maintenanceStatusSchema = Type.Object(
     ),
     pendingSince: text('Since when changes have been pending (RFC 3339).'),
     credentialsRevision: text('Identifies the application password that all members use.'),
-    certificatesRevision: text('Identifies the certificates that all members use.'),
   },
   { description: 'Set with spec.maintenance.' },
 );

@@ -8,6 +8,8 @@ const KEEP = 'spec.keep of a BackupSchedule decides what is kept; a single Backu
 const DONOR = 'the operator chooses a healthy replica for each backup';
 const OLD_BACKUP =
   "RadonDB's XtraBackup files cannot be restored here: restore them with RadonDB, and load a dump";
+const OWN_CERTIFICATE =
+  'the operator issues and renews certificates. To use your own, reissue it for the names of the new Services and set spec.tls.secretName';
 const MOVE =
   'data is not taken over from another server by this version: make the new cluster, and load a dump into it';
 const IMAGES =
@@ -75,10 +77,8 @@ const LEFT_BEHIND: Readonly<Record<string, string>> = Object.freeze({
   remoteCluster: MOVE,
   standby:
     'a cluster cannot follow another one in this version (RadonDB itself never used this field)',
-  tlsSecretName:
-    'TLS is always available: the operator issues and renews certificates, and the CA is ca.crt in the Secret NAME-tls',
-  customTLSSecret:
-    'TLS is always available: the operator issues and renews certificates, and the CA is ca.crt in the Secret NAME-tls',
+  tlsSecretName: OWN_CERTIFICATE,
+  customTLSSecret: OWN_CERTIFICATE,
   leaderAsfollower: 'NAME-replicas selects only replicas; NAME-any selects all members',
   serverIDOffset:
     'server ids are derived from the identity of the cluster: no two clusters share one',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { suite, test } from 'node:test';
 import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
+import type { Plan } from '../../src/kinds/cluster/actions.ts';
 import { CERTIFICATES } from '../../src/kinds/cluster/tls/source.ts';
 import { CONFIG_MAPS, SECRETS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
@@ -18,7 +19,7 @@ const count = (bundle: string): number => bundle.match(/BEGIN CERTIFICATE/g).len
 
 /** Reconciles several times. Before each, all members but `except` load what is mounted. */
 async function run(world: World, except?: string) {
-  let plan;
+  let plan: Plan;
   for (let turn = 0; turn < 8; turn += 1) {
     const config = JSON.parse(dataOf(world.get(CONFIG_MAPS, 'demo-config'), 'cluster.json'));
     const loaded = { revision: file(world, 'revision'), required: config.requireTls === true };
@@ -146,6 +147,16 @@ suite('members with an agent that cannot reload', () => {
     world.nowMs += 250 * DAY_MS;
     await converge(world);
     assert.equal(restarts(world).filter((it) => it.startsWith('delete')).length, 3);
+  });
+
+  test('wait at most 30 days for a rare maintenance window', async () => {
+    const world = await aRunningCluster({ maintenance: { schedule: '0 3 1 1 *', duration: '1h' } });
+    world.nowMs += 250 * DAY_MS;
+    await run(world);
+    assert.deepEqual(restarts(world), []);
+    world.nowMs += 31 * DAY_MS;
+    await run(world);
+    assert.notDeepEqual(restarts(world), []);
   });
 
   test('are named by the condition, and hold back a rotation and a foreign certificate', async () => {

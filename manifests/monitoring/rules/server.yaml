@@ -29,7 +29,19 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A member certificate of {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}"
-          description: "The operator renews certificates four months early, with a rolling restart. Run kubectl radondb status to see why that has not happened."
+          description: "The operator renews certificates four months early. Check that the controller is running, and run kubectl radondb status."
+      - alert: RadonDBServerCertificateExpires
+        # Relative to the lifetime, because some issuers make certificates that last a day.
+        expr: |
+          min by (namespace, cluster) (
+            mysql_global_status_ssl_server_not_after{job=~".*/radondb-members"} - time()
+              < clamp_max((mysql_global_status_ssl_server_not_after - mysql_global_status_ssl_server_not_before) / 6, 14 * 86400)
+          )
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate that {{ $labels.namespace }}/{{ $labels.cluster }} presents to clients expires in {{ $value | humanizeDuration }}"
+          description: "Renew the certificate in the Secret of spec.tls. The condition CertificatesReady shows why a new one is not in use."
       - alert: RadonDBWebhookCertificateExpires
         expr: min by (namespace) (radondb_webhook_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
         for: 10m

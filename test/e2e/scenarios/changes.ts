@@ -1,4 +1,5 @@
 /** What a person asks for. */
+import assert from 'node:assert/strict';
 import { tlsSecretName } from '@radondb/api';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { MYSQL_IMAGE } from '../../nodes/images.ts';
@@ -52,11 +53,15 @@ export const CHANGE_SCENARIOS: readonly Scenario[] = [
   },
   {
     name: 'certificates renewed',
-    wholeWithinMs: ROLLED_WITHIN_MS,
-    act: async ({ mysql, pods, mustGo, say }) => {
-      for (const { uid } of pods) mustGo(uid);
+    act: async ({ mysql, pods, say, signal }) => {
+      const logs = ['logs', '-l', `radondb.com/cluster=${mysql.name}`, '--tail=-1'];
+      const reloads = async () => (await mysql.kubectl(logs)).split('has reloaded its TLS').length;
+      const expected = (await reloads()) + pods.length;
       await mysql.kubectl(['delete', 'secret', tlsSecretName(mysql.name)]);
       say('the Secret with the certificates is deleted');
+      const haveReloaded = async () => (await reloads()) >= expected;
+      await untilTrue('all members have reloaded', signal, haveReloaded, GONE_WITHIN_MS);
+      assert.deepEqual(await mysql.pods(), pods);
     },
   },
   {

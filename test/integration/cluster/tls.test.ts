@@ -21,7 +21,10 @@ const theirs = corporateCertificate([...SERVICES, 'db.example.com']);
 
 describe('a cluster that requires TLS', { skip }, () => {
   let demo: DemoCluster;
-  let kubectl, login, members, writing;
+  let kubectl: Awaited<ReturnType<typeof kubectlOf>>;
+  let login: mysql.ConnectionOptions;
+  let members: Awaited<ReturnType<DemoCluster['status']>>['members'];
+  let writing: Promise<void>;
   let isWriting = true;
   const acknowledged = [];
   const errors = [];
@@ -78,7 +81,12 @@ describe('a cluster that requires TLS', { skip }, () => {
     return new Promise((resolve) => {
       const socket = connect({ ...options, rejectUnauthorized: false });
       socket.on('error', () => {}).on('close', () => resolve(false));
-      socket.on('secureConnect', () => setTimeout(() => (resolve(true), socket.destroy()), 1_000));
+      socket.on('secureConnect', () => {
+        setTimeout(() => {
+          resolve(true);
+          socket.destroy();
+        }, 1_000);
+      });
       socket.resume();
     });
   }

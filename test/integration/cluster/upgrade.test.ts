@@ -194,7 +194,7 @@ describe('a cluster that the released code created', { skip }, () => {
     await demo?.close();
   });
 
-  it('opens with the current code, with all data, accounts and objects', async () => {
+  it('opens with the current code, with all its contents, and can rotate its CA', async () => {
     use(CURRENT_ROOT);
     try {
       await up();
@@ -202,6 +202,15 @@ describe('a cluster that the released code created', { skip }, () => {
       assert.deepEqual(await contents(), stored);
       assert.ok((await agents()).every(({ version }) => version === 'current'));
       await query(await account('orders'), "INSERT INTO orders VALUES (3, 1, 'new')");
+
+      // The released CA has no key identifiers, and is replaced without a restart all the same.
+      const earlier = await agents();
+      const bundle = () => readFile(join(demo.data, 'clusters/demo/ca.crt'), 'utf8');
+      const releasedCa = (await bundle()).trim();
+      await demo.ok('rotate-ca', 'demo', '--overlap', '0s', '--timeout', '90s');
+      assert.ok(!(await bundle()).includes(releasedCa));
+      assert.equal(await demo.sql('SELECT 1'), '1');
+      assert.deepEqual(await agents(), earlier);
     } finally {
       await demo.ok('down');
     }

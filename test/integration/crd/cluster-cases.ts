@@ -33,6 +33,12 @@ const sidecar = (securityContext: Spec): Spec =>
 
 const NEW: readonly ClusterCase[] = [
   {
+    name: 'two sources of the server certificate',
+    good: { tls: { certManager: { issuerRef: { name: 'company' } } } },
+    bad: { tls: { certManager: { issuerRef: { name: 'company' } }, secretName: 'ours' } },
+    refused: [{ field: 'spec.tls.certManager', message: 'cannot be combined with secretName' }],
+  },
+  {
     name: 'a host path',
     good: pod({ volumes: [{ name: 'files', emptyDir: {} }] }),
     bad: pod({ volumes: [{ name: 'files', hostPath: { path: '/srv' } }] }),

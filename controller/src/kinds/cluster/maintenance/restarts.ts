@@ -8,9 +8,10 @@ import { isCurrent } from '../plan-rollout.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { storedStatus } from '../status/part.ts';
+import { tlsStateOf } from '../tls/state.ts';
 import { isRequested, type MaintenanceGate } from './gate.ts';
 
-/** Certificates are renewed four months before they expire, and may need three restarts. */
+/** Certificates are renewed four months early. Only an old agent needs a restart for them. */
 const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;
 
 export interface GatedRestarts {
@@ -54,15 +55,12 @@ export function gateRestarts(input: {
  */
 function isUrgent(observation: Observation, secrets: ClusterModel['secrets']): boolean {
   if (isRequested(observation, 'restart')) return true;
-  const {
-    credentialsRevision = secrets.credentials,
-    certificatesRevision = secrets.tls,
-    pendingSince = observation.now,
-  } = storedStatus(observation).maintenance ?? {};
+  const { credentialsRevision = secrets.credentials, pendingSince = observation.now } =
+    storedStatus(observation).maintenance ?? {};
   const isOverdue = observation.nowMs - Date.parse(pendingSince) > CERTIFICATES_WAIT_MS;
   return (
     credentialsRevision !== secrets.credentials ||
-    (certificatesRevision !== secrets.tls && isOverdue)
+    (isOverdue && tlsStateOf(observation, [...observation.reports.keys()]).outdated.length > 0)
   );
 }
 

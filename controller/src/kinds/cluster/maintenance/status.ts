@@ -64,7 +64,6 @@ function secretsInUse(
   const kept = outdated.length > 0 ? before : undefined;
   return {
     credentialsRevision: kept?.credentialsRevision ?? secrets.credentials ?? '',
-    certificatesRevision: kept?.certificatesRevision ?? secrets.tls ?? '',
   };
 }
 

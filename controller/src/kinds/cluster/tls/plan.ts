@@ -1,13 +1,12 @@
 /** Issues, renews and rotates certificates, also while the cluster is paused or stalled. Pure. */
 import { type CompleteMysqlCluster, readRequest, tlsSecretName } from '@radondb/api';
 import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
-import { serverSecretName, TLS_FILES } from '@radondb/api/tls';
+import { serverSecretName } from '@radondb/api/tls';
 import {
   type Cluster,
   certificatesDigest,
   planCertificates,
   type Rotation,
-  type SecretTexts,
   STATE_KEYS,
 } from '../../../certificates/certificates.ts';
 import { type CertificateDecision, isNothing } from '../../../certificates/decide.ts';
@@ -26,7 +25,7 @@ import { podFacts } from '../pod-facts.ts';
 import { authoritySecretName, type SecretOwner } from '../resources/secrets.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings } from './settings.ts';
-import type { TlsState } from './state.ts';
+import { type TlsState, tlsStateOf } from './state.ts';
 
 export interface TlsPlan extends TlsState {
   /** They come first, because pods need the Secrets. */
@@ -46,7 +45,7 @@ export function planTls(
   const { name, namespace = 'default' } = observation.cluster.metadata;
   const authority = secretTexts(observation, authoritySecretName(name));
   const files = secretTexts(observation, tlsSecretName(name));
-  const state = stateOf(observation, members, authority ?? {}, files ?? {});
+  const state = tlsStateOf(observation, members);
   const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
   // Running members trust no other CA, so a new one waits until they stop (spec-problems.ts).
   const mayNotCreate = cluster === null || staying(observation, 'Pod').length > 0;
@@ -96,30 +95,6 @@ export function planTls(
     actions: isDue ? [renewal, ...eventsOf(decision, server)] : [],
     publications: isDue ? [] : planPublication(observation, owner, names, state),
     podRevision: authority === null || files === null ? null : podRevision,
-  };
-}
-
-function stateOf(
-  observation: Observation,
-  members: readonly string[],
-  authority: SecretTexts,
-  files: SecretTexts,
-): TlsState {
-  const earlier = authority[STATE_KEYS.earlierPods]?.split(' ') ?? [];
-  const pods = podFacts(observation, members).filter((it) => it.isPlaced && !it.isTerminating);
-  const reportOf = (name: string) => observation.reports.get(name) ?? null;
-  const unable = pods.filter(({ name }) => reportOf(name) !== null && !reportOf(name)?.tls);
-  const outdated = unable.filter(({ uid }) => earlier.includes(uid));
-  const behind = pods.filter((pod) =>
-    unable.includes(pod)
-      ? outdated.includes(pod)
-      : reportOf(pod.name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
-  );
-  return {
-    authority,
-    behind: behind.map(({ name }) => name),
-    unable: unable.map(({ name }) => name),
-    outdated: outdated.map(({ name }) => name),
   };
 }
 

@@ -1,4 +1,9 @@
-import type { SecretTexts } from '../../../certificates/certificates.ts';
+import { tlsSecretName } from '@radondb/api';
+import { TLS_FILES } from '@radondb/api/tls';
+import { type SecretTexts, STATE_KEYS } from '../../../certificates/certificates.ts';
+import { type Observation, secretTexts } from '../observation.ts';
+import { podFacts } from '../pod-facts.ts';
+import { authoritySecretName } from '../resources/secrets.ts';
 
 /** Who has loaded what. Only members whose pod is on a node count. */
 export interface TlsState {
@@ -10,4 +15,26 @@ export interface TlsState {
   readonly unable: readonly string[];
   /** Those of `unable` that must be restarted, because their certificates have changed. */
   readonly outdated: readonly string[];
+}
+
+export function tlsStateOf(observation: Observation, members: readonly string[]): TlsState {
+  const cluster = observation.cluster.metadata.name;
+  const authority = secretTexts(observation, authoritySecretName(cluster)) ?? {};
+  const files = secretTexts(observation, tlsSecretName(cluster)) ?? {};
+  const earlier = authority[STATE_KEYS.earlierPods]?.split(' ') ?? [];
+  const pods = podFacts(observation, members).filter((it) => it.isPlaced && !it.isTerminating);
+  const reportOf = (name: string) => observation.reports.get(name) ?? null;
+  const unable = pods.filter(({ name }) => reportOf(name) !== null && !reportOf(name)?.tls);
+  const outdated = unable.filter(({ uid }) => earlier.includes(uid));
+  const behind = pods.filter((pod) =>
+    unable.includes(pod)
+      ? outdated.includes(pod)
+      : reportOf(pod.name)?.tls?.revision !== (files[TLS_FILES.revision] ?? ''),
+  );
+  return {
+    authority,
+    behind: behind.map(({ name }) => name),
+    unable: unable.map(({ name }) => name),
+    outdated: outdated.map(({ name }) => name),
+  };
 }
