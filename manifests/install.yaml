@@ -2611,7 +2611,7 @@ spec:
                           type: string
                           minLength: 1
                           maxLength: 253
-                          description: StorageClass of the temporary volume, which has the size of spec.storage. Defaults to the class of spec.storage.
+                          description: StorageClass of the temporary volume, which is as large as that of a member. Defaults to the class of spec.storage.
                           x-kubernetes-validations:
                             - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
                               message: 'must be the name of a StorageClass: lower case letters, digits, "-" and "."'

@@ -56,7 +56,7 @@ const jobSchema = Type.Object(
       Type.String({
         ...storageSchema.properties.storageClassName,
         description:
-          'StorageClass of the temporary volume, which has the size of spec.storage. Defaults to the class of spec.storage.',
+          'StorageClass of the temporary volume, which is as large as that of a member. Defaults to the class of spec.storage.',
       }),
     ),
     maxBandwidth: Type.Optional(

@@ -69,7 +69,9 @@ function firstDeclared({ spec, volume, voters }: ClaimInput): Declared {
     spec.size,
     ...voters.flatMap((it) => it.declared?.size ?? []),
   ].toSorted((a, b) => bytesOf(b) - bytesOf(a));
-  return { size: smaller(largest, volume.request), storageClassName: spec.storageClassName };
+  const storageClassName =
+    volume.claim.metadata.annotations?.[DECLARED_CLASS] ?? spec.storageClassName;
+  return { size: smaller(largest, volume.request), storageClassName };
 }
 
 /** The record follows the spec as far as this volume can fulfil it. */
