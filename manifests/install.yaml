@@ -7417,7 +7417,7 @@ spec:
               value: registry.invalid/mysql-agent:0.1.0
             # Of clusters that the webhook has not given one, as there.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=mysql:8.4,9.7=mysql:9.7
+              value: 8.4=mysql:8.4.13,9.7=mysql:9.7.4
           ports:
             - name: health
               containerPort: 8080
@@ -7623,7 +7623,7 @@ spec:
           env:
             # What today's operator would choose: written into each new cluster, so that no later operator changes it.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=mysql:8.4,9.7=mysql:9.7
+              value: 8.4=mysql:8.4.13,9.7=mysql:9.7.4
             - name: NODE_OPTIONS
               value: --max-old-space-size=48 --max-semi-space-size=2
             - name: MALLOC_ARENA_MAX

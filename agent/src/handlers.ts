@@ -22,6 +22,7 @@ import { type Member, SupersededError } from './member/member.ts';
 import { isSameMembership } from './member/membership.ts';
 import type { Monitor } from './member/monitor.ts';
 import { restoreHandlers } from './member/restore-handlers.ts';
+import { upgradeChecksOf } from './member/series.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 
@@ -43,6 +44,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     clock,
     log,
   });
+  const upgradeChecks = upgradeChecksOf(context);
   return {
     ...restoreHandlers(context, monitor),
     promise: (request, { signal }) => {
@@ -60,6 +62,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     backupDonor: (request, { signal }) => offerDonor(context, request, signal),
     backupCheck: (request) => checkBackup(context, request),
     setMembers: (request) => setMembers(context, request),
+    upgradeCheck: (request) => upgradeChecks.check(request),
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),
     forceApply: async (request) => allowForceApply(context, request),

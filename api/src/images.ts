@@ -7,3 +7,6 @@ export const DEFAULT_REGISTRY = 'registry.invalid';
 export function isInDefaultRegistry(image: string): boolean {
   return image.startsWith(`${DEFAULT_REGISTRY}/`);
 }
+
+/** The stock images for new clusters. They name a patch version, so all members run the same one. */
+export const DEFAULT_MYSQL_IMAGES = Object.freeze({ '9.7': 'mysql:9.7.4', '8.4': 'mysql:8.4.13' });

@@ -29,6 +29,7 @@ import { statusCommand } from './commands/status.ts';
 import { switchoverCommand } from './commands/switchover.ts';
 import { topCommand } from './commands/top.ts';
 import { upCommand } from './commands/up.ts';
+import { upgradeCommand } from './commands/upgrade.ts';
 import { complete } from './completion/complete.ts';
 import type { Context } from './context.ts';
 import { EXIT, EXIT_CODES_HELP, ExitError, exitCodeOf } from './exit-codes.ts';
@@ -45,6 +46,7 @@ const COMMANDS = [
   topCommand,
   switchoverCommand,
   restartCommand,
+  upgradeCommand,
   maintenanceCommand,
   rebuildCommand,
   restoreCommand,

@@ -1,5 +1,6 @@
 /** The only reader of the controller's environment and arguments. */
 import { parseArgs } from 'node:util';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import type { KubeconfigSource } from './runtime/kube/kubeconfig-connection.ts';
 
@@ -25,12 +26,6 @@ export interface Settings {
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal', 'silent'];
 
-/** Images of clusters that name none and were not given one by the webhook. */
-const MYSQL_IMAGES: OperatorSettings['mysqlImages'] = Object.freeze({
-  '9.7': 'mysql:9.7',
-  '8.4': 'mysql:8.4',
-});
-
 /** @throws ConfigError naming everything that is missing or wrong */
 export function readSettings(argv: readonly string[], env: NodeJS.ProcessEnv): Settings {
   const { values } = parseArgs({
@@ -51,7 +46,7 @@ export function readSettings(argv: readonly string[], env: NodeJS.ProcessEnv): S
   const operator: OperatorSettings = {
     agentImage: need('RADONDB_AGENT_IMAGE', 'the image that the agent is installed from'),
     namespace: need('RADONDB_NAMESPACE', 'the namespace that the controller runs in'),
-    mysqlImages: { ...MYSQL_IMAGES, ...readImages(env['RADONDB_MYSQL_IMAGES'], problems) },
+    mysqlImages: { ...DEFAULT_MYSQL_IMAGES, ...readImages(env['RADONDB_MYSQL_IMAGES'], problems) },
   };
   const instance = need('RADONDB_INSTANCE', "a name that no other process has, as the pod's");
   const port = Number(values.port);

@@ -62,7 +62,7 @@ spec:
               value: registry.invalid/mysql-agent:0.1.0
             # Of clusters that the webhook has not given one, as there.
             - name: RADONDB_MYSQL_IMAGES
-              value: 8.4=mysql:8.4,9.7=mysql:9.7
+              value: 8.4=mysql:8.4.13,9.7=mysql:9.7.4
           ports:
             - name: health
               containerPort: 8080

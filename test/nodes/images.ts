@@ -2,12 +2,15 @@
 import { access, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
 import { findMysqld, runCommand } from '@radondb/scripts';
 import { layoutArchive } from './layout-archive.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const FOLDER = join(ROOT, '.build/nodes');
-export const MYSQL_IMAGE = 'docker.io/library/mysql:9.7';
+export const MYSQL_IMAGE = `docker.io/library/${DEFAULT_MYSQL_IMAGES['9.7']}`;
+/** The default of the first release. */
+const RELEASED_MYSQL_IMAGE = 'docker.io/library/mysql:9.7';
 /** More than a third of it; every node unpacks what is in the image. */
 const UNUSED = ['usr/bin', 'usr/share/perl', 'usr/share/doc', 'usr/share/man'];
 const BUILD_WITHIN_MS = 240_000;
@@ -82,7 +85,7 @@ async function mysqlImage(): Promise<string> {
     throw new Error(
       'the MySQL of this machine is no root of its own: npm run tools -- --fetch, without RADONDB_MYSQLD',
     );
-  const file = join(FOLDER, `${basename(tree)}.tar`);
+  const file = join(FOLDER, `${basename(tree)}-as-${MYSQL_IMAGE.split(':')[1]}.tar`);
   const isThere = await access(file).then(
     () => true,
     () => false,
@@ -90,7 +93,14 @@ async function mysqlImage(): Promise<string> {
   if (isThere) return file;
   const part = `${file}.${process.pid}`;
   const entrypoint = ['/usr/sbin/mysqld'];
-  await layoutArchive({ file: part, name: MYSQL_IMAGE, entrypoint, tree, without: UNUSED });
+  await layoutArchive({
+    file: part,
+    name: MYSQL_IMAGE,
+    alias: RELEASED_MYSQL_IMAGE,
+    entrypoint,
+    tree,
+    without: UNUSED,
+  });
   await rename(part, file);
   return file;
 }

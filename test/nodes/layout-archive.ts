@@ -12,6 +12,8 @@ export interface ArchiveOptions {
   readonly file: string;
   /** `docker.io/library/mysql:9.7` */
   readonly name: string;
+  /** A second name of the same image. */
+  readonly alias?: string;
   readonly entrypoint: readonly string[];
   /** A whole root, or its files. */
   readonly tree: string | readonly (readonly [string, Buffer])[];
@@ -44,8 +46,11 @@ export async function layoutArchive(options: ArchiveOptions): Promise<void> {
       config,
       layers: [layer],
     });
-    const annotations = { 'io.containerd.image.name': options.name };
-    const index = { schemaVersion: 2, manifests: [{ ...manifest, annotations }] };
+    const manifests = [options.name, ...(options.alias ? [options.alias] : [])].map((name) => ({
+      ...manifest,
+      annotations: { 'io.containerd.image.name': name },
+    }));
+    const index = { schemaVersion: 2, manifests };
     await writeFile(join(layout, 'index.json'), JSON.stringify(index));
     await writeFile(join(layout, 'oci-layout'), '{"imageLayoutVersion":"1.0.0"}');
     await tar(layout, options.file);

@@ -246,6 +246,12 @@ describe('/default', () => {
       ]);
     });
 
+    it('gives no image to a cluster that has none, because that would restart it', () => {
+      const object = aCluster({ mysql: { version: '8.4' } });
+      const answer = mutate({ operation: 'UPDATE', oldObject: object, object }, images);
+      assert.deepEqual(patchOf(answer), []);
+    });
+
     it('pins the image of today for another version that comes without one', () => {
       assert.deepEqual(patchTo({ version: '9.7' }), [
         { op: 'add', path: '/spec/mysql/image', value: 'mysql:9.7.9' },

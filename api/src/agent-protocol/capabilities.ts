@@ -9,10 +9,12 @@ const BASE_CAPABILITIES = ['cluster-log-v1'] as const;
 /** What this version of the agent reports. Add a name for each new format; never remove one. */
 export const CAPABILITIES = [
   ...BASE_CAPABILITIES,
-  'cluster-log-v2', 'migration-v1',
+  'cluster-log-v2',
+  'migration-v1',
   'logs-v1',
   'roles-v1',
   'load-v1',
+  'upgrade-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

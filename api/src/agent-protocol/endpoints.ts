@@ -39,6 +39,7 @@ import {
   parseSwitchoverRequest,
   type SwitchoverRequest,
 } from './switchover.ts';
+import { parseUpgradeCheckAnswer, parseUpgradeCheckRequest } from './upgrade.ts';
 
 const MEMBERS = ['member'] as const;
 const OPERATORS = ['operator'] as const;
@@ -226,6 +227,14 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseFindRequest,
     answer: parseFindAnswer,
+  },
+  /** Starts a check for an upgrade of MySQL, or returns its result. */
+  upgradeCheck: {
+    method: 'POST',
+    path: '/v1/upgrade/check',
+    callers: OPERATORS,
+    request: parseUpgradeCheckRequest,
+    answer: parseUpgradeCheckAnswer,
   },
   /** Reserved: no agent has a handler for it, so it answers 404. */
   restart: { method: 'POST', path: '/v1/restart', callers: ANYONE, timeoutMs: 60_000 },

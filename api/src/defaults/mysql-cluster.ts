@@ -171,6 +171,7 @@ const AS_GIVEN = [
   'maintenance',
   'tls',
   'logs',
+  'upgrade',
   'monitoring',
 ] as const;
 

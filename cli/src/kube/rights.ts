@@ -69,6 +69,7 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     ...ASK_AGENT,
   ],
   top: CONNECT,
+  upgrade: [...CONNECT, core('pods', ['get'])],
   logs: [read(['get']), core('pods', ['get'], 'log')],
   doctor: [
     read(['list', 'create']),

@@ -8,9 +8,10 @@ import type { Bootstrap } from '@radondb/api/v1/bootstrap';
 import { claimName } from '@radondb/controller/kinds/cluster/resources/volume-claim';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/controller/runtime/resources';
 import { NotDoneError } from '../exit-codes.ts';
+import { getIfExists } from '../kube/agent.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { type Call, conditionOf, follow } from './follow.ts';
-import { getIfExists, type Source } from './source.ts';
+import type { Source } from './source.ts';
 
 const NOT_COPIED = [
   'sites',

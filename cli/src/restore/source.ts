@@ -1,5 +1,5 @@
 /** Finds the backups of a cluster, and asks questions about them. */
-import { type MysqlCluster, tlsSecretName } from '@radondb/api';
+import type { MysqlCluster } from '@radondb/api';
 import type {
   FindAnswer,
   FindRequest,
@@ -7,34 +7,26 @@ import type {
   RestoreSource,
 } from '@radondb/api/agent-protocol/restore';
 import { isBackupId } from '@radondb/api/backup/layout';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { LOCAL_STORE, LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
 import type { RestoreFrom, RestoreTo } from '@radondb/api/v1/restore-source';
 import { NotFoundError } from '@radondb/box';
-import {
-  createMemberClient,
-  type MemberCallOptions,
-  type MemberClient,
-  MemberError,
-  type MemberTarget,
+import type {
+  MemberCallOptions,
+  MemberClient,
+  MemberTarget,
 } from '@radondb/controller/agent-client/member-client';
-import { objectKey } from '@radondb/controller/kinds/cluster/observation';
-import { targetOf } from '@radondb/controller/kinds/cluster/observe';
-import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
 import {
   type ResolvedSource,
   resolveSource,
   SourceError,
   withSecrets,
 } from '@radondb/controller/kinds/restore/source';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
-import { BACKUPS, MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/controller/runtime/resources';
+import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
 import { listBackups, noSuchBackup } from '../backup/objects.ts';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
+import { agentOf, getIfExists, withAgent } from '../kube/agent.ts';
 import { asCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { forwardPort } from '../kube/forward.ts';
 
 const ANSWER_MS = 30 * 60_000;
 
@@ -54,17 +46,6 @@ export interface Source {
   readonly resolved: ResolvedSource;
   /** The folder of the local store. */
   readonly localFolder: string;
-}
-
-export async function getIfExists(
-  { client, namespace, call }: KubeAccess,
-  resource: Resource,
-  name: string,
-): Promise<KubeObject | undefined> {
-  return await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
-    if (isNotFound(error)) return undefined;
-    throw error;
-  });
 }
 
 export async function findSource(
@@ -152,21 +133,9 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
   }
   if (target === null)
     throw new ConnectionError(`No member of ${resolved.name} is running that could read the store`);
-  const forwarding = access.isBox
-    ? null
-    : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
-  const members = createMemberClient();
-  try {
-    const way = { ...target, ...(forwarding && { host: forwarding.host, port: forwarding.port }) };
-    return await question.agent(members, way, source, { ...call, timeoutMs: ANSWER_MS });
-  } catch (error) {
-    if (!(error instanceof MemberError)) throw error;
-    if (error.code === 'REFUSED') throw new NotDoneError(error.message.replace(/^\S+: /, ''));
-    throw new ConnectionError(forwarding?.failure() ?? error.message);
-  } finally {
-    members.close();
-    await forwarding?.close();
-  }
+  return await withAgent(access, target, (members, way) =>
+    question.agent(members, way, source, { ...call, timeoutMs: ANSWER_MS }),
+  );
 }
 
 /** A replica if there is one, because reading the archive takes processor time. */
@@ -174,16 +143,5 @@ async function memberOf({ access, cluster }: Source): Promise<MemberTarget | nul
   const members = cluster?.status?.members?.filter(({ state }) => state !== 'unreachable') ?? [];
   const member = (members.find(({ role }) => role !== 'primary') ?? members[0])?.name;
   if (cluster === null || member === undefined) return null;
-  const { name } = cluster.metadata;
-  const objects = new Map<string, KubeObject>();
-  const needed = [
-    [PODS, member],
-    [SECRETS, tlsSecretName(name)],
-    [SECRETS, authoritySecretName(name)],
-  ] as const;
-  for (const [resource, of] of needed) {
-    const object = await getIfExists(access, resource, of);
-    if (object !== undefined) objects.set(objectKey(resource.kind, of), object);
-  }
-  return targetOf({ cluster: cluster as unknown as KubeObject, objects }, member);
+  return await agentOf(access, cluster, member);
 }

@@ -51,11 +51,19 @@ export class ClusterBackups {
       const options = { signal, preconditions: { uid: metadata.uid } };
       await deps.client.delete(BACKUPS, metadata, options).catch(unless(isNotFound));
     }
+    const { name } = object.metadata;
+    const forUpgrade = status.upgrade?.phase === 'BackingUp' ? status.upgrade.backup : undefined;
+    if (forUpgrade !== undefined) {
+      if (stored.spec.paused || backups.some(({ metadata }) => metadata.name === forUpgrade))
+        return;
+      // Without the label of an automatic Backup, retention leaves it alone.
+      const backup = { name: forUpgrade, labels: {}, spec: { clusterRef: { name } } };
+      return await createBackup(deps, object, backup, signal);
+    }
     const nowMs = deps.now();
     const cluster = { ...stored, object: { ...stored.object, status } };
     const reason = automaticBackupReason(cluster, backups, nowMs);
     if (reason === null) return;
-    const { name } = object.metadata;
     const backup = {
       name: `${name}-auto-${timeInName(new Date(nowMs - (nowMs % NAME_CHANGES_EVERY_MS)))}`,
       labels: { [AUTOMATIC_LABEL]: reason },

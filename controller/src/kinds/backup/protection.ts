@@ -1,5 +1,6 @@
 /** What the Backups of a cluster mean for the cluster. Pure. */
 import { type MysqlClusterStatus, parseDurationMs } from '@radondb/api';
+import { isNewerSeries, seriesOf } from '@radondb/api/series';
 import { AUTOMATIC_LABEL, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
 import { type ClusterBackupSpec, DEFAULT_BACKUP_MAX_AGE } from '@radondb/api/v1/cluster-backup';
 import { isSamePlace, isUnfinished, isUsable, type StoredBackup } from './backups.ts';
@@ -80,6 +81,10 @@ function unmetRequest(
 ): string | null {
   const stored = current.filter((it) => it.status?.id !== undefined);
   const { backupRequest } = status ?? {};
+  // A backup of the previous series cannot be restored into the upgraded cluster.
+  const newest = seriesOf(stored.at(-1)?.status?.mysqlVersion);
+  if (status?.upgrade === undefined && isNewerSeries(status?.mysqlVersion, newest))
+    return 'Upgraded';
   if (backupRequest === undefined) return stored.length === 0 ? R.noBackup : null;
   const { reason, since } = backupRequest;
   // Any backup is a first one, but only one that started after a gap can close it.

@@ -10,6 +10,7 @@ import {
 import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
 import { makeChecker } from '@radondb/api/schema/checker';
 import { clusterBackupSchema } from '@radondb/api/v1/cluster-backup';
+import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
 import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
 import { CONFIG_MAPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
 import type { Verdict } from '../accounts/verdict.ts';
@@ -36,13 +37,22 @@ export function readSourceCluster(read: ReadObject, key: string): SourceCluster 
   const stored = read(MYSQL_CLUSTERS, name);
   if (stored === undefined || stored.metadata.deletionTimestamp !== undefined) return null;
   const object = stored as unknown as MysqlCluster;
-  const { backup, ...spec } = applyDefaults(object).spec;
+  const { backup, ...asked } = applyDefaults(object).spec;
+  const spec = { ...asked, mysql: { ...asked.mysql, ...serverDuringUpgrade(object) } };
   const isValid = backup !== undefined && checkBackupSpec(backup).length === 0;
   return {
     object,
     spec: isValid ? { ...spec, backup } : spec,
     timeline: timelineOf(read(CONFIG_MAPS, { ...name, name: configMapName(name.name) })),
   };
+}
+
+/** A Job clones a member, so it must run the series of the primary, whatever the spec asks for. */
+function serverDuringUpgrade({ status }: MysqlCluster): Partial<CompleteMysqlClusterSpec['mysql']> {
+  const { upgrade, mysqlVersion } = status ?? {};
+  const version = MYSQL_VERSIONS.find((it) => it === mysqlVersion);
+  if (upgrade === undefined || version === undefined) return {};
+  return { version, image: version === upgrade.from ? upgrade.fromImage : upgrade.toImage };
 }
 
 function timelineOf(configMap: KubeObject | undefined): string | undefined {
@@ -92,7 +102,9 @@ export function whyNotAvailable(
   const available = conditionOf(status, 'Available');
   if (available?.status !== 'True') return waiting(available?.message ?? 'it is not available.');
   const restart = conditionOf(status, 'PendingRestart');
+  // While an upgrade waits, so do the restarts.
   const isRestarting =
+    !['BackingUp', 'Held'].includes(status?.upgrade?.phase ?? '') &&
     restart?.status === 'True' &&
     restart.reason !== 'WaitingForWindow' &&
     nowMs - Date.parse(restart.lastTransitionTime) < RESTART_PATIENCE_MS;

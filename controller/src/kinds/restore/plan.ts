@@ -135,7 +135,7 @@ function stage(situation: Situation): RestoreStep {
     id: restoreIdOf(restore),
     clusterId: spec.clusterId,
     namespace: metadata.namespace ?? 'default',
-    mysqlVersion: applyDefaults(object).spec.mysql.version,
+    mysqlVersion: object.status?.mysqlVersion ?? applyDefaults(object).spec.mysql.version,
     source,
     to: targetOrDefault(spec.from ?? {}, spec.to),
     ignoreConflicts: spec.ignoreConflicts === true,

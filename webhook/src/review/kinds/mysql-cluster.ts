@@ -23,7 +23,9 @@ export const mysqlClusterRules: KindRules = {
     const [now, before] = [chosen(object), chosen(oldObject)];
     const version = now.version ?? before.version ?? DEFAULT_MYSQL_CLUSTER_SPEC.mysql.version;
     const ofToday = Object.hasOwn(images, version) ? images[version] : undefined;
-    const image = (version === before.version ? before.image : undefined) ?? ofToday;
+    // An existing cluster without an image must not get today's, which would restart it.
+    const versionBefore = before.version ?? DEFAULT_MYSQL_CLUSTER_SPEC.mysql.version;
+    const image = oldObject && version === versionBefore ? before.image : ofToday;
     return { spec: { mysql: { version, ...(image !== undefined && { image }) } } };
   },
 };

@@ -1,0 +1,72 @@
+/** Calls a member's agent as the operator does: directly on this machine, else by port-forwarding. */
+import { type MysqlCluster, tlsSecretName } from '@radondb/api';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import {
+  createMemberClient,
+  type MemberClient,
+  MemberError,
+  type MemberTarget,
+} from '@radondb/controller/agent-client/member-client';
+import { objectKey } from '@radondb/controller/kinds/cluster/observation';
+import { targetOf } from '@radondb/controller/kinds/cluster/observe';
+import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
+import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
+import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
+import { PODS, SECRETS } from '@radondb/controller/runtime/resources';
+import { ConnectionError, NotDoneError } from '../exit-codes.ts';
+import type { KubeAccess } from './connect.ts';
+import { forwardPort } from './forward.ts';
+
+export async function getIfExists(
+  { client, namespace, call }: KubeAccess,
+  resource: Resource,
+  name: string,
+): Promise<KubeObject | undefined> {
+  return await client.get(resource, { namespace, name }, call).catch((error: unknown) => {
+    if (isNotFound(error)) return undefined;
+    throw error;
+  });
+}
+
+/** Null if the member's pod has no address, or the certificates are missing. */
+export async function agentOf(
+  access: KubeAccess,
+  cluster: MysqlCluster,
+  member: string,
+): Promise<MemberTarget | null> {
+  const { name } = cluster.metadata;
+  const objects = new Map<string, KubeObject>();
+  const needed = [
+    [PODS, member],
+    [SECRETS, tlsSecretName(name)],
+    [SECRETS, authoritySecretName(name)],
+  ] as const;
+  for (const [resource, of] of needed) {
+    const object = await getIfExists(access, resource, of);
+    if (object !== undefined) objects.set(objectKey(resource.kind, of), object);
+  }
+  return targetOf({ cluster: cluster as unknown as KubeObject, objects }, member);
+}
+
+/** @throws NotDoneError if the agent refuses; ConnectionError if it does not answer */
+export async function withAgent<T>(
+  access: KubeAccess,
+  target: MemberTarget,
+  work: (members: MemberClient, way: MemberTarget) => Promise<T>,
+): Promise<T> {
+  const forwarding = access.isBox
+    ? null
+    : await forwardPort(access, { pod: target.member, port: MEMBER_PORTS.api });
+  const members = createMemberClient();
+  try {
+    const way = { ...target, ...(forwarding && { host: forwarding.host, port: forwarding.port }) };
+    return await work(members, way);
+  } catch (error) {
+    if (!(error instanceof MemberError)) throw error;
+    if (error.code === 'REFUSED') throw new NotDoneError(error.message.replace(/^\S+: /, ''));
+    throw new ConnectionError(forwarding?.failure() ?? error.message);
+  } finally {
+    members.close();
+    await forwarding?.close();
+  }
+}

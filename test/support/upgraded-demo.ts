@@ -1,0 +1,92 @@
+/** A local cluster of MySQL 8.4 under a checked writer, for the tests of upgrades. */
+import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import mysql from 'mysql2/promise';
+import { parse } from 'yaml';
+import { apiCall } from '../integration/controller/api-call.ts';
+import { serverOfSeries } from './mysql-series.ts';
+import { DemoCluster } from './radondb-command.ts';
+import { steadyWriter } from './steady-writer.ts';
+
+/** For the `skip` option of a test. */
+export const withoutBothSeries =
+  (await serverOfSeries('8.4')).skip || (await serverOfSeries('9.7')).skip;
+
+const OURS = '/apis/radondb.com/v1/namespaces/default';
+
+export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = {}) {
+  const demo = new DemoCluster(env);
+  let writer;
+  t.after(async () => {
+    await writer?.stop();
+    await demo.close();
+  });
+  const file = join(demo.folder, 'cluster.yaml');
+  const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
+  await writeFile(file, JSON.stringify({ ...head, spec: { mysql: { version: '8.4' } } }));
+  await demo.ok('up', '--detach', '--timeout', '220s', '--file', file);
+  const login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+  const { clusters, users } = parse(await readFile(join(demo.data, 'api/kubeconfig'), 'utf8'));
+  const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
+  const plane = { url: server, caPem: atob(ca), token: users[0].user.token };
+  const get = (path: string) => apiCall(plane, 'GET', `${OURS}/${path}`);
+  writer = await steadyWriter(login);
+
+  async function query(sql: string, address = {}) {
+    const { host, port, user, password, database } = { ...login, ...address };
+    const connection = await mysql.createConnection({ host, port, user, password, database });
+    const [rows] = await connection.query(sql).finally(() => connection.end());
+    return rows;
+  }
+
+  let said = '';
+  /** Resolves to the first status of the current generation that `holds` accepts. */
+  async function until(what: string, holds: (status) => unknown) {
+    for (const deadline = Date.now() + 240_000; ; await sleep(200)) {
+      const { metadata, status } = await get('mysqlclusters/demo');
+      const members = status.members.map((it) => `${it.state} ${it.version ?? it.why}`);
+      const now = `${status.upgrade?.phase}: ${status.upgrade?.message} [${members.join(', ')}]`;
+      if (now !== said) console.log(`${Math.round(process.uptime())} s ${now}`);
+      said = now;
+      if (status.observedGeneration === metadata.generation && holds(status)) return status;
+      assert.ok(Date.now() < deadline, `waited in vain for ${what}: ${JSON.stringify(status)}`);
+    }
+  }
+
+  return {
+    demo,
+    writer,
+    get,
+    query,
+    until,
+    patch: (spec: object) => apiCall(plane, 'PATCH', `${OURS}/mysqlclusters/demo`, { spec }),
+    /** Until no upgrade is in progress and every member is ready on that series. */
+    allRun: (series: string) =>
+      until(
+        `all members on ${series}`,
+        ({ upgrade, readyMembers, members }) =>
+          upgrade === undefined &&
+          readyMembers === '3/3' &&
+          members.every(({ version }) => version?.startsWith(series)),
+      ),
+    /** Stops the writer, and checks that every member has every acknowledged row. */
+    async checkWrites() {
+      const { acknowledged, errors } = await writer.stop();
+      await demo.whole();
+      assert.ok(acknowledged.length > 100, 'too few writes prove nothing');
+      for (const { name, local } of (await demo.status()).members) {
+        const [host, port] = local.mysqlAddress.split(':');
+        const rows = await query('SELECT n FROM steady', { host, port: Number(port) });
+        const present = new Set(rows.map(({ n }) => n));
+        const lost = acknowledged.filter((n) => !present.has(n));
+        assert.deepEqual(lost, [], `lost on ${name}`);
+      }
+      t.diagnostic(
+        `${acknowledged.length} writes, none lost; errors: ${errors.join('; ') || 'none'}`,
+      );
+    },
+  };
+}
