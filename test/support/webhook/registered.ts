@@ -103,7 +103,8 @@ async function read(path: string): Promise<Manifest[]> {
 }
 
 export async function apply(plane: KubectlTarget, manifests: readonly Manifest[]): Promise<void> {
-  const stdin = manifests.map((it) => stringify(it)).join('---\n');
+  // kubectl reads YAML 1.1, in which an unquoted `off` is a boolean.
+  const stdin = manifests.map((it) => JSON.stringify(it)).join('\n');
   await mustSucceed(plane, ['apply', '--server-side', '-f', '-'], stdin);
 }
 
