@@ -28,6 +28,8 @@ const settingsSchema = Type.Object({
   source: sourceSchema,
   /** Of the cluster. Its MysqlUsers and MysqlDatabases may take over what is migrated. */
   namespace: text,
+  /** Of the cluster. */
+  series: text,
   maxBytesPerSecond: Type.Optional(count),
   /** A verification that answers another request is repeated. Empty: any verification counts. */
   verifyRequest: text,

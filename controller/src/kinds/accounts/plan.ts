@@ -1,5 +1,7 @@
 /** What MysqlUser and MysqlDatabase have in common: when they wait, when they are in force, how they go. Pure. */
-import type { AccountOwner, AccountsRequest, FieldProblem } from '@radondb/api';
+
+import type { AccountOwner, AccountsRequest, FieldProblem, MysqlCluster } from '@radondb/api';
+import { isMigrating } from '@radondb/api/status/migration';
 import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
 import type { ObservedCluster } from './observe-cluster.ts';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
@@ -65,6 +67,11 @@ export function clusterVerdict(cluster: ObservedCluster, namespace: string): Ver
     return waiting(
       R.clusterDeleting,
       `MysqlCluster ${name} is being deleted: delete this object, too.`,
+    );
+  if (isMigrating(cluster.object as Partial<MysqlCluster>))
+    return waiting(
+      R.clusterIsMigrating,
+      `MysqlCluster ${name} is migrating and accepts no writes. This object is applied after the cutover.`,
     );
   if (cluster.activeSite !== undefined)
     return waiting(

@@ -16,6 +16,8 @@ export const ACCOUNT_REASONS = Object.freeze({
   clusterPaused: 'ClusterPaused',
   /** Reconciling: the cluster is a standby, which receives accounts from the active site. */
   clusterIsStandby: 'ClusterIsStandby',
+  /** Reconciling: the cluster has not cut over from the source of its migration yet. */
+  clusterIsMigrating: 'ClusterIsMigrating',
   /** Stalled: on a standby, the Secret has another password than the active site has set. */
   passwordDiffers: 'PasswordDiffers',
   /** Stalled: the cluster does not allow this namespace. */

@@ -62,6 +62,10 @@ export const EVENT_REASONS = Object.freeze({
   operationFailed: 'OperationFailed',
   /** quorumLossPolicy: degrade begins a recovery. */
   majorityGivenUp: 'MajorityGivenUp',
+  /** A migration has entered another phase. */
+  migrationProgress: 'MigrationProgress',
+  /** A migration cannot continue: the note says why and what to do. */
+  migrationBlocked: 'MigrationBlocked',
   /** Another primary was elected. */
   failover: 'Failover',
   /** A change waits for the maintenance window, or has stopped waiting. */
@@ -150,6 +154,8 @@ export type Action =
       readonly members: readonly string[];
       readonly request: SitesRequest;
     }
+  /** The settings are in the observation, because a plan must not contain a password. */
+  | { readonly do: 'set-migration'; readonly members: readonly string[] }
   | { readonly do: 'stage-restore'; readonly member: string; readonly order: StageOrder }
   | {
       readonly do: 'switchover';

@@ -11,6 +11,7 @@ import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
 import { newPassword } from './generate.ts';
+import { sendMigration } from './migration/send.ts';
 import { type Observation, objectKey, secretTexts } from './observation.ts';
 import { targetOf } from './observe.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
@@ -121,6 +122,8 @@ async function carryOut(action: Action, step: Step): Promise<void> {
       return await setMembers(step, action);
     case 'set-sites':
       return await setSites(step, action);
+    case 'set-migration':
+      return await sendMigration(deps.members, step.observation, action.members, signal);
     case 'stage-restore': {
       const target = targetOf(step.observation, action.member);
       return target === null ? undefined : await sendStage(deps, target, action.order, signal);

@@ -1,8 +1,10 @@
 /** What was decided once for a cluster, read back from where it is kept. Pure. */
+
 import {
   type CompleteMysqlClusterSpec,
   configMapName,
   MOST_VOTERS,
+  type MysqlCluster,
   type MysqlClusterStatus,
   memberNames,
   readersSetName,
@@ -15,6 +17,7 @@ import {
 } from '@radondb/api/cluster-config';
 import { FIRST_DEFAULTS_VERSION, LATEST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
+import { isMigrating } from '@radondb/api/status/migration';
 import { incarnationNow } from './incarnation.ts';
 import { type Observation, objectKey, recordOf } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
@@ -42,6 +45,8 @@ export function keptDecisions(
   spec: Pick<CompleteMysqlClusterSpec, 'replicas' | 'readers' | 'bootstrap'> | null,
 ): Kept | null {
   const kept = recordedDecisions(observation, spec);
+  if (kept !== null && isMigrating(observation.cluster as Partial<MysqlCluster>))
+    return { ...kept, isStandby: true, migrates: true };
   if (kept === null || spec?.bootstrap?.restore === undefined) return kept;
   const isRestoring = !hasOpened(observation) && kept.recovery === undefined;
   const source = observation.bootstrapSource;

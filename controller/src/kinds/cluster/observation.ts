@@ -1,6 +1,7 @@
 /** What a plan is made from: everything that was seen of one cluster, and the time. Data only. */
 
 import type { MemberReport } from '@radondb/api';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
 import { isRecord } from '@radondb/api/record';
 import type { Restore } from '@radondb/api/v1/restore';
 import type { SecretTexts } from '../../certificates/certificates.ts';
@@ -36,6 +37,8 @@ export interface Observation {
   readonly restores?: readonly Restore[];
   /** Only while `spec.bootstrap.restore` has not been carried out. */
   readonly bootstrapSource?: ResolvedSource | SourceError;
+  /** Only while `spec.bootstrap.migrate` has not cut over. It contains a password. */
+  readonly migration?: MigrationSettings | MigrationProblem;
 }
 
 export function objectKey(kind: string, name: string): string {

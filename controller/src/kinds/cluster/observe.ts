@@ -28,6 +28,7 @@ import type { KubeReader } from '../../runtime/ports.ts';
 import * as resources from '../../runtime/resources.ts';
 import { observeBootstrap } from '../restore/observe-bootstrap.ts';
 import { agentImageFor } from './agent-image.ts';
+import { observeMigration } from './migration/settings.ts';
 import { type Observation, objectKey, recordOf, secretTexts } from './observation.ts';
 import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
@@ -67,6 +68,7 @@ export async function observe(
     operator: { ...deps.operator, agentImage },
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
+    ...(await observeMigration(deps.client, cluster, signal)),
     ...(await observeServerSource(deps.client, { cluster, objects, nowMs }, signal)),
     ...(await observeNodes(deps.client, { cluster, objects }, signal)),
     ...(await observeZones(deps.client, { cluster, objects, nowMs }, signal)),

@@ -1,7 +1,9 @@
 /** Which pod is restarted next, of voters and readers together. Pure. */
+
 import { isReaderName, type MysqlCluster } from '@radondb/api';
 import { type ClusterView, viewCluster } from '@radondb/api/status/view';
 import { type Kept, namesOf } from './kept.ts';
+import { awaitsCopy } from './migration/plan.ts';
 import type { Observation } from './observation.ts';
 import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts } from './pod-facts.ts';
@@ -26,7 +28,7 @@ export function planRollout(options: {
       ? ({ kind: 'done' } as const)
       : nextReaderStep({ ...objects.readers, members: readers, pods: podsOf(readers), view });
   if (reader.kind === 'delete') return reader;
-  const isNew = kept.bootstrap || kept.isRestoring === true;
+  const isNew = kept.bootstrap || kept.isRestoring === true || awaitsCopy(observation);
   const voter = nextRolloutStep({
     ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
   });

@@ -16,6 +16,7 @@ import { withinBudget } from './disruption-budget.ts';
 import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
+import { planMigration } from './migration/plan.ts';
 import { type Observation, recordOf } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
@@ -44,6 +45,7 @@ import { planTls, type TlsPlan } from './tls/plan.ts';
 /** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
 const SOON_MS = 1_000;
 const AT_ONCE_MS = 20;
+const CUTTING_OVER_MS = 100;
 /** How old the members' part of the status may be. Milliseconds. */
 const STEADY_MS = 10_000;
 /** No Kubernetes event announces a change of the link or of the lag. Milliseconds. */
@@ -98,7 +100,9 @@ export function planMysqlCluster(observation: Observation): Plan {
   const bootstrap = planBootstrap(observation, cluster, kept);
   // Only members that run the current spec restore.
   const restoring = work.rollout?.kind === 'done' ? bootstrap.actions : [];
+  const migration = planMigration(observation, all.length > 0 || isPaused ? null : cluster);
   const status = computeClusterStatus({
+    migration: migration.status,
     restore: bootstrap.status,
     ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
     rollout: work.rollout,
@@ -118,7 +122,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const changesPrimary = order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
   const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
-  const steps = [...tls.actions, ...others, ...asked, ...calls, ...restoring];
+  const steps = [...migration.actions, ...tls.actions, ...others, ...asked, ...calls, ...restoring];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
   const actions = [...steps, ...events, ...tls.publications, ...claims];
   const isBusy =
@@ -129,7 +133,11 @@ export function planMysqlCluster(observation: Observation): Plan {
   const isReady = status.conditions?.some(
     ({ type, status: is }) => type === 'Ready' && is === 'True',
   );
-  const steadyMs = Math.min(checkAgainMs, status.sites === undefined ? STEADY_MS : SITES_MS);
+  const steadyMs = Math.min(
+    checkAgainMs,
+    status.sites === undefined && !kept?.migrates ? STEADY_MS : SITES_MS,
+  );
+  const soonMs = migration.isUrgent ? CUTTING_OVER_MS : SOON_MS;
   return {
     actions,
     status,
@@ -142,7 +150,7 @@ export function planMysqlCluster(observation: Observation): Plan {
       },
     }),
     // Who is primary now is to be seen as soon as it is said that a switchover is done.
-    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? SOON_MS : steadyMs,
+    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? soonMs : steadyMs,
   };
 }
 

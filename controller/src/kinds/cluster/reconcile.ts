@@ -90,10 +90,19 @@ function lasting(status: MysqlClusterStatus | undefined): unknown {
     lagSeconds: Math.floor(status.sites.lagSeconds ?? 0),
     lagTransactions: status.sites.lagTransactions !== undefined,
   };
+  const migration = status?.migration && { ...status.migration, lagTransactions: undefined };
   const recoverable = status?.recoverable?.map(({ from }) => from);
   const autoscale = status?.autoscale && { ...status.autoscale, loadPercent: 0, measuredAt: '' };
   const storage = status?.storage && { ...status.storage, usedPercent: 0 };
-  const coarse = { members, sites, recoverable, autoscale, storage, estimatedFailover: undefined };
+  const coarse = {
+    members,
+    sites,
+    migration,
+    recoverable,
+    autoscale,
+    storage,
+    estimatedFailover: undefined,
+  };
   return { ...status, ...coarse };
 }
 

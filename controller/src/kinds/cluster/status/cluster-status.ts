@@ -17,6 +17,7 @@ import {
 import { archiveStatus } from '@radondb/api/status/archive';
 import { describeRejections } from '@radondb/api/status/rejected-settings';
 import type { Kept } from '../kept.ts';
+import { migrationConditions } from '../migration/conditions.ts';
 import { type Observation, objectKey, recordOf } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
 import { bootstrapConditions } from '../plan-bootstrap.ts';
@@ -39,6 +40,7 @@ export interface ClusterStatusInput {
   readonly problems: readonly FieldProblem[];
   readonly isPaused: boolean;
   readonly restore?: MysqlClusterStatus['restore'];
+  readonly migration?: MysqlClusterStatus['migration'];
   readonly quorumLoss: QuorumLoss | null;
   /** Null: it has not come to restarts. */
   readonly rollout: RolloutStep | null;
@@ -71,7 +73,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
     credentialsSecret: credentialsSecretName(metadata.name),
   });
   const backup = input.cluster?.spec.backup;
-  const isStandby = status.sites?.role === 'Standby';
+  const isStandby = status.sites?.role === 'Standby' || input.kept?.migrates === true;
   const archive = archiveStatus({
     isEnabled: backup !== undefined && backup.archive?.enabled !== false && !isStandby,
     primary: status.primary,
@@ -86,6 +88,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
     ...Object.assign({}, ...(input.parts ?? []).map(({ fields }) => fields)),
     ...(input.kept && { clusterId: input.kept.clusterId }),
     ...(input.restore && { restore: input.restore }),
+    ...(input.migration && { migration: input.migration }),
     ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
     selector: [
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
@@ -128,6 +131,9 @@ function conditions(
     ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
     ...initSqlConditions(input.cluster, observation, computed),
     ...placementConditions(observation, input.kept?.members.map(({ name }) => name) ?? []),
+    ...(input.problems.length === 0 && input.cluster
+      ? migrationConditions(input.migration, input.cluster, drafts)
+      : []),
     ...ownOf(input),
     ...withoutLogs(input),
     ...(input.parts ?? []).flatMap((part) => part.conditions),

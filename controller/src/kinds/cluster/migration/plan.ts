@@ -1,0 +1,146 @@
+/** `spec.bootstrap.migrate`: the members do the work, and the controller keeps them informed. Pure. */
+import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
+import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import type { MigrationProblem, MigrationReport } from '@radondb/api/agent-protocol/migration';
+import { describeMigrationProgress } from '@radondb/api/status/migration';
+import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import { type Action, EVENT_REASONS } from '../actions.ts';
+import type { Observation } from '../observation.ts';
+import { openPrimary } from '../open-primary.ts';
+
+export interface MigrationPlan {
+  readonly status: MigrationStatus | undefined;
+  readonly actions: readonly Action[];
+  /** The cutover is expected within moments. */
+  readonly isUrgent: boolean;
+}
+
+const AGENT_TOO_OLD: MigrationProblem = {
+  reason: 'AgentTooOld',
+  message:
+    "The agent image cannot migrate. Use the agent image of the operator's version, and create the cluster again.",
+};
+const SOURCE_MISSING: MigrationProblem = {
+  reason: 'SourceMissing',
+  message:
+    'The volumes hold an unfinished migration, but spec.bootstrap.migrate is missing. Create the MysqlCluster again with that field.',
+};
+
+/** @param cluster null while the spec is invalid or paused: the members then keep their settings */
+export function planMigration(
+  observation: Observation,
+  cluster: CompleteMysqlCluster | null,
+): MigrationPlan {
+  const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.migration;
+  const status = isMigrationOver(before) ? before : statusOf(observation, before);
+  if (status === undefined || cluster === null) return { status, actions: [], isUrgent: false };
+  const events = eventsOf(before, status);
+  const { migration: settings, reports } = observation;
+  if (settings === undefined || 'reason' in settings || isMigrationOver(status))
+    return { status, actions: events, isUrgent: false };
+  const members = [...reports]
+    .filter(([, report]) => report?.migration && report.migration.revision !== settings.revision)
+    .map(([name]) => name);
+  const waits = [...reports.values()].some((it) => it?.migration?.activity?.waitingFor);
+  return {
+    status,
+    actions: members.length === 0 ? events : [{ do: 'set-migration', members }, ...events],
+    isUrgent:
+      status.phase === 'CuttingOver' ||
+      (settings.cutOver && status.phase === 'Following' && !waits && status.reason === undefined),
+  };
+}
+
+/** No member has data yet, so a restart endangers nothing. */
+export function awaitsCopy({ reports }: Observation): boolean {
+  const all = [...reports.values()];
+  return all.length > 0 && all.every((it) => it?.migration && it.disk?.hasData === false);
+}
+
+function statusOf(
+  observation: Observation,
+  before: MigrationStatus | undefined,
+): MigrationStatus | undefined {
+  const { migration: settings, reports } = observation;
+  const latest = latestReport(observation);
+  const told = latest?.migration;
+  const kept = { ...(before?.warnings && { warnings: before.warnings }) };
+  const own = settings !== undefined && 'reason' in settings ? settings : undefined;
+  if (latest === undefined || told === undefined) {
+    if (settings === undefined) return before;
+    if (
+      latest !== undefined &&
+      membersLacking('migration-v1', [latest.member], () => latest).length
+    )
+      return { phase: 'Starting', ...AGENT_TOO_OLD };
+    if (openPrimary(observation) !== null)
+      return { phase: 'Skipped', message: 'Nothing was copied: the volumes already had data.' };
+    const { phase = 'Starting' } = before ?? {};
+    return { phase, message: 'Waiting for the members to start.', ...kept, ...own };
+  }
+  const { verification, completed } = told;
+  const known = { ...kept, ...(verification && { verification }) };
+  if (completed !== undefined) {
+    const message = 'The cluster has taken over from the source and accepts writes.';
+    return { phase: 'Completed', message, ...known, completed };
+  }
+  if (told.stage === 'cutting-over')
+    return { phase: 'CuttingOver', message: 'Electing the first primary.', ...known };
+  const named = reports.get(latest.log.primary ?? '') ?? undefined;
+  const lead = named?.log.epoch === latest.log.epoch ? named : undefined;
+  const finding = lead?.findings.find(({ type }) => type === 'MigrationBlocked');
+  const problem = settings === undefined ? SOURCE_MISSING : (own ?? finding);
+  const {
+    isVerifying: _verifying,
+    waitingFor: _waiting,
+    ...figures
+  } = lead?.migration?.activity ?? {};
+  return {
+    ...known,
+    ...describe(told, lead?.migration?.activity),
+    ...(lead && { lead: lead.member }),
+    ...figures,
+    ...(problem && { reason: problem.reason, message: problem.message }),
+  };
+}
+
+/** A member that is behind what the status has already shown must not turn it back. */
+function latestReport({ reports, cluster }: Observation): MemberReport | undefined {
+  const { epoch = 0 } = (cluster['status'] ?? {}) as MysqlClusterStatus;
+  return [...reports.values()]
+    .filter((report) => report !== null)
+    .filter(({ log }) => log.epoch >= epoch)
+    .toSorted((a, b) => b.log.epoch - a.log.epoch || b.raft.appliedIndex - a.raft.appliedIndex)[0];
+}
+
+function describe(
+  { stage, verification }: MigrationReport,
+  { progress, waitingFor, isVerifying, lagTransactions }: MigrationReport['activity'] = {},
+): Pick<MigrationStatus, 'phase' | 'message'> {
+  const done = progress === undefined ? '' : `: ${describeMigrationProgress(progress)}`;
+  if (stage === 'copying') {
+    const waiting = waitingFor === undefined ? '' : ` Waiting: ${waitingFor}.`;
+    return progress === undefined
+      ? { phase: 'Starting', message: 'Checking the source and preparing a server for the copy.' }
+      : { phase: 'Copying', message: `Copying the source${done}.${waiting}` };
+  }
+  if (isVerifying) return { phase: 'Verifying', message: `Comparing all rows${done}.` };
+  const say = (message: string) => ({ phase: 'Following', message }) as const;
+  if (lagTransactions === undefined) return say('Connecting to the source.');
+  if (waitingFor !== undefined) return say(`The cutover is waiting: ${waitingFor}.`);
+  return verification?.equal === true
+    ? say('Replicating from the source. The rows are verified, and the cluster can cut over.')
+    : say('Catching up with the source. The rows are compared next.');
+}
+
+function eventsOf(before: MigrationStatus | undefined, now: MigrationStatus): readonly Action[] {
+  const { migrationProgress, migrationBlocked } = EVENT_REASONS;
+  const action = 'Migrate';
+  if (now.reason !== undefined) {
+    const note = now.message.slice(0, 1_000);
+    const event = { type: 'Warning', reason: migrationBlocked, action, note } as const;
+    return now.reason === before?.reason ? [] : [{ do: 'event', event }];
+  }
+  const event = { type: 'Normal', reason: migrationProgress, action, note: now.message } as const;
+  return now.phase === before?.phase ? [] : [{ do: 'event', event }];
+}

@@ -1,0 +1,19 @@
+import type { MemberClient } from '../../../agent-client/member-client.ts';
+import type { Observation } from '../observation.ts';
+import { targetOf } from '../observe.ts';
+
+const ANSWER_MS = 2_000;
+
+/** Any member can become the lead. One that does not answer is told by the next plan. */
+export async function sendMigration(
+  client: MemberClient,
+  observation: Observation,
+  members: readonly string[],
+  signal: AbortSignal,
+): Promise<void> {
+  const { migration } = observation;
+  if (migration === undefined || 'reason' in migration) return;
+  const targets = members.flatMap((member) => targetOf(observation, member) ?? []);
+  const options = { signal, timeoutMs: ANSWER_MS };
+  await Promise.allSettled(targets.map((it) => client.setMigration(it, migration, options)));
+}

@@ -1,0 +1,78 @@
+/** What the agents need for a migration: the spec, and the contents of its Secret. */
+
+import type { MysqlCluster } from '@radondb/api';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import { SOURCE_DEFAULTS, VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
+import { isMigrationOver } from '@radondb/api/v1/migration-status';
+import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
+import { contentDigest } from '../../../content-digest.ts';
+import { isNotFound } from '../../../runtime/kube/api-error.ts';
+import type { KubeObject } from '../../../runtime/kube-object.ts';
+import type { KubeReader } from '../../../runtime/ports.ts';
+import { SECRETS } from '../../../runtime/resources.ts';
+import { decodeSecretValue } from '../../restore/source.ts';
+import { type Observation, recordOf } from '../observation.ts';
+
+/** A replica cuts a longer password off. */
+const MOST_PASSWORD_BYTES = 32;
+
+/** The user's Secret is not in the cache, so it is read at each reconcile until the cutover. */
+export async function observeMigration(
+  client: Pick<KubeReader, 'get'> | undefined,
+  object: KubeObject,
+  signal: AbortSignal,
+): Promise<Pick<Observation, 'migration'>> {
+  const cluster = object as unknown as MysqlCluster;
+  const { metadata, spec, status } = cluster as Partial<MysqlCluster>;
+  const name = spec?.bootstrap?.migrate?.credentialsSecret;
+  if (typeof name !== 'string' || client === undefined || isMigrationOver(status?.migration))
+    return {};
+  const secret = await client
+    .get(SECRETS, { namespace: metadata?.namespace ?? 'default', name }, { signal })
+    .catch((error: unknown) => (isNotFound(error) ? null : Promise.reject(error)));
+  return { migration: migrationSettings(cluster, secret) };
+}
+
+export function migrationSettings(
+  { metadata, spec }: MysqlCluster,
+  secret: KubeObject | null,
+): MigrationSettings | MigrationProblem {
+  const migrate = { ...SOURCE_DEFAULTS, host: '', ...spec.bootstrap?.migrate };
+  const { host, port, tls: mode, credentialsSecret } = migrate;
+  const invalid = (what: string): MigrationProblem => ({
+    reason: 'SourceSecretInvalid',
+    message: `Secret ${credentialsSecret} ${what}.`,
+  });
+  if (secret === null) return invalid('does not exist: create it with a username and a password');
+  const verifies = mode === 'VerifyCA' || mode === 'VerifyIdentity';
+  const keys = ['username', 'password', ...(verifies ? ['ca.crt'] : [])];
+  const data = recordOf(secret['data']);
+  // A value that was created from a file usually ends with a line break.
+  const values = keys.map((key) =>
+    decodeSecretValue(String(data[key] ?? '')).replace(/\r?\n$/u, ''),
+  );
+  const missing = keys.filter((_, index) => values[index] === '');
+  if (missing.length > 0) return invalid(`lacks ${missing.join(' and ')}`);
+  const [user = '', password = '', ca] = values;
+  if (Buffer.byteLength(password) > MOST_PASSWORD_BYTES)
+    return invalid(
+      `has a password of more than ${MOST_PASSWORD_BYTES} bytes, which MySQL replication cannot use: give the account a shorter one`,
+    );
+  if (ca !== undefined && !ca.includes('-----BEGIN CERTIFICATE-----'))
+    return invalid('has no PEM certificate in ca.crt');
+  const { cutOver = false, acceptReadOnly = false, maxCopyMiBPerSecond } = spec.migration ?? {};
+  const wishes = {
+    verifyRequest: (metadata.annotations?.[VERIFY_MIGRATION_ANNOTATION] ?? '').slice(0, 100),
+    cutOver,
+    acceptReadOnly,
+    ...(maxCopyMiBPerSecond && { maxBytesPerSecond: maxCopyMiBPerSecond * 1024 ** 2 }),
+  };
+  const { uid, resourceVersion } = secret.metadata;
+  return {
+    revision: contentDigest({ migrate, wishes, series: spec.mysql?.version, uid, resourceVersion }),
+    source: { host, port, user, password, tls: { mode, ...(ca && { ca: `${ca}\n` }) } },
+    namespace: metadata.namespace ?? 'default',
+    series: spec.mysql?.version ?? MYSQL_VERSIONS[0],
+    ...wishes,
+  };
+}
