@@ -17,3 +17,8 @@ function isIPv6(text: string): boolean {
   if (!groups.every((group) => /^[0-9A-Fa-f]{1,4}$/.test(group))) return false;
   return halves.length === 2 ? groups.length < 8 : groups.length === 8;
 }
+
+/** The wildcard address for a pod. The API server's Service has the cluster's first IP family. */
+export function listenHostOf(env: Readonly<Record<string, string | undefined>>): string {
+  return env['KUBERNETES_SERVICE_HOST']?.includes(':') === true ? '::' : '0.0.0.0';
+}

@@ -12,3 +12,4 @@ export * from '@radondb/agent/sql/names';
 export * from '@radondb/agent/sql/sql-modes';
 export * from '@radondb/agent/sql/statement';
 export * from '@radondb/agent/sql/tokens';
+export { type Piece, rejectClientCommand, Splitter } from '@radondb/agent/sql/splitter';

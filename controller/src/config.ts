@@ -1,4 +1,5 @@
 /** The only reader of the controller's environment and arguments. */
+import { listenHostOf } from '@radondb/api/ip';
 import { parseArgs } from 'node:util';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
@@ -33,7 +34,7 @@ export function readSettings(argv: readonly string[], env: NodeJS.ProcessEnv): S
     options: {
       kubeconfig: { type: 'string' },
       context: { type: 'string' },
-      host: { type: 'string', default: '0.0.0.0' },
+      host: { type: 'string', default: listenHostOf(env) },
       port: { type: 'string', default: '8080' },
     },
   });

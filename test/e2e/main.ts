@@ -19,6 +19,7 @@ import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { LIMIT_SCENARIOS } from './scenarios/limits.ts';
 import { LOG_SCENARIOS } from './scenarios/logs.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
@@ -42,6 +43,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,
   ...SITE_SCENARIOS,
+  ...LIMIT_SCENARIOS,
   ...MAJORITY_SCENARIOS,
 ];
 const NODES = 3;

@@ -23,6 +23,8 @@ interface PeerWatchParts {
 export class PeerWatch {
   readonly #parts: PeerWatchParts;
   readonly #startedAtMs: number;
+  /** Members whose connections do not show their address, so that only DNS knows it. */
+  readonly #behindProxy = new Set<string>();
 
   constructor(parts: PeerWatchParts) {
     this.#parts = parts;
@@ -49,6 +51,11 @@ export class PeerWatch {
     if (!health.hear(report)) return;
     const hostOf = (member: string): string =>
       config.peers.find(({ name }) => name === member)?.host ?? member;
+    if (isFromMeshProxy(socket)) {
+      this.#behindProxy.add(report.member);
+      return;
+    }
+    this.#behindProxy.delete(report.member);
     book?.heard(hostOf(report.member), socket.remoteAddress);
     book?.heard(hostOf(config.member), socket.localAddress);
   }
@@ -70,11 +77,20 @@ export class PeerWatch {
 
   /** A member that moved reports its new address itself, unless it cannot find this one either. */
   #seekSilent(): void {
-    const { book, log } = this.#parts;
-    for (const { name, host } of this.silent()) {
+    const { book, config, log } = this.#parts;
+    const hidden = config.peers.filter(({ name }) =>
+      name === config.member ? this.#behindProxy.size > 0 : this.#behindProxy.has(name),
+    );
+    for (const { name, host } of [...this.silent(), ...hidden]) {
       book?.ask(host).catch((error: unknown) => {
         log.debug({ peer: name, error: String(error) }, 'DNS does not know where a member is');
       });
     }
   }
+}
+
+/** Istio's sidecar passes connections on from 127.0.0.6 or ::6, and Linkerd's from the pod itself. */
+function isFromMeshProxy(socket: Pick<Socket, 'remoteAddress' | 'localAddress'>): boolean {
+  const { remoteAddress = '', localAddress } = socket;
+  return /^((::ffff:)?127\.0\.0\.6|::6)$/.test(remoteAddress) || remoteAddress === localAddress;
 }

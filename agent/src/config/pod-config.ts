@@ -1,9 +1,12 @@
 /** What an agent in a pod is told: the cluster's file, the same for all members, and what only this pod knows. Pure. */
+
 import { join } from 'node:path';
 import { DEFAULT_MYSQL_CLUSTER_SPEC, renderMyCnf, withoutRefusedLater } from '@radondb/api';
 import type { ClusterConfig, ClusterConfigMember } from '@radondb/api/cluster-config';
+import { versionedDefaults } from '@radondb/api/defaults/versions';
 import { LINK_PORT } from '@radondb/api/sites';
 import { type AgentConfig, HA_TIMES, type LinkConfig, type PeerConfig } from './agent-config.ts';
+import type { ContainerLimits } from './container-limits.ts';
 
 /** What differs from pod to pod, and where things are mounted. */
 export interface PodPlace {
@@ -29,6 +32,7 @@ export interface PodPlace {
   readonly loopbackHost: string;
   /** Member → address, where cluster DNS does not give one; else the names in the cluster's file are used. */
   readonly addresses: Readonly<Record<string, string>>;
+  readonly limits?: ContainerLimits;
   readonly link?: Omit<LinkConfig, 'listen'>;
 }
 
@@ -84,7 +88,11 @@ export function podMyCnf(cluster: ClusterConfig, place: PodPlace): string {
   const { version } = cluster.mysql;
   const config = withoutRefusedLater(cluster.mysql.config, version);
   const isReader = cluster.readers?.members.includes(me) === true;
-  const memoryBytes = isReader ? cluster.readers.memoryBytes : cluster.mysql.memoryBytes;
+  const limits = versionedDefaults(cluster.defaultsVersion ?? 1).platformDefaults
+    ? place.limits
+    : {};
+  const declared = isReader ? cluster.readers.memoryBytes : cluster.mysql.memoryBytes;
+  const memoryBytes = declared ?? limits?.memoryBytes ?? null;
   return renderMyCnf({
     spec: {
       ...DEFAULT_MYSQL_CLUSTER_SPEC,
@@ -103,6 +111,7 @@ export function podMyCnf(cluster: ClusterConfig, place: PodPlace): string {
     tls: tlsOf(place),
     logFile: null,
     ...(memoryBytes === null ? {} : { resources: { memoryBytes } }),
+    ...(limits?.processors && { processors: limits.processors }),
     othersMemoryBytes: [cluster.mysql, ...(cluster.readers ? [cluster.readers] : [])].map(
       (group) => group.memoryBytes,
     ),

@@ -1,9 +1,12 @@
 /** Reads what an agent in a pod is told: the cluster's file, the mounted Secrets, the pod's own fields. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, parseClusterConfig } from '@radondb/api/cluster-config';
+import { listenHostOf } from '@radondb/api/ip';
 import { exporterAccount } from '../metrics/exporter-account.ts';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
+import { containerLimits } from './container-limits.ts';
 import { type PodPlace, podAgentConfig, podMyCnf } from './pod-config.ts';
 import { asStarted, readStarted } from './started-with.ts';
 
@@ -84,10 +87,13 @@ export function podPlace(env: NodeJS.ProcessEnv): PodPlace {
     credentialsFolder: folder('credentialsFolder'),
     mysqld: env['RADONDB_MYSQLD'] ?? 'mysqld',
     mysqldArgs,
-    listenHost: env['RADONDB_LISTEN_HOST'] ?? '0.0.0.0',
+    listenHost: env['RADONDB_LISTEN_HOST'] ?? listenHostOf(env),
     loopbackHost: env['RADONDB_LOOPBACK_HOST'] ?? '127.0.0.1',
     addresses,
     ...linkPlace(env),
+    // The members of a local cluster share the cgroup of whoever started them.
+    ...(env['KUBERNETES_SERVICE_HOST'] &&
+      env['RADONDB_INSTALL'] !== 'link' && { limits: containerLimits() }),
   };
 }
 
@@ -126,7 +132,10 @@ async function readClusterConfig(path: string): Promise<ClusterConfig> {
   }
 }
 
-async function readCredentials(place: PodPlace, env: NodeJS.ProcessEnv): Promise<AgentCredentials> {
+export async function readCredentials(
+  place: PodPlace,
+  env: NodeJS.ProcessEnv,
+): Promise<AgentCredentials> {
   const file = (folder: string, name: string): Promise<string> => readText(join(folder, name));
   const [agent, replication, user, password, database] = await Promise.all([
     file(place.internalFolder, 'agent'),

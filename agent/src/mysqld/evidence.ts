@@ -142,7 +142,7 @@ async function saveOnce(
     // Last: a folder with a manifest is complete.
     await writeJsonDurably(path.join(folder, MANIFEST), {
       ...{ savedAt, reason, epoch, content: content.toString(), files },
-      readWith: 'mysqlbinlog --verbose FILE',
+      readWith: 'mysqlbinlog --verbose FILE, after kubectl cp if the image has no mysqlbinlog',
     });
     await syncFolder(layout.evidence);
   } catch (error) {

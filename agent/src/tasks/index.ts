@@ -5,6 +5,7 @@ import { archiveFill } from './archive-fill.ts';
 import { binlogRetention } from './binlog-retention.ts';
 import { emptiedTables } from './emptied-tables.ts';
 import { eventStatus } from './event-status.ts';
+import { initSql } from './init-sql.ts';
 import { measureLoad } from './load.ts';
 import { primaryKeys } from './primary-keys.ts';
 import type { BackgroundTask } from './task.ts';
@@ -13,6 +14,7 @@ import { volumeUsage } from './volume-usage.ts';
 /** Every member runs these, each in the role that it names. */
 export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   eventStatus,
+  initSql,
   primaryKeys,
   emptiedTables,
   shipErrorLog,

@@ -2,6 +2,7 @@
 
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
 import type { Load } from '@radondb/api/agent-protocol/roles';
 import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
 import type { Counter, Gauge } from 'prom-client';
@@ -45,6 +46,7 @@ export interface MemberView {
 /** The fields of the member's report that background tasks fill. */
 export interface TaskReport {
   readonly archive?: ArchiveReport;
+  readonly initSql?: InitSqlReport;
   readonly load?: Load;
   readonly volume?: VolumeReport;
 }

@@ -4,6 +4,7 @@ import type { ConfigValue } from '../v1/values.ts';
 import { checkConfig } from './check-config.ts';
 import { planMemory } from './memory.ts';
 import { withoutOperatorValues } from './operator-values.ts';
+import { threadSettings } from './threads.ts';
 import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
 
@@ -33,6 +34,8 @@ export interface MyCnfInput {
   readonly logFile: string | null;
   /** Memory that mysqld may use; absent: a laptop's, shared with other things. */
   readonly resources?: { readonly memoryBytes: number };
+  /** The container's CPU limit; absent: it can use the whole machine. */
+  readonly processors?: number;
   /** The same of members with other limits, which replicate from this one once it is the primary; null: none. */
   readonly othersMemoryBytes?: readonly (number | null)[];
 }
@@ -76,7 +79,7 @@ export function renderMyCnf(input: MyCnfInput): string {
     ['Semi-synchronous replication: the agent switches it on (I1, I2)', SEMI_SYNC],
     ['Starts closed: only the agent opens it (I9)', CLOSED],
     ['The way in', access(input)],
-    ['Memory and disk', resources(input)],
+    ['Memory and disk', [...resources(input), ...threadSettings(input.processors)]],
   ];
   const ours = [
     '# Made by the agent from the MysqlCluster. Changes here are overwritten.',

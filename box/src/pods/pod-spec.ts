@@ -40,7 +40,7 @@ export interface Container {
 export interface Volume {
   readonly name: string;
   readonly emptyDir?: object;
-  readonly configMap?: { readonly name: string };
+  readonly configMap?: { readonly name: string; readonly optional?: boolean };
   readonly secret?: { readonly secretName: string; readonly optional?: boolean };
   readonly persistentVolumeClaim?: { readonly claimName: string };
 }

@@ -60,21 +60,17 @@ async function filesOf(
   { configMap, secret }: Volume,
   { client, signal }: { readonly client: KubeClient; readonly signal: AbortSignal },
 ): Promise<ReadonlyMap<string, Buffer> | null> {
-  const inNamespace = namespace === undefined ? {} : { namespace };
-  if (configMap !== undefined) {
-    const object = await client.get(
-      CONFIG_MAPS,
-      { ...inNamespace, name: configMap.name },
-      { signal },
-    );
-    return decoded(object['data'], 'utf8');
-  }
-  if (secret === undefined) return null;
+  const name = configMap?.name ?? secret?.secretName;
+  if (name === undefined) return null;
+  const key = { ...(namespace === undefined ? {} : { namespace }), name };
   try {
-    const name = { ...inNamespace, name: secret.secretName };
-    return decoded((await client.get(SECRETS, name, { signal }))['data'], 'base64');
+    const { data, binaryData } = await client.get(secret ? SECRETS : CONFIG_MAPS, key, { signal });
+    return new Map([
+      ...decoded(data, secret ? 'base64' : 'utf8'),
+      ...decoded(binaryData, 'base64'),
+    ]);
   } catch (error) {
-    if (secret.optional === true && isNotFound(error)) return new Map();
+    if ((configMap ?? secret)?.optional === true && isNotFound(error)) return new Map();
     throw error;
   }
 }

@@ -1,4 +1,6 @@
 /** Runs an import: an optional dry run over the whole input, then one statement at a time. */
+
+import { type Piece, rejectClientCommand, Splitter } from '@radondb/box/sql-text';
 import type { ByteConnection } from '@radondb/box/sql-session';
 import {
   InputError,
@@ -13,7 +15,6 @@ import { type Plan, Planner, type PlannerOptions } from './planner.ts';
 import { Report } from './report.ts';
 import { assertSurvivedUtf16 } from './screening.ts';
 import { readServerFacts, readSessionValues, readWarnings, runOwn } from './server.ts';
-import { type Piece, rejectClientCommand, Splitter } from './splitter.ts';
 
 export interface Source {
   /** In bytes; null for a pipe, which can be read only once. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { Splitter } from '@radondb/box/sql-text';
 import fc from 'fast-check';
-import { Splitter } from '../../src/import/splitter.ts';
 
 const DEFAULT = {
   backslashEscapes: true,

@@ -1,4 +1,5 @@
 /** The program of a backup Job. api/src/backup/job.ts describes its contract. */
+
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import {
@@ -13,6 +14,7 @@ import {
   parseJobRequest,
 } from '@radondb/api/backup/job';
 import { storeMounts } from '@radondb/api/backup/store';
+import { listenHostOf } from '@radondb/api/ip';
 import { type Logger, pino } from 'pino';
 import type { WorkerContext } from '../../workers/worker-side.ts';
 import { BackupError, messageOf } from '../errors.ts';
@@ -79,7 +81,7 @@ function publishProgress(
       response.setHeader('content-type', 'application/json').end(JSON.stringify(tracker.current()));
   })
     .on('error', (error) => log.warn({ reason: error.message }, 'cannot serve the progress'))
-    .listen(JOB_PROGRESS_PORT, env['RADONDB_LISTEN_HOST'] ?? '0.0.0.0');
+    .listen(JOB_PROGRESS_PORT, env['RADONDB_LISTEN_HOST'] ?? listenHostOf(env));
   setInterval(() => log.info(tracker.current(), 'progress'), LOG_EVERY_MS);
   return {
     current: tracker.current,

@@ -1,13 +1,13 @@
 /** Splits a stream of SQL into statements, as the mysql client does, without changing a byte. */
+import { InputError } from './input-error.ts';
 import {
   characterWidth,
   type Dialect,
   endOfComment,
   endOfLine,
   endOfQuoted,
-  InputError,
   isDoubleByte,
-} from '@radondb/box/sql-text';
+} from './lexis.ts';
 
 /** A statement without its delimiter, or a comment between statements. */
 export interface Piece {

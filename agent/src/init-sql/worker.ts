@@ -1,0 +1,38 @@
+/** Runs `spec.initSql` on the client port, so the fence applies to it as to any application. */
+import { quoteName } from '../mysqld/quote.ts';
+import { Sessions } from '../mysqld/sessions.ts';
+import type { WorkerMain } from '../workers/worker-side.ts';
+import { runScript } from './run-script.ts';
+
+export interface InitSqlInput {
+  readonly host: string;
+  readonly port: number;
+  readonly account: {
+    readonly user: string;
+    readonly password: string;
+    readonly database: string | null;
+  };
+  readonly file: Uint8Array;
+  readonly hidesErrors: boolean;
+}
+
+const DAY_MS = 86_400_000;
+
+export const main: WorkerMain<InitSqlInput> = async (input, { signal }) => {
+  const { host, port, account, file, hidesErrors } = input;
+  const { user, password, database } = account;
+  // The server is this member's own, and may require TLS.
+  const sessions = new Sessions(
+    { host, port, user, password, ssl: { rejectUnauthorized: false } },
+    'SET NAMES utf8mb4',
+  );
+  try {
+    await sessions.use({ what: 'MySQL', deadlineMs: DAY_MS, signal }, async (session) => {
+      // An interrupted script may have dropped it.
+      if (database !== null) await session.execute(`USE ${quoteName(database)}`).catch(() => {});
+      await runScript(session, file, hidesErrors);
+    });
+  } finally {
+    sessions.close();
+  }
+};

@@ -1,0 +1,56 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { AddressBook } from '../src/cluster/address-book.ts';
+import { PeerWatch } from '../src/cluster/peer-watch.ts';
+import { podMyCnf } from '../src/config/pod-config.ts';
+import { podPlace } from '../src/config/pod-settings.ts';
+
+const placeIn = (host, more = {}) =>
+  podPlace({ RADONDB_MEMBER: 'demo-0', KUBERNETES_SERVICE_HOST: host, ...more });
+
+test('a member listens on the IP family of the Kubernetes cluster', () => {
+  assert.equal(placeIn('10.96.0.1').listenHost, '0.0.0.0');
+  assert.equal(placeIn('fd00:10:96::1').listenHost, '::');
+});
+
+test("a new cluster's mysqld is sized by the limits of its container", () => {
+  const cluster = {
+    members: [{ name: 'demo-0', serverId: 1, host: 'demo-0.demo' }],
+    ports: MEMBER_PORTS,
+    mysql: { version: '9.7', config: {}, memoryBytes: null },
+  };
+  const place = { ...placeIn('10.96.0.1'), limits: { memoryBytes: 8 * 1024 ** 3, processors: 2 } };
+  assert.match(
+    podMyCnf({ ...cluster, defaultsVersion: 2 }, place),
+    /pool_size = 4096M[^]*read_io_threads = 4/,
+  );
+  assert.equal(podMyCnf(cluster, place), podMyCnf(cluster, { ...place, limits: {} }));
+  assert.equal(placeIn('127.0.0.1', { RADONDB_INSTALL: 'link' }).limits, undefined);
+});
+
+for (const proxy of ['127.0.0.6', '::ffff:127.0.0.6', '::6', '10.0.0.1']) {
+  test(`a peer whose connections come from a mesh proxy at ${proxy} is found through DNS`, async (t) => {
+    t.mock.timers.enable({ apis: ['setInterval'] });
+    const dns = { a: '10.0.0.1', b: '10.0.0.2' };
+    const book = new AddressBook({ ask: async (name) => dns[name] });
+    const watch = new PeerWatch({
+      config: { member: 'a', peers: ['a', 'b'].map((name) => ({ name, host: name })) },
+      cluster: { subscribe: () => () => {} },
+      health: { hear: () => true, of: () => ({ heardAtMs: 0 }) },
+      clock: { monotonicMs: () => 0 },
+      book,
+    });
+    const end = new AbortController();
+    const running = watch.run(() => () => {}, end.signal);
+    await book.ask('b');
+    watch.hear({ member: 'b' }, { remoteAddress: proxy, localAddress: dns.a });
+    assert.equal(book.of('b'), '10.0.0.2');
+    dns.b = '10.0.0.3';
+    t.mock.timers.tick(2_000);
+    await new Promise(setImmediate);
+    assert.equal(book.of('b'), '10.0.0.3');
+    end.abort();
+    await running;
+  });
+}
