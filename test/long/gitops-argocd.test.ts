@@ -147,6 +147,8 @@ describe('Argo CD', { skip: hasGo ? await whyNoControlPlane() : 'go is not on PA
     // They point to a Service that has no pods here.
     const configurations = 'validatingwebhookconfiguration,mutatingwebhookconfiguration';
     await run(['delete', configurations, 'radondb-webhook']);
+    const policies = 'validatingadmissionpolicy,validatingadmissionpolicybinding';
+    await run(['delete', policies, '--all']);
     const webhook = await registerWebhook(plane);
     cleanUps.push(() => webhook.close(0));
     for (const namespace of NAMESPACES) {
