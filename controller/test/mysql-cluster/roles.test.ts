@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { observeZones } from '../../src/kinds/cluster/roles/observe-zones.ts';
 import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
@@ -150,9 +149,9 @@ test('without a label on the pod, the zone is read from the node once', async ()
     if (fieldSelector.endsWith('forbidden')) throw new Error('403');
     return { items: [{ metadata: { labels: { 'topology.kubernetes.io/zone': 'b' } } }] };
   };
-  const seen = await world.observe();
+  Object.assign(world.client, { list });
   for (let time = 0; time < 2; time += 1) {
-    const { zones } = await observeZones({ list }, seen, new AbortController().signal);
+    const { zones } = await world.observe();
     assert.deepEqual(zones, new Map([['demo-1', 'b']]));
   }
   assert.deepEqual(asked, ['metadata.name=forbidden', 'metadata.name=in-b']);
