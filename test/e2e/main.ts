@@ -25,6 +25,7 @@ import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
 import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS, VERSION } from './scenarios/operator.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
+import { ROLE_SCENARIOS } from './scenarios/roles.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
 import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
 import { TLS_SCENARIOS } from './scenarios/tls.ts';
@@ -39,6 +40,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...STORAGE_SCENARIOS,
   ...CONTROL_PLANE_SCENARIOS,
   ...CHANGE_SCENARIOS,
+  ...ROLE_SCENARIOS,
   ...AUTOSCALE_SCENARIOS,
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,

@@ -48,7 +48,8 @@ export const AUTOSCALE_SCENARIOS: readonly Scenario[] = [
       const endpoints = await readEndpoints(stage);
       const held = await sessionOn(name, endpoints[1]);
       try {
-        await mysql.patch({ readers: { autoscale: { scaleInDelay: '5s' } } });
+        // Writers that reach the primary through the reader's proxy stay until the timeout.
+        await mysql.patch({ readers: { autoscale: { scaleInDelay: '5s', drainTimeout: '50s' } } });
         say(await untilEvent(stage, 'ReaderDraining'));
         const isOut = async () => (await pod())?.isReady === false;
         await untilTrue('the reader is not ready', signal, isOut, WITHIN_MS);
