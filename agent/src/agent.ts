@@ -1,4 +1,5 @@
 /** Wires the parts of one member together and runs them until it is told to stop. */
+
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Finding } from '@radondb/api';
@@ -37,6 +38,7 @@ import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
 import { Member } from './member/member.ts';
 import { Membership } from './member/membership.ts';
+import { leadMigration } from './member/migration/lead.ts';
 import { Monitor } from './member/monitor.ts';
 import { Observer } from './member/observer.ts';
 import { Pulse } from './member/pulse.ts';
@@ -205,9 +207,10 @@ export class Agent {
     const standstills = watchStandstills(log);
     const refresh = setInterval(() => this.#refresh(), REFRESH_MS);
     const background = [
-      // These two exchange state with the health report and with the member's own steps.
+      // These exchange state with the health report and with the member's own steps.
       ...agentTasks(false, {
         link: (signal) => this.#link.run(signal),
+        migration: (signal) => leadMigration(context, this.#member, signal),
         backlog: (signal) => sampleBacklog(context, signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),

@@ -66,6 +66,10 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     silence: (request) => member.silence(request),
     rebuild: (request, { signal }) => member.rebuild(request, signal),
     forceApply: async (request) => allowForceApply(context, request),
+    setMigration: (request) => {
+      context.memory.migration.settings = request;
+      context.memory.migration.changed.ring();
+    },
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
     checkPassword: (request, { signal }) =>

@@ -156,6 +156,8 @@ export interface MysqldServer {
       readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
     },
   ): Promise<string | null>;
+  /** Like `clone`, but the new data is what `loader` writes to an empty server. */
+  load(loader: Loader, signal: AbortSignal): Promise<void>;
   /** Removes folders that clone() kept. */
   dropPrevious(): Promise<void>;
   /** Removes the data in use and what clone() kept; only while down. */
@@ -187,6 +189,9 @@ export interface MysqldServer {
   }): Promise<RewindOutcome>;
   readonly sql: MysqldSql;
 }
+
+/** Writes to a server on the member's own ports. @returns the GTID set that the data stands for */
+export type Loader = (sql: MysqldSql) => Promise<GtidSet>;
 
 /** What a start has cost the data. */
 export interface RecoveryFindings {

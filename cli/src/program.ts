@@ -15,6 +15,7 @@ import { forceApplyCommand } from './commands/force-apply.ts';
 import { importCommand } from './commands/import.ts';
 import { logsCommand } from './commands/logs.ts';
 import { maintenanceCommand } from './commands/maintenance.ts';
+import { migrateCommand } from './commands/migrate.ts';
 import { mysqlCommand } from './commands/mysql.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
 import { rebuildCommand } from './commands/rebuild.ts';
@@ -41,6 +42,7 @@ const COMMANDS = [
   mysqlCommand,
   importCommand,
   dumpCommand,
+  migrateCommand,
   backupCommand,
   logsCommand,
   topCommand,

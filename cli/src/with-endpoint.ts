@@ -1,8 +1,10 @@
 /** Reaches a cluster's primary or replicas as the application account, locally or in Kubernetes. */
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { isMigrating } from '@radondb/api/status/migration';
 import type { Login } from '@radondb/box';
 import { type Context, layoutOf } from './context.ts';
 import { NotDoneError } from './exit-codes.ts';
@@ -67,7 +69,10 @@ async function proxyOf(
   name: string,
   endpoint: Endpoint,
 ): Promise<ForwardTarget> {
-  const { status } = await getCluster(access, name);
+  const cluster = await getCluster(access, name);
+  const { status } = cluster;
+  if (endpoint === 'primary' && isMigrating(cluster))
+    throw new NotDoneError(`${name} is migrating and accepts no writes before the cutover`);
   if (endpoint === 'primary' && status?.sites?.role === 'Standby')
     throw new NotDoneError(
       `${name} is a read-only standby. Send writes to the active site, ${status.sites.active}`,

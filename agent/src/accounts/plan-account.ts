@@ -1,7 +1,9 @@
 /** What to say to MySQL so that an owner's accounts become what it declares. Pure; the same again when nothing has been done. */
+
 import type { AccountOwner, AccountProblem } from '@radondb/api';
 import { GRANT_OPTION } from './desired-grants.ts';
 import { groupByScope, subtractGrants } from './grant-set.ts';
+import { isMigratedFor } from './migrated-owner.ts';
 import type {
   AccountMark,
   AccountName,
@@ -13,8 +15,6 @@ import type {
 } from './types.ts';
 
 export const PASSWORD_PLUGIN = 'caching_sha2_password';
-/** The owner of a locked account that a migration has created without its password. */
-export const MIGRATED = 'migrated';
 
 /** An account that is there, and whether its mark was made for the password that is wanted. */
 export interface ObservedWithPassword extends ObservedAccount {
@@ -37,7 +37,7 @@ export function planAccounts(
     observed.find(({ name, mark }) => name.user === user && mark?.owner !== owner.name);
   const inTheWay = new Set(
     desired
-      .filter(({ name }) => find(name)?.mark?.owner !== MIGRATED)
+      .filter(({ name }) => !isMigratedFor(owner, find(name)?.mark?.owner))
       .map(({ name }) => find(name) ?? namesake(name)),
   );
   const conflicts = [...inTheWay].flatMap((account) => conflictOf(account, owner));
@@ -87,8 +87,8 @@ function conflictOf(
 ): readonly AccountProblem[] {
   if (before === undefined || before.mark?.owner === owner.name) return [];
   const who = `'${before.name.user}'@'${before.name.host}'`;
-  if (before.mark?.owner === MIGRATED) {
-    const message = `${who} was migrated without its password and is locked: add its host to spec.hosts to take it over`;
+  if (isMigratedFor(owner, before.mark?.owner)) {
+    const message = `${who} was migrated: add its host to spec.hosts to take it over`;
     return [{ code: 'CONFLICT', field: 'user', message }];
   }
   const message =
@@ -145,7 +145,7 @@ function planOptions(
   if (password !== null) Object.assign(change, password);
   if (!isEqual(desired.tls, before.tls)) change.tls = desired.tls;
   if (!isEqual(desired.limits, before.limits)) change.limits = desired.limits;
-  if (before.mark?.owner === MIGRATED) change.mark = { ...change.mark, owner: owner.name };
+  if (before.mark?.owner !== owner.name) change.mark = { ...change.mark, owner: owner.name };
   if (before.mark?.uid !== owner.uid) change.mark = { ...change.mark, uid: owner.uid };
   if (before.mark?.retained === true) change.mark = { ...change.mark, retained: null };
   const isNoted = password === null && before.mark?.stored === before.stored;

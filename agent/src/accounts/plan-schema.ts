@@ -1,5 +1,7 @@
 /** What to say to MySQL so that a schema becomes what its owner declares. Pure. */
+
 import type { AccountOwner, AccountProblem, EnsureSchemaRequest } from '@radondb/api';
+import { isMigratedFor } from './migrated-owner.ts';
 import type { Plan, Statement } from './types.ts';
 
 /** Whose a schema is. */
@@ -79,7 +81,7 @@ function conflictOf(
   claim: SchemaClaim | undefined,
   exists: boolean,
 ): readonly AccountProblem[] {
-  if (claim?.owner === owner.name) return [];
+  if (claim?.owner === owner.name || isMigratedFor(owner, claim?.owner)) return [];
   const conflict = (message: string): readonly AccountProblem[] => [
     { code: 'CONFLICT', field: 'schema', message },
   ];

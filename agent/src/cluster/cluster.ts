@@ -1,4 +1,5 @@
 /** The cluster log as this agent has applied it: raft's state machine on one side, a watched value on the other. */
+
 import type { Finding } from '@radondb/api';
 import { type Capability, membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import {
@@ -14,6 +15,7 @@ import {
   encodeEntry,
   encodeState,
 } from '../core/entry-codec.ts';
+import type { SiteChange } from '../core/site.ts';
 import type { Clock, Logger, RaftNode } from '../ports.ts';
 import type { HealthTable } from './health-table.ts';
 
@@ -203,7 +205,7 @@ function describe(entry: ClusterEntry): object {
     case 'site':
       return { site: entry.site };
     case 'revoke':
-      return { epoch: entry.epoch, cause: entry.cause, site: entry.site };
+      return { epoch: entry.epoch, cause: entry.cause, site: withoutSecrets(entry.site) };
     case 'elect':
       return { epoch: entry.epoch, primary: entry.primary, base: entry.base };
     case 'open':
@@ -219,6 +221,11 @@ function describe(entry: ClusterEntry): object {
     default:
       return {};
   }
+}
+
+/** The account statements of a cutover contain password hashes. */
+function withoutSecrets(change: SiteChange | undefined): object | undefined {
+  return change?.kind === 'cut-over' ? { kind: change.kind, gtids: change.gtids } : change;
 }
 
 /** A condition that the agent reports until it no longer holds. */

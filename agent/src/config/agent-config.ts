@@ -105,6 +105,8 @@ export interface AgentConfig {
   readonly backup?: BackupConfig;
   /** `spec.sites`. It changes while the agent runs, so read it each time. */
   readonly sites?: SiteSettings | undefined;
+  /** A cluster log that is begun now is that of a migration. */
+  readonly migrates?: boolean;
   /** Absent in a pod that was created before the cluster had `spec.sites`. */
   readonly link?: LinkConfig;
   /** Absent: binlogs are never purged. */

@@ -76,6 +76,7 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
     ...(cluster.requireTls && { requireTls: true }),
     ...(cluster.backup && { backup: cluster.backup }),
     ...(cluster.sites && { sites: cluster.sites }),
+    ...(cluster.migrates && { migrates: true }),
     ...(place.link && { link: { ...place.link, listen: at(LINK_PORT) } }),
     times: HA_TIMES,
   };

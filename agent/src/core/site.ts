@@ -181,14 +181,9 @@ interface Moment {
 export function changeSite(site: SiteState, change: SiteChange, at: Moment): SiteState | string {
   const needed = change.kind === 'hand-over' || change.kind === 'fence' ? 'active' : 'standby';
   if (site.role !== needed) return `cannot ${change.kind}: this site is ${site.role}`;
-  if ((change.kind === 'cut-over') !== (site.migrates === true))
-    return `cannot ${change.kind}: this cluster is ${site.migrates ? '' : 'not '}migrating`;
+  if (change.kind === 'cut-over') return cutOver(site, change, at);
+  if (site.migrates) return `cannot ${change.kind}: this cluster is migrating`;
   switch (change.kind) {
-    case 'cut-over': {
-      if (site.verified?.result.equal !== true) return 'the rows are not verified (M4)';
-      const final = withFinalHistory({ ...site, cutOver: change }, change.gtids, at);
-      return activate(final, site.term + 1, at);
-    }
     case 'follow':
       if (site.writer === null && at.hasOpened) return 'its own history is not final yet';
       if (!isNewerWriter(change.writer, site)) return 'the writer is not newer (D3)';
@@ -216,6 +211,12 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
       return activate({ ...site, loss }, term, at);
     }
   }
+}
+
+function cutOver(site: SiteState, change: CutOver, at: Moment): SiteState | string {
+  if (site.verified?.result.equal !== true) return 'the rows are not verified (M4)';
+  const final = withFinalHistory({ ...site, cutOver: change }, change.gtids, at);
+  return activate(final, site.term + 1, at);
 }
 
 /**

@@ -1,4 +1,5 @@
 /** What the steps of a member share: its ports, and the little that it remembers between two steps. */
+
 import { isIP } from 'node:net';
 import type { Finding, GtidSet } from '@radondb/api';
 import type { ForceApplyReport } from '@radondb/api/agent-protocol/force-apply';
@@ -28,6 +29,8 @@ import type {
   ReplicationSource,
 } from '../ports.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
+import { dropSourceChannel } from './migration/drop-channel.ts';
+import { MigrationMemory } from './migration/memory.ts';
 import { ownAccount, ownSince } from './own-account.ts';
 import { SiteMemory } from './site/memory.ts';
 import { SupersededError } from './superseded-error.ts';
@@ -154,6 +157,7 @@ export class MemberMemory {
   /** The epoch whose primary has lost rows as well: then both go on as they are until a person decides. */
   unsoundLikePrimary: number | null = null;
   readonly site = new SiteMemory();
+  readonly migration = new MigrationMemory();
   readonly findings = new Map<string, Finding>();
 }
 
@@ -301,6 +305,7 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
     },
     onUnsound: async (unsound) => await file.update({ unsound }),
   });
+  await dropSourceChannel(context);
   await noteSyncing(context, wasOnDisk);
   memory.startFailure = null;
   memory.notStartedSinceMs = null;

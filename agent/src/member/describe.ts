@@ -27,6 +27,7 @@ import { isFencedByHand } from './fence-by-hand.ts';
 import { forceApplyOf } from './force-apply.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
 import type { Member } from './member.ts';
+import { migrationField, migrationFindings } from './migration/report.ts';
 import { whyNoCandidate } from './promise.ts';
 import { seriesField, seriesReport } from './series.ts';
 import { siteField } from './site/report.ts';
@@ -153,6 +154,7 @@ export function describeMember(
     errant: memory.errant,
     ...applierReport(context),
     ...siteField(context),
+    ...migrationField(context),
     ...seriesReport(context),
     endpoints: {
       mysql: at(config.listen.mysql),
@@ -166,7 +168,7 @@ export function describeMember(
     ...(isHanging(context) ? { commitsHang: true } : {}),
     ...backlogField(context),
     ...(memory.flow.isActive ? { throttleDelayMs: memory.flow.delayMs } : {}),
-    findings: [...memory.findings.values(), ...unsoundness(context)],
+    findings: [...memory.findings.values(), ...unsoundness(context), ...migrationFindings(context)],
     failovers: withWholeOutages(state.failovers).slice(-20),
     capabilities: CAPABILITIES,
     rssBytes: extras.rssBytes,

@@ -38,7 +38,8 @@ export function memberView(context: MemberContext): MemberView {
 function mayInitialise({ config, cluster, file }: MemberContext): boolean {
   const { state } = cluster;
   if (!config.bootstrap || file.record.hadData || lastOpened(state) !== null) return false;
-  return state.clusterId === null ? config.sites === undefined : state.site?.role !== 'standby';
+  if (state.clusterId === null) return config.sites === undefined && config.migrates !== true;
+  return state.site?.role !== 'standby';
 }
 
 /** What has to be written to the member file before the next step. */

@@ -8,6 +8,7 @@ import { createSiteMetrics } from '../links/metrics.ts';
 import type { AgentMetrics } from '../metrics/agent-metrics.ts';
 import { monitorEventLoop } from '../metrics/event-loop.ts';
 import { ServerMetrics } from '../metrics/server-metrics.ts';
+import { createMigrationMetrics } from '../migration/metrics.ts';
 import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
@@ -38,6 +39,7 @@ export class Monitor implements MetricsAppDeps {
   readonly #startedAtMs: number;
   readonly #serverMetrics: ServerMetrics;
   readonly #updateSiteMetrics: (report: MemberReport) => void;
+  readonly #updateMigrationMetrics: (report: MemberReport) => void;
   #leaderChanges = 0;
 
   constructor(parts: MonitorParts) {
@@ -47,6 +49,7 @@ export class Monitor implements MetricsAppDeps {
     const sql = () => (server.state === 'up' && !memory.hung ? server.sql : null);
     this.#serverMetrics = new ServerMetrics({ config, log, sql });
     this.#updateSiteMetrics = createSiteMetrics(parts.metrics.registry);
+    this.#updateMigrationMetrics = createMigrationMetrics(parts.metrics.registry);
     parts.raft.watch(({ type }) => {
       if (type === 'leadership') this.#leaderChanges += 1;
     });
@@ -107,6 +110,7 @@ export class Monitor implements MetricsAppDeps {
     const { p50Ms, p99Ms } = raft.status().fsync;
     const report = await this.report();
     this.#updateSiteMetrics(report);
+    this.#updateMigrationMetrics(report);
     metrics.update(report, {
       leaderChanges: this.#leaderChanges,
       fsyncMs: { p50: p50Ms, p99: p99Ms },

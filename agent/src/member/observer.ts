@@ -10,7 +10,7 @@ import {
 } from '@radondb/api';
 import { currentPrimaryship, isReader, type Primaryship } from '../core/cluster-log.ts';
 import { beyond, skippedIn } from '../core/content.ts';
-import { upstreamOf } from '../core/site.ts';
+import { isMigrating, upstreamOf } from '../core/site.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
 import { holdsNow, isLead, type MemberContext, report, settle } from './context.ts';
@@ -135,10 +135,12 @@ export class Observer {
 
   #judge(waitsFor: number): void {
     const serving = holdsNow(this.#context.memory.serving, this.#context);
+    const { state } = this.#context.cluster;
     if (serving !== null) {
       this.#judgePrimary(serving, waitsFor);
       this.#settleIn(serving);
-    } else if (isLead(this.#context) && upstreamOf(this.#context.cluster.state) === null)
+    } else if (isLead(this.#context) && (upstreamOf(state) === null || isMigrating(state)))
+      // The channel to a migration's source is watched in migration/lead.ts.
       settle(this.#context, 'ReplicationHealthy');
     else if (holdsNow(this.#context.memory.following, this.#context) !== null) this.#judgeReplica();
   }

@@ -1,4 +1,5 @@
 /** I3: fence, receiver stopped and verified, content read, promise fsynced, answered. In that order. */
+
 import {
   EMPTY_GTIDS,
   formatGtidSet,
@@ -11,6 +12,7 @@ import { lastOpened } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
+import { dropSourceChannel } from './migration/drop-channel.ts';
 import { ownSince } from './own-account.ts';
 import { seriesField } from './series.ts';
 import { whyCannotApply } from './stopped-applier.ts';
@@ -44,6 +46,7 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
     );
     await server.kill();
   }
+  await dropSourceChannel(context);
   took.done('receiverStopped');
   await Promise.all([durable, early]);
   memory.following = null;

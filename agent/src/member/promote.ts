@@ -1,4 +1,5 @@
 /** The elected prepares its epoch: drain, verify, I1's variables, writable behind offline_mode, barrier (I4, I5, I6). */
+
 import {
   containsGtids,
   countGtids,
@@ -13,6 +14,7 @@ import { isWholeAgain } from '../core/content.ts';
 import { everyOne } from '../runtime/every-one.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
 import { withForceApply } from './force-apply.ts';
+import { importChangedAccounts } from './migration/import-accounts.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
 import { seriesField } from './series.ts';
@@ -100,6 +102,7 @@ export async function prepareEpoch(
   await mustBeHeard(context, signal);
   mustStillBe(context, epoch, signal);
   const barrier = await server.sql.barrier(epoch, grown(config.times.barrierDeadlineMs, context));
+  await importChangedAccounts(context, signal);
   if (lastOpened(cluster.state) === null)
     await server.sql.ensureApplicationAccount(context.credentials.application);
   const settled = await server.sql.waits();

@@ -1,9 +1,12 @@
 /** A member that cannot go on with its data takes a clone of the primary's; what it had is saved first. */
+
 import { formatGtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
 import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
+import { isMigrating } from '../core/site.ts';
 import { type MemberContext, report, settle } from './context.ts';
 import { answerForNothing, hasNoRoom, makeRoom, thereIsRoom } from './make-room.ts';
+import { copyFromSource } from './migration/copy.ts';
 import { whyCannotClone } from './series.ts';
 import { applyArchive, upstreamSource } from './site/lead.ts';
 
@@ -27,7 +30,10 @@ export async function reseed(
   }
   // Before mysqld ends, or the raft leader would take that for the loss of the lead.
   memory.clones = true;
-  await clone(context, reason, signal).finally(() => (memory.clones = false));
+  const copied = isMigrating(context.cluster.state)
+    ? copyFromSource(context, signal)
+    : clone(context, reason, signal);
+  await copied.finally(() => (memory.clones = false));
 }
 
 async function clone(

@@ -166,8 +166,8 @@ async function watchProgress(
 }
 
 /** Runs a server on a folder for `work`, and ends it whatever happens. */
-async function withServer<T>(
-  context: CloneContext,
+export async function withServer<T>(
+  context: Omit<CloneContext, 'onProgress'>,
   server: {
     readonly folder: string;
     readonly mode: 'closed' | 'scratch';

@@ -8,6 +8,7 @@ import { logArgs, repairLogTables } from '../logs/before-start.ts';
 import { withExporterAccount } from '../metrics/exporter-account.ts';
 import type {
   DiskContent,
+  Loader,
   Logger,
   MysqldServer,
   MysqldSql,
@@ -26,6 +27,7 @@ import { isClosing } from './foreign-end.ts';
 import { createEmptyServer } from './initialise.ts';
 import { BINLOG_INDEX, type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
 import { killServersOf } from './leftover.ts';
+import { loadData } from './load.ts';
 import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
 import type { MysqldProcess } from './mysqld-process.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';
@@ -350,6 +352,23 @@ class MysqldServerAdapter implements MysqldServer {
       const tookMs = Math.round(performance.now() - began);
       this.#log.info({ tookMs, unsound }, 'clone is in place');
       return unsound;
+    });
+  }
+
+  async load(loader: Loader, signal: AbortSignal): Promise<void> {
+    await this.#whileDown('load', async () => {
+      await this.#guard.run(() =>
+        loadData(loader, {
+          config: this.#config,
+          credentials: this.#credentials,
+          layout: this.#layout,
+          log: this.#log,
+          signal,
+          connection: (folder) => this.#connection(folder),
+        }),
+      );
+      await swapIn(this.#layout);
+      await this.#marker.afterStart();
     });
   }
 

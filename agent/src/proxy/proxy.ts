@@ -2,8 +2,10 @@
  * A TCP proxy that follows the cluster's route. It copies bytes; where it knows the cluster's accounts it also listens to what is not
  * encrypted, so that sessions can move in a switchover (docs/guides/connect.md). TLS passes through it untouched.
  */
+
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
+import { MIGRATING } from '../core/migration.ts';
 import type { EventLog } from '../runtime/event-log.ts';
 import {
   type Backend,
@@ -380,6 +382,8 @@ class RoutedProxy implements TcpProxy {
   /** Why there was no server, for a person who reads a client's log. */
   #why(): string {
     const { epoch, open, primary, activeSite } = this.#options.routes.current();
+    if (this.#isStandbyWrite() && activeSite === MIGRATING.peer)
+      return 'This cluster is migrating and accepts no writes before the cutover';
     if (this.#isStandbyWrite())
       return `This cluster is a read-only standby. Send writes to the active site, ${activeSite}`;
     if (activeSite !== undefined)

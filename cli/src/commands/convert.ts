@@ -10,6 +10,7 @@ import { decodeYaml, parseYaml } from '../yaml-documents.ts';
 
 interface Options {
   readonly file: readonly string[];
+  readonly migrate?: boolean;
 }
 
 export function convertCommand(context: Context): Command {
@@ -20,6 +21,7 @@ export function convertCommand(context: Context): Command {
       'file to convert, or "-" for standard input; can be repeated',
       (file: string, before: readonly string[] | undefined) => [...(before ?? []), file],
     )
+    .option('--migrate', 'create NAME-new, which copies and follows the running cluster NAME')
     .addHelpText(
       'after',
       `
@@ -27,9 +29,9 @@ The new manifests go to standard output; fields that could not be converted are 
 Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, then kubectl apply -f new.yaml
 `,
     )
-    .action(async ({ file: files }: Options) => {
+    .action(async ({ file: files, migrate = false }: Options) => {
       const converted: Converted[] = [];
-      for (const file of files) converted.push(...convert(await read(file)));
+      for (const file of files) converted.push(...convert(await read(file), { migrate }));
       const { terminal } = context;
       for (const { from, notes } of converted)
         for (const note of notes) terminal.err(`${oneLine(`${from}: ${textOfNote(note)}`)}\n`);

@@ -172,7 +172,7 @@ function noteVersion(old: OldObject): void {
   const version = old.text('mysqlVersion') ?? '5.7';
   old.note(
     'mysqlVersion',
-    `was ${version}; a new cluster runs ${SERIES}, or set spec.mysql.version: "8.4" for the closer series. Move the data with a dump, because RadonDB volumes are not reused. While both clusters run, use another name or namespace`,
+    `was ${version}; a new cluster runs ${SERIES}, or set spec.mysql.version: "8.4" for the closer series. RadonDB volumes are not reused: move the data with convert --migrate or with a dump. While both clusters run, use another name or namespace`,
   );
 }
 

@@ -1,4 +1,5 @@
 /** Manifests of RadonDB MySQL (mysql.radondb.com, v1alpha1 and v1beta1) → ours, and what could not be carried over. Pure. */
+
 import {
   type FieldProblem,
   validateMysqlCluster,
@@ -12,6 +13,7 @@ import { convertCluster } from './convert-cluster.ts';
 import { convertUser } from './convert-user.ts';
 import { whyLeftBehind } from './left-behind.ts';
 import { type Note, OldObject } from './old-object.ts';
+import { withMigration } from './with-migration.ts';
 
 export interface Converted {
   /** `MysqlCluster sample`. */
@@ -30,14 +32,19 @@ const CONVERTERS: Readonly<Record<string, (old: OldObject) => readonly Record<st
   });
 
 /** @param documents as YAML has them; Lists are opened */
-export function convert(documents: readonly unknown[]): readonly Converted[] {
+export function convert(
+  documents: readonly unknown[],
+  { migrate = false }: { readonly migrate?: boolean } = {},
+): readonly Converted[] {
   return documents
     .flatMap((value): readonly unknown[] => {
       const { kind, items } = fieldsOf(value);
       return textOf(kind).endsWith('List') && Array.isArray(items) ? items : [value];
     })
     .filter((value) => value !== null && value !== undefined)
-    .map(convertOne);
+    .map(convertOne)
+    .map((converted) => (migrate ? { ...converted, ...withMigration(converted) } : converted))
+    .map(withProblems);
 }
 
 function convertOne(value: unknown): Converted {
@@ -58,13 +65,17 @@ function convertOne(value: unknown): Converted {
     const unknown = `is not a known field of RadonDB's ${old.kind} ${old.version}: check the spelling`;
     old.note(path, why === null ? unknown : `${show(path, given)}${why}`);
   }
-  for (const object of objects)
-    for (const { field, message } of problemsOf(object))
-      old.note(
-        '',
-        `the new ${textOf(object['kind'])} is not accepted as it is: ${field} ${message}`,
-      );
   return { from, objects, notes: old.notes };
+}
+
+function withProblems(converted: Converted): Converted {
+  const problems = converted.objects.flatMap((object) =>
+    problemsOf(object).map(({ field, message }) => ({
+      field: '',
+      message: `the new ${textOf(object['kind'])} is not accepted as it is: ${field} ${message}`,
+    })),
+  );
+  return { ...converted, notes: [...converted.notes, ...problems] };
 }
 
 /** The value, where it is short and cannot be a secret. */

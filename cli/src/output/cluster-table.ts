@@ -1,7 +1,9 @@
 import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
+import { isMigrating } from '@radondb/api/status/migration';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { isSiteCondition } from '@radondb/api/status/sites';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
+import { migrationSummary } from '../migrate/lines.ts';
 import { siteSummary } from '../sites/status-lines.ts';
 import type { Terminal } from '../terminal.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
@@ -27,6 +29,7 @@ export function clusterLines(
     ...renderTable(HEADER, rows),
     ...notes(view, terminal),
     ...(isRunning ? siteSummary(cluster, terminal) : []),
+    ...(isRunning ? migrationSummary(cluster.status?.migration) : []),
     ...countdownOf(cluster, terminal),
     ...(isRunning ? failoverEstimateOf(cluster, terminal) : []),
     ...recoverableOf(cluster, terminal),
@@ -47,10 +50,15 @@ function summary(view: ClusterView, terminal: Terminal, isRunning: boolean): str
 
 export function primaryOf({ status }: MysqlCluster): string {
   if (status?.sites?.role === 'Standby') return `lead ${status.sites.lead ?? 'none'}`;
+  if (status?.migration?.lead !== undefined) return `lead ${status.migration.lead}`;
   return `primary ${status?.primary ?? 'none'}`;
 }
 
 export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
+  if (isMigrating(cluster))
+    return isTrue(cluster, 'Ready')
+      ? terminal.paint('green', 'Ready for the cutover')
+      : terminal.paint(isTrue(cluster, 'Stalled') ? 'red' : 'yellow', 'migrating');
   if (cluster.status?.sites?.role === 'Standby')
     return isTrue(cluster, 'Ready')
       ? terminal.paint('green', 'Ready, standby')

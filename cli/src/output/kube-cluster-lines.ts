@@ -2,6 +2,7 @@
 
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue } from '@radondb/box';
+import { migrationSummary } from '../migrate/lines.ts';
 import { siteSummary } from '../sites/status-lines.ts';
 import type { Complaint } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
@@ -35,6 +36,7 @@ export function kubeClusterLines(
           members.map((member) => row(member, terminal)),
         )),
     ...siteSummary(cluster, terminal).slice(0, 1),
+    ...migrationSummary(cluster.status?.migration),
     ...whyLines(cluster, complaints, terminal),
     ...operationLines(cluster, terminal),
     ...failoverEstimateOf(cluster, terminal),

@@ -1,3 +1,4 @@
+import { isMigrating } from '@radondb/api/status/migration';
 import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/box';
 import { commandName } from '@radondb/box/command-name';
 import { type Context, dataArgument, quote } from '../context.ts';
@@ -14,6 +15,11 @@ export function connectHelp(
   const data = dataArgument(context, layout);
   const format = (lines: readonly (readonly [string, string])[]): readonly string[] =>
     lines.map(([what, how]) => `  ${context.terminal.paint('dim', what.padEnd(17))} ${how}`);
+  if (isMigrating(view.cluster))
+    return format([
+      ['Read', `${commandName()} mysql ${name} --replica${data}`],
+      ['Cut over', `${commandName()} migrate cutover ${name}${data}`],
+    ]);
   const site = view.cluster.spec.sites?.self;
   if (status?.sites?.role === 'Standby' && site !== undefined)
     return format([

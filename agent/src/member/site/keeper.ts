@@ -1,6 +1,8 @@
 /** Keeps in touch with the other site, and carries out what core/site-step.ts decides. */
+
 import { type Finding, intersectGtids, isEmptyGtids, parseGtidSet } from '@radondb/api';
 import type { SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol/sites';
+import { MIGRATING } from '../../core/migration.ts';
 import type { SiteIdentity } from '../../core/site.ts';
 import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.ts';
 import { foundingSite, nextSiteStep, type SiteStep, type SiteView } from '../../core/site-step.ts';
@@ -68,6 +70,7 @@ export class SiteKeeper implements SiteHost {
   /** For the raft leader: the role to found the cluster in. */
   founding(isRecovered: boolean): SiteIdentity | null | 'wait' {
     const { config, file, clock } = this.#context;
+    if (config.migrates === true && !isRecovered) return MIGRATING;
     const wanted = config.sites ?? null;
     if (wanted !== null && !this.#hasAsked) return 'wait';
     const heard = this.peer()?.status;

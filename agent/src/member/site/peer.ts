@@ -69,7 +69,7 @@ export async function answerPeer(
   return { status, holds };
 }
 
-async function majorityExecutes(
+export async function majorityExecutes(
   { cluster, config, peers, server }: MemberContext,
   awaits: NonNullable<SiteRequest['awaits']>,
   signal: AbortSignal,

@@ -13,6 +13,7 @@ export function siteField({ cluster, memory }: MemberContext): { readonly site?:
   return {
     site: {
       role: site.role,
+      ...(site.migrates && { migrates: true }),
       active: activeSiteOf(state) ?? site.peer,
       term: site.term,
       lead: follows ? (currentPrimaryship(state)?.primary ?? null) : null,

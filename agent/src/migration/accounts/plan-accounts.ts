@@ -4,7 +4,6 @@ import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
 import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1/identifiers';
 import { GRANT_OPTION } from '../../accounts/desired-grants.ts';
 import { groupByScope } from '../../accounts/grant-set.ts';
-import { MIGRATED } from '../../accounts/plan-account.ts';
 import { renderStatement } from '../../accounts/render.ts';
 import type { AccountName, Grant } from '../../accounts/types.ts';
 import { quote, quoteAccount } from '../../mysqld/quote.ts';
@@ -98,10 +97,9 @@ function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: r
 
 /** An account that cannot log in exists for its stored programs. A MysqlUser can take it over. */
 function createStatements(account: SourceAccount, canLogIn: boolean): string[] {
-  const { name, tls, limits, passwordLifetime } = account;
+  const { name, tls, limits, passwordLifetime, metadata } = account;
   const plugin = canLogIn ? account.plugin : 'caching_sha2_password';
   const passwordHash = canLogIn ? account.passwordHash : NO_PASSWORD;
-  const metadata = canLogIn ? account.metadata : JSON.stringify({ radondb: { owner: MIGRATED } });
   const lifetime = passwordLifetime === 0 ? 'NEVER' : `INTERVAL ${passwordLifetime} DAY`;
   const options = [
     `IDENTIFIED WITH ${plugin} AS ${passwordHash === '' ? "''" : `0x${passwordHash}`}`,

@@ -66,18 +66,8 @@ function statusOf(
   const told = latest?.migration;
   const kept = { ...(before?.warnings && { warnings: before.warnings }) };
   const own = settings !== undefined && 'reason' in settings ? settings : undefined;
-  if (latest === undefined || told === undefined) {
-    if (settings === undefined) return before;
-    if (
-      latest !== undefined &&
-      membersLacking('migration-v1', [latest.member], () => latest).length
-    )
-      return { phase: 'Starting', ...AGENT_TOO_OLD };
-    if (openPrimary(observation) !== null)
-      return { phase: 'Skipped', message: 'Nothing was copied: the volumes already had data.' };
-    const { phase = 'Starting' } = before ?? {};
-    return { phase, message: 'Waiting for the members to start.', ...kept, ...own };
-  }
+  if (latest === undefined || told === undefined)
+    return settings === undefined ? before : { ...kept, ...withoutReport(observation, before) };
   const { verification, completed } = told;
   const known = { ...kept, ...(verification && { verification }) };
   if (completed !== undefined) {
@@ -101,6 +91,24 @@ function statusOf(
     ...(lead && { lead: lead.member }),
     ...figures,
     ...(problem && { reason: problem.reason, message: problem.message }),
+  };
+}
+
+function withoutReport(
+  observation: Observation,
+  before: MigrationStatus | undefined,
+): MigrationStatus {
+  const latest = latestReport(observation);
+  if (latest && membersLacking('migration-v1', [latest.member], () => latest).length > 0)
+    return { phase: 'Starting', ...AGENT_TOO_OLD };
+  if (openPrimary(observation) !== null)
+    return { phase: 'Skipped', message: 'Nothing was copied: the volumes already had data.' };
+  const { migration: settings } = observation;
+  const own = settings !== undefined && 'reason' in settings && settings;
+  return {
+    phase: before?.phase ?? 'Starting',
+    message: 'Waiting for the members to start.',
+    ...own,
   };
 }
 

@@ -1,0 +1,118 @@
+/** A lead without data checks the source and copies it. It tries again until its epoch ends. */
+import { type GtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
+import type { CopyProgress, SourceCheck } from '@radondb/api/agent-protocol/data-copy';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import { MOST_LISTED } from '@radondb/api/v1/migration-status';
+import { messageOf } from '../../backup/errors.ts';
+import { importAccounts } from '../../migration/account-sync.ts';
+import { describeFinding, problemOfCheck, progressOf } from '../../migration/problems.ts';
+import { SourceReader } from '../../migration/source-reader.ts';
+import type { MigrationInput } from '../../migration/worker.ts';
+import type { MysqldSql } from '../../ports.ts';
+import { startWorker } from '../../workers/start-worker.ts';
+import type { MemberContext } from '../context.ts';
+import { targetFacts, targetLogin } from './target.ts';
+
+const CHECK_AGAIN_MS = 10_000;
+/** A copy that keeps failing must not keep the source busy. A change of the spec ends the wait. */
+const COPY_AGAIN_MS = { first: 10_000, most: 3_600_000 };
+const ACCOUNTS_MS = 600_000;
+
+const NO_GTID: MigrationProblem = {
+  reason: 'SourceHasNoGtid',
+  message:
+    'The source has not executed any transaction with a GTID yet. Commit one there, for example with CREATE DATABASE migration_start; DROP DATABASE migration_start.',
+};
+
+export async function copyFromSource(context: MemberContext, signal: AbortSignal): Promise<void> {
+  const { server, file, memory } = context;
+  await server.kill();
+  memory.readable = null;
+  try {
+    await keepCopying(context, signal);
+  } finally {
+    memory.cloneProgress = null;
+    memory.migration.reset();
+  }
+  memory.hasData = await server.hasData();
+  await file.update({ hadData: true, stoppedAndSynced: true, unsound: null });
+  memory.reseed = null;
+  memory.startFailure = null;
+}
+
+async function keepCopying(context: MemberContext, signal: AbortSignal): Promise<void> {
+  const { server, memory, log } = context;
+  const { migration } = memory;
+  let delayMs = COPY_AGAIN_MS.first;
+  for (;;) {
+    signal.throwIfAborted();
+    const { settings } = migration;
+    let waitMs = CHECK_AGAIN_MS;
+    try {
+      if (settings !== null && (await passesCheck(context, settings, signal))) {
+        log.info({ host: settings.source.host }, 'copying the source of the migration');
+        return await server.load((sql) => copy(context, { settings, sql }, signal), signal);
+      }
+    } catch (error) {
+      signal.throwIfAborted();
+      waitMs = delayMs;
+      delayMs = Math.min(delayMs * 2, COPY_AGAIN_MS.most);
+      const message = `The copy failed and starts again after ${waitMs / 1_000} s: ${messageOf(error)}`;
+      migration.problem = { reason: 'CopyFailed', message };
+      migration.activity.progress = undefined;
+      log.warn({ error: messageOf(error) }, 'the copy of the source failed');
+    }
+    await migration.changed.wait(waitMs, signal);
+  }
+}
+
+async function passesCheck(
+  context: MemberContext,
+  settings: MigrationSettings,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { migration } = context.memory;
+  const { source } = settings;
+  const input: MigrationInput = {
+    kind: 'check',
+    source,
+    target: await targetFacts(context, settings.series),
+  };
+  const { findings } = await startWorker<SourceCheck>('migration', input, { signal }).done;
+  const warnings = findings.filter(({ severity }) => severity === 'warning');
+  migration.activity.warnings = warnings.slice(0, MOST_LISTED).map(describeFinding);
+  migration.problem = problemOfCheck(findings);
+  if (migration.problem !== null) return false;
+  // A member without any GTID counts as having no data.
+  const reader = new SourceReader(source);
+  const { executed } = await reader.facts(signal).finally(() => reader.close());
+  migration.problem = isEmptyGtids(executed) ? NO_GTID : null;
+  return migration.problem === null;
+}
+
+async function copy(
+  context: MemberContext,
+  { settings, sql }: { readonly settings: MigrationSettings; readonly sql: MysqldSql },
+  signal: AbortSignal,
+): Promise<GtidSet> {
+  const { memory, credentials } = context;
+  const { source, maxBytesPerSecond } = settings;
+  const onMessage = (progress: CopyProgress): void => {
+    memory.migration.activity.progress = progressOf(progress);
+    memory.migration.activity.waitingFor = progress.waitingFor;
+    memory.cloneProgress = `${Math.floor(progress.percent)}% copied`;
+  };
+  const limit = maxBytesPerSecond && { maxBytesPerSecond };
+  const input: MigrationInput = { kind: 'copy', source, target: targetLogin(context), ...limit };
+  const options = { signal, onMessage };
+  const copied = await startWorker<{ gtids: string }, CopyProgress>('migration', input, options)
+    .done;
+  const reader = new SourceReader(source);
+  const facts = await targetFacts(context, settings.series);
+  const accounts = await reader.accounts(facts, signal).finally(() => reader.close());
+  const use = { what: 'import accounts', deadlineMs: ACCOUNTS_MS, signal };
+  await sql.write(use, (session) => importAccounts(session, accounts, settings.namespace));
+  // For reads before the cutover. Its database would be a difference, and is created afterwards.
+  await sql.ensureApplicationAccount({ ...credentials.application, database: null });
+  return parseGtidSet(copied.gtids);
+}

@@ -1,0 +1,212 @@
+/** What the lead of a migrating cluster does during one epoch: it follows, verifies and cuts over. */
+import { isDeepStrictEqual } from 'node:util';
+import { unionGtids } from '@radondb/api';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import { messageOf } from '../../backup/errors.ts';
+import { isCurrent, type SourceFacts } from '../../core/migration.ts';
+import { isMigrating } from '../../core/site.ts';
+import { LagMeter } from '../../links/lag.ts';
+import { addressOf } from '../../migration/channel.ts';
+import { problemOfChannel, problemOfHistory } from '../../migration/problems.ts';
+import { SourceReader } from '../../migration/source-reader.ts';
+import { Bell } from '../../runtime/turn.ts';
+import type { ServerLogin } from '../../sql/login.ts';
+import { isLeading, type MemberContext } from '../context.ts';
+import type { Member } from '../member.ts';
+import { SupersededError } from '../superseded-error.ts';
+import { cutOver } from './cut-over.ts';
+import { pointAtSource, receiveFromSource } from './source-channel.ts';
+import { verify } from './verify.ts';
+
+const LOOK_MS = { following: 1_000, cuttingOver: 100, idle: 5_000 };
+const STOP_MS = 5_000;
+/** A comparison waits for the applier, so it starts only when that is close. */
+const VERIFY_WITHIN_SECONDS = 10;
+const VERIFY_AGAIN_MS = { first: 5_000, most: 600_000 };
+
+/** Runs on every member, for as long as the agent does. */
+export async function leadMigration(
+  context: MemberContext,
+  member: Pick<Member, 'inTurn'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const { cluster, memory } = context;
+  const bell = new Bell();
+  let ended = new AbortController();
+  const leads = (): boolean => isMigrating(cluster.state) && isLeading(context);
+  const unsubscribe = cluster.subscribe(() => {
+    if (!leads()) ended.abort(new SupersededError('this member no longer leads'));
+    bell.ring();
+  });
+  try {
+    while (!signal.aborted) {
+      if (leads()) {
+        ended = new AbortController();
+        await new Lead(context, member).run(AbortSignal.any([signal, ended.signal]));
+      }
+      // The password is not kept longer than it is needed.
+      if (cluster.state.migrated !== undefined) memory.migration.settings = null;
+      await bell.wait(isMigrating(cluster.state) ? LOOK_MS.following : LOOK_MS.idle, signal);
+    }
+  } finally {
+    unsubscribe();
+  }
+}
+
+class Lead {
+  readonly #context: MemberContext;
+  readonly #member: Pick<Member, 'inTurn'>;
+  readonly #epoch: number;
+  readonly #lag = new LagMeter();
+  #reader: SourceReader | null = null;
+  /** What the channel was created for, and what its receiver was last started with. */
+  #channel: unknown = null;
+  #receiver: ServerLogin | null = null;
+  #verifying: Promise<void> | null = null;
+  #failure: { problem: MigrationProblem; delayMs: number; untilMs: number } | null = null;
+
+  constructor(context: MemberContext, member: Pick<Member, 'inTurn'>) {
+    this.#context = context;
+    this.#member = member;
+    this.#epoch = context.cluster.state.epoch;
+  }
+
+  async run(outer: AbortSignal): Promise<void> {
+    const { memory, log } = this.#context;
+    const { migration } = memory;
+    const over = new AbortController();
+    const signal = AbortSignal.any([outer, over.signal]);
+    while (!signal.aborted && this.#leads()) {
+      const { settings } = migration;
+      const problem = settings && (await this.#round(settings, signal).catch(failed));
+      if (problem && problem.reason !== migration.problem?.reason && !signal.aborted)
+        log.warn(problem, 'the migration is blocked');
+      migration.problem = problem;
+      const isUrgent = settings?.cutOver === true && problem === null;
+      await migration.changed.wait(isUrgent ? LOOK_MS.cuttingOver : LOOK_MS.following, signal);
+    }
+    over.abort();
+    this.#reader?.close();
+    await this.#verifying;
+    migration.reset();
+  }
+
+  #leads(): boolean {
+    return isLeading(this.#context) && this.#context.cluster.state.epoch === this.#epoch;
+  }
+
+  /** A promise ends the channel, so nothing may touch it in a later epoch (I3). */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    return this.#member.inTurn(async () => {
+      if (!this.#leads()) throw new SupersededError('this member no longer leads');
+      return await work();
+    });
+  }
+
+  async #round(settings: MigrationSettings, signal: AbortSignal): Promise<MigrationProblem | null> {
+    const { server, memory, clock } = this.#context;
+    const { activity } = memory.migration;
+    const reader = this.#readerOf(settings.source);
+    const { executed, retrieved } = await server.sql.content();
+    const atMs = clock.monotonicMs();
+    const source = await reader.facts(signal).catch((error: unknown) => {
+      const message = `Cannot read the source at ${addressOf(settings.source)}: ${messageOf(error)}`;
+      return { reason: 'SourceUnreachable', message };
+    });
+    const seen = await server.sql.observe();
+    const sample = 'reason' in source ? null : { executed: source.executed, atMs };
+    const lag = sample && this.#lag.measure(sample, seen.executed, clock.monotonicMs());
+    activity.lagSeconds = lag === null ? undefined : Math.floor(lag.seconds ?? 0);
+    activity.lagTransactions = lag?.transactions;
+    if ('reason' in source) return source;
+    const held = unionGtids(executed, retrieved);
+    const broken = problemOfHistory(source, held, unionGtids(seen.executed, seen.retrieved));
+    if (broken?.reason === 'SourceDiverged' && seen.receiver !== 'OFF')
+      await this.#inTurn(() => server.sql.stopReceiver(STOP_MS));
+    if (broken !== null) return broken;
+    await this.#replicate(settings.source, seen, signal);
+    return problemOfChannel(seen) ?? (await this.#advance({ settings, reader, source }, signal));
+  }
+
+  #readerOf(source: ServerLogin): SourceReader {
+    if (this.#reader !== null && isDeepStrictEqual(this.#reader.login, source)) return this.#reader;
+    this.#reader?.close();
+    this.#reader = new SourceReader(source);
+    return this.#reader;
+  }
+
+  async #replicate(
+    source: ServerLogin,
+    seen: { readonly receiver: string; readonly applierRunning: boolean },
+    signal: AbortSignal,
+  ): Promise<void> {
+    const context = this.#context;
+    const channel = [source.host, source.port, source.tls];
+    const isNew = !isDeepStrictEqual(channel, this.#channel);
+    const receives = seen.receiver !== 'OFF' && isDeepStrictEqual(source, this.#receiver);
+    if (!isNew && receives && seen.applierRunning) return;
+    await this.#inTurn(async () => {
+      if (isNew) {
+        this.#channel = null;
+        await pointAtSource(context, source, signal);
+        this.#channel = channel;
+      }
+      if (isNew || !receives) await receiveFromSource(context, source, signal);
+      this.#receiver = source;
+      await context.server.sql.startApplier();
+    });
+  }
+
+  async #advance(
+    now: { settings: MigrationSettings; reader: SourceReader; source: SourceFacts },
+    signal: AbortSignal,
+  ): Promise<MigrationProblem | null> {
+    const { settings, reader, source } = now;
+    const { cluster, memory } = this.#context;
+    const { activity } = memory.migration;
+    const { verified } = cluster.state.site ?? {};
+    if (this.#verifying !== null || !isCurrent(verified, settings.verifyRequest, source)) {
+      activity.waitingFor = settings.cutOver ? 'the rows are not verified yet' : undefined;
+      this.#startVerifying(settings, source, signal);
+      return this.#verifying === null ? (this.#failure?.problem ?? null) : null;
+    }
+    if (!verified.result.equal) return differing(verified.result.differences);
+    const inTurn = <T>(work: () => Promise<T>): Promise<T> => this.#inTurn(work);
+    const request = { epoch: this.#epoch, settings, reader, before: source, inTurn };
+    const waitingFor = settings.cutOver ? await cutOver(this.#context, request, signal) : null;
+    activity.waitingFor = waitingFor ?? undefined;
+    return null;
+  }
+
+  #startVerifying(settings: MigrationSettings, source: SourceFacts, signal: AbortSignal): void {
+    const { clock, memory } = this.#context;
+    const isClose = (memory.migration.activity.lagSeconds ?? 0) <= VERIFY_WITHIN_SECONDS;
+    const isDue = clock.monotonicMs() >= (this.#failure?.untilMs ?? 0);
+    if (this.#verifying !== null || !isClose || !isDue) return;
+    const request = { epoch: this.#epoch, settings, sourceStartedAt: source.startedAt };
+    this.#verifying = verify(this.#context, request, signal)
+      .then(
+        () => (this.#failure = null),
+        (error: unknown) => {
+          const { first, most } = VERIFY_AGAIN_MS;
+          const delayMs = Math.min((this.#failure?.delayMs ?? 0) * 2 || first, most);
+          const message = `The comparison failed and starts again after ${delayMs / 1_000} s: ${messageOf(error)}`;
+          const problem = { reason: 'VerificationFailed', message };
+          this.#failure = { problem, delayMs, untilMs: clock.monotonicMs() + delayMs };
+        },
+      )
+      .then(() => {
+        this.#verifying = null;
+        memory.migration.changed.ring();
+      });
+  }
+}
+
+function differing([first]: readonly string[]): MigrationProblem {
+  const message = `The copy differs from the source, first in ${first}. See radondb migrate status. Correct the cause, then run radondb migrate verify; if rows are wrong, create the cluster again.`;
+  return { reason: 'RowsDiffer', message };
+}
+
+function failed(error: unknown): MigrationProblem {
+  return { reason: 'ReceiveFailed', message: `Cannot follow the source: ${messageOf(error)}` };
+}

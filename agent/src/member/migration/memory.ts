@@ -1,0 +1,23 @@
+import type {
+  MigrationActivity,
+  MigrationProblem,
+  MigrationSettings,
+} from '@radondb/api/agent-protocol/migration';
+import { Bell } from '../../runtime/turn.ts';
+
+/** What a member knows about its cluster's migration. It is lost with the agent. */
+export class MigrationMemory {
+  /** Null until the controller has sent them. */
+  settings: MigrationSettings | null = null;
+  /** It rings when the settings change, for the copy or for the lead: never both. */
+  readonly changed = new Bell();
+  /** Only the lead has one. */
+  activity: { -readonly [Key in keyof MigrationActivity]?: MigrationActivity[Key] | undefined } =
+    {};
+  problem: MigrationProblem | null = null;
+
+  reset(): void {
+    this.activity = {};
+    this.problem = null;
+  }
+}

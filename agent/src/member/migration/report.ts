@@ -1,0 +1,41 @@
+import type { Finding } from '@radondb/api';
+import type { MigrationReport } from '@radondb/api/agent-protocol/migration';
+import type { ClusterState } from '../../core/cluster-log.ts';
+import { isLead, type MemberContext } from '../context.ts';
+
+/** Empty unless the cluster began with a migration. */
+export function migrationField(context: MemberContext): { readonly migration?: MigrationReport } {
+  const { cluster, config, memory } = context;
+  const { site, migrated } = cluster.state;
+  const stage = stageOf(cluster.state, config.migrates === true);
+  if (stage === null) return {};
+  const { settings, activity } = memory.migration;
+  const verification = (site ?? migrated)?.verified?.result;
+  const completed = migrated && {
+    at: new Date(migrated.atMs).toISOString(),
+    gtids: migrated.gtids,
+  };
+  return {
+    migration: {
+      revision: settings?.revision ?? null,
+      stage,
+      ...(verification && { verification }),
+      ...(completed && { completed }),
+      ...(isLead(context) && { activity: activity as MigrationReport['activity'] & object }),
+    },
+  };
+}
+
+export function migrationFindings({ memory }: MemberContext): readonly Finding[] {
+  const { problem } = memory.migration;
+  return problem === null ? [] : [{ type: 'MigrationBlocked', status: 'True', ...problem }];
+}
+
+function stageOf(state: ClusterState, isWanted: boolean): MigrationReport['stage'] | null {
+  const { site, migrated, clusterId } = state;
+  if (migrated !== undefined) return 'completed';
+  if (clusterId === null) return isWanted ? 'copying' : null;
+  if (!site?.migrates) return null;
+  if (site.role === 'active') return 'cutting-over';
+  return site.isSeeded ? 'following' : 'copying';
+}

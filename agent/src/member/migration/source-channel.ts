@@ -1,0 +1,36 @@
+/** The lead's replication from the source. Every function here runs in the member's turn. */
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createChannel, restartReceiver } from '../../migration/channel.ts';
+import type { ServerLogin } from '../../sql/login.ts';
+import type { MemberContext } from '../context.ts';
+
+const STATEMENTS_MS = 10_000;
+const DRAIN_MS = 10_000;
+
+/** Replaces whatever channel the server has. Its threads are stopped. */
+export async function pointAtSource(
+  context: MemberContext,
+  source: ServerLogin,
+  signal: AbortSignal,
+): Promise<void> {
+  const { server, file, config } = context;
+  // The source may have purged what this member has received and not applied.
+  const { retrieved } = await server.sql.content();
+  await server.sql.waitExecuted(retrieved, { deadlineMs: DRAIN_MS, signal });
+  await server.sql.resetReplica();
+  await file.update({ followsSource: true });
+  const caFile = join(config.directory, 'agent', 'source-ca.crt');
+  await writeFile(caFile, source.tls.ca ?? '');
+  const use = { what: 'create the channel to the source', deadlineMs: STATEMENTS_MS, signal };
+  await server.sql.write(use, (session) => createChannel(session, source, caFile));
+}
+
+export async function receiveFromSource(
+  { server }: MemberContext,
+  source: ServerLogin,
+  signal: AbortSignal,
+): Promise<void> {
+  const use = { what: 'replicate from the source', deadlineMs: STATEMENTS_MS, signal };
+  await server.sql.write(use, (session) => restartReceiver(session, source));
+}

@@ -1,0 +1,84 @@
+/**
+ * Accounts do not replicate (M3). The copy imports them and records a digest of each in a table,
+ * which clones take along. The cutover imports those that have changed since, and drops the table.
+ */
+import { createHash } from 'node:crypto';
+import { migratedOwner } from '../accounts/migrated-owner.ts';
+import type { WriteSession } from '../accounts/observe.ts';
+import { CLAIMS_TABLE, renderStatement } from '../accounts/render.ts';
+import { MysqlStatementError } from '../mysqld/errors.ts';
+import { quote, quoteAccount } from '../mysqld/quote.ts';
+import { SYSTEM_SCHEMAS } from '../sql/names.ts';
+
+const TABLE = 'radondb.migrated_accounts';
+/** A grant names a column, table or routine that is newer than the copy. The cutover repeats it. */
+const NOT_THERE_YET = [1054, 1146, 1305];
+
+export interface SourceAccount {
+  readonly user: string;
+  readonly host: string;
+  /** They replace the account, and can be repeated. */
+  readonly statements: readonly string[];
+}
+
+/** The digest of each imported account, by its quoted name. */
+export type Imported = ReadonlyMap<string, string>;
+
+export async function importAccounts(
+  session: WriteSession,
+  accounts: readonly SourceAccount[],
+  namespace: string,
+): Promise<void> {
+  await session.execute(renderStatement({ do: 'createClaims' }, 'shown'));
+  await session.execute(`CREATE TABLE ${TABLE} (
+    account VARBINARY(1024) PRIMARY KEY, digest VARCHAR(64) NOT NULL
+  ) ENGINE=InnoDB COMMENT='the accounts that the migration has copied; dropped at the cutover'`);
+  for (const account of accounts) {
+    let digest = digestOf(account);
+    try {
+      for (const statement of statementsOf(account, namespace)) await session.execute(statement);
+    } catch (error) {
+      if (!(error instanceof MysqlStatementError && NOT_THERE_YET.includes(error.errno)))
+        throw error;
+      digest = '';
+    }
+    await session.execute(`INSERT INTO ${TABLE} VALUES (${quote(nameOf(account))}, '${digest}')`);
+  }
+}
+
+export async function readImported(session: Pick<WriteSession, 'rows'>): Promise<Imported> {
+  const rows = await session.rows(`SELECT account, digest FROM ${TABLE}`);
+  return new Map(rows.map(({ account, digest }) => [String(account), String(digest)]));
+}
+
+/** They can be repeated, because a promotion can be. */
+export function cutOverStatements(
+  imported: Imported,
+  accounts: readonly SourceAccount[],
+  namespace: string,
+): readonly string[] {
+  const existing = new Set(accounts.map(nameOf));
+  const dropped = [...imported.keys()].filter((name) => !existing.has(name));
+  const changed = accounts.filter((it) => imported.get(nameOf(it)) !== digestOf(it));
+  return [
+    ...dropped.map((name) => `DROP USER IF EXISTS ${name}`),
+    ...changed.flatMap((account) => statementsOf(account, namespace)),
+    `REPLACE INTO ${CLAIMS_TABLE} (name, owner, uid)
+     SELECT SCHEMA_NAME, ${quote(migratedOwner(namespace))}, '' FROM information_schema.SCHEMATA
+     WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map((name) => quote(name)).join(', ')})`,
+    `DROP TABLE IF EXISTS ${TABLE}`,
+  ];
+}
+
+function statementsOf(account: SourceAccount, namespace: string): readonly string[] {
+  const mark = JSON.stringify({ radondb: { owner: migratedOwner(namespace) } });
+  return [...account.statements, `ALTER USER ${nameOf(account)} ATTRIBUTE ${quote(mark)}`];
+}
+
+function nameOf({ user, host }: SourceAccount): string {
+  return quoteAccount(user, host);
+}
+
+function digestOf({ statements }: SourceAccount): string {
+  return createHash('sha256').update(JSON.stringify(statements)).digest('hex');
+}

@@ -1,0 +1,51 @@
+/** The replication channel from the source of a migration to the lead. */
+import { isIP } from 'node:net';
+import type { WriteSession } from '../accounts/observe.ts';
+import { quote } from '../mysqld/quote.ts';
+import type { ServerLogin } from '../sql/login.ts';
+
+/**
+ * M3: a replicated GRANT SUPER would pass the fence, and a native password would stop the applier.
+ * The filter keeps the GTIDs of what it drops. It is lost when mysqld restarts, and it ends with
+ * RESET REPLICA ALL, which a global filter would survive.
+ */
+const FILTER = `CHANGE REPLICATION FILTER
+  REPLICATE_WILD_IGNORE_TABLE=('mysql.%', 'sys.%', 'radondb.%') FOR CHANNEL ''`;
+
+/** On a server without a channel. It starts no thread. */
+export async function createChannel(
+  session: WriteSession,
+  { host, port, tls }: ServerLogin,
+  caFile: string,
+): Promise<void> {
+  const verifies = tls.mode === 'VerifyCA' || tls.mode === 'VerifyIdentity';
+  const options = [
+    `SOURCE_HOST=${quote(host)}`,
+    `SOURCE_PORT=${Math.trunc(port)}`,
+    "SOURCE_BIND=''",
+    'SOURCE_AUTO_POSITION=1',
+    'SOURCE_CONNECT_RETRY=1',
+    'SOURCE_RETRY_COUNT=86400',
+    'SOURCE_HEARTBEAT_PERIOD=0.5',
+    `SOURCE_SSL=${Number(tls.mode !== 'Disabled')}`,
+    `SOURCE_SSL_CA=${quote(verifies ? caFile : '')}`,
+    `SOURCE_SSL_VERIFY_SERVER_CERT=${Number(tls.mode === 'VerifyIdentity')}`,
+    `GET_SOURCE_PUBLIC_KEY=${Number(tls.mode === 'Disabled')}`,
+  ];
+  await session.execute(`CHANGE REPLICATION SOURCE TO ${options.join(', ')}`);
+  await session.execute(FILTER);
+}
+
+/** The password is kept in memory only. */
+export async function restartReceiver(session: WriteSession, source: ServerLogin): Promise<void> {
+  await session.execute('STOP REPLICA IO_THREAD');
+  // M1: a semi-synchronous source must not count this server as one of its replicas.
+  await session.execute('SET GLOBAL rpl_semi_sync_replica_enabled=OFF');
+  await session.execute(
+    `START REPLICA IO_THREAD USER=${quote(source.user)} PASSWORD=${quote(source.password)}`,
+  );
+}
+
+export function addressOf({ host, port }: Pick<ServerLogin, 'host' | 'port'>): string {
+  return `${isIP(host) === 6 ? `[${host}]` : host}:${port}`;
+}

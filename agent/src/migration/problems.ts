@@ -1,0 +1,88 @@
+/** What blocks a migration, and what to do about it (I10). Pure. */
+import { countGtids, formatGtidSet, type GtidSet, isEmptyGtids, subtractGtids } from '@radondb/api';
+import type { Comparison } from '@radondb/api/agent-protocol/comparison';
+import type { SourceFinding, TableProgress } from '@radondb/api/agent-protocol/data-copy';
+import type { MigrationProblem } from '@radondb/api/agent-protocol/migration';
+import { type MigrationProgress, MOST_LISTED } from '@radondb/api/v1/migration-status';
+import type { SourceFacts } from '../core/migration.ts';
+import type { MysqlObservation } from '../ports.ts';
+
+const START_AGAIN = 'delete the MysqlCluster and its volumes, and create it again';
+const MOST_CHARACTERS = 1_000;
+
+/** The sets are what the lead had executed or received before and after `source` was read. */
+export function problemOfHistory(
+  source: SourceFacts,
+  before: GtidSet,
+  after: GtidSet,
+): MigrationProblem | null {
+  const lacked = subtractGtids(subtractGtids(before, source.executed), source.owned);
+  if (!isEmptyGtids(lacked))
+    return {
+      reason: 'SourceDiverged',
+      message: `The source lacks ${countGtids(lacked)} transaction(s) that this cluster has: ${shorten(formatGtidSet(lacked))}. Check that spec.bootstrap.migrate names the right server. If the source has lost them in a crash or a failover, ${START_AGAIN}.`,
+    };
+  const purged = subtractGtids(source.purged, after);
+  if (!isEmptyGtids(purged))
+    return {
+      reason: 'SourceBinlogPurged',
+      message: `The source has purged binlogs with ${countGtids(purged)} transaction(s) that this cluster needs. Name a replica of the source that still has them, or keep binlogs longer, ${START_AGAIN}.`,
+    };
+  if (source.filtersBinlog)
+    return {
+      reason: 'SourceBinlogIncomplete',
+      message: `The source does not log all changes: it has binlog-do-db or binlog-ignore-db, or it is a replica without log_replica_updates. Correct that. If rows have changed meanwhile, ${START_AGAIN}.`,
+    };
+  return null;
+}
+
+export function problemOfChannel({
+  applierError,
+  receiverError,
+}: Pick<MysqlObservation, 'applierError' | 'receiverError'>): MigrationProblem | null {
+  if (applierError !== null)
+    return {
+      reason: 'ApplyFailed',
+      message: `A transaction of the source cannot be applied: ${shorten(applierError)}. It is retried and never skipped. If no setting in spec.mysql.config allows it, correct the cause on the source, ${START_AGAIN}.`,
+    };
+  if (receiverError === null) return null;
+  const message = `Cannot replicate from the source: ${shorten(receiverError)}. Retrying.`;
+  return { reason: 'ReceiveFailed', message };
+}
+
+export function problemOfCheck(findings: readonly SourceFinding[]): MigrationProblem | null {
+  const errors = findings.filter(({ severity }) => severity === 'error');
+  if (errors.length === 0) return null;
+  const message = errors.slice(0, MOST_LISTED).map(describeFinding).join(' ');
+  return { reason: 'SourceCheckFailed', message };
+}
+
+export function describeFinding({ reason, message, fix }: SourceFinding): string {
+  return shorten(`${reason}: ${message} ${fix.replaceAll('\n', ' ')}`.trim());
+}
+
+export function differencesOf({ differences, skipped }: Comparison): string[] {
+  return [
+    ...differences.map(
+      ({ kind, name, problem, detail }) => `${kind} ${name}: ${problem}: ${detail}`,
+    ),
+    ...skipped.map(({ name, cause }) => `${name} could not be compared: ${cause}`),
+  ]
+    .slice(0, MOST_LISTED)
+    .map(shorten);
+}
+
+export function progressOf(progress: TableProgress): MigrationProgress {
+  const { percent, secondsLeft, tablesDone, tablesTotal, active } = progress;
+  const tables = active.slice(0, MOST_LISTED).map(({ table, rows, rowsTotal }) => ({
+    name: table,
+    rowsDone: Math.round(rows),
+    rowsTotal: Math.round(rowsTotal),
+  }));
+  const left = secondsLeft === null ? {} : { secondsLeft: Math.ceil(secondsLeft) };
+  return { percent: Math.floor(percent), ...left, tablesDone, tablesTotal, tables };
+}
+
+function shorten(text: string): string {
+  return text.length > MOST_CHARACTERS ? `${text.slice(0, MOST_CHARACTERS)}…` : text;
+}

@@ -1,0 +1,49 @@
+/** Makes converted clusters copy and follow the RadonDB clusters that they come from. Pure. */
+import { fieldsOf, textOf } from '../kube/fields.ts';
+import type { Note } from './old-object.ts';
+
+/** Both clusters run at once, and their Services and StatefulSets would have the same names. */
+const SUFFIX = '-new';
+
+type Plain = Record<string, unknown>;
+
+interface Conversion {
+  readonly objects: readonly Plain[];
+  readonly notes: readonly Note[];
+}
+
+export function withMigration({ objects, notes }: Conversion): Conversion {
+  const cluster = objects.find(({ kind }) => kind === 'MysqlCluster');
+  const name = textOf(fieldsOf(cluster?.['metadata'])['name']);
+  const steps = [
+    `the new cluster is ${name}${SUFFIX}, and migrates from the Service ${name}-leader. Create the account and the Secret ${name}-migration first: see docs/guides/migrate-from-radondb.md`,
+    'spec.bootstrap.migrate.tls is Required: set it to Disabled if the source has no TLS',
+  ].map((message) => ({ field: '', message }));
+  return {
+    objects: objects.map((object) =>
+      object === cluster ? migrating(object, name) : moved(object),
+    ),
+    notes: [...notes, ...(cluster === undefined ? [] : steps)],
+  };
+}
+
+function migrating(cluster: Plain, name: string): Plain {
+  const migrate = {
+    host: `${name}-leader`,
+    credentialsSecret: `${name}-migration`,
+    tls: 'Required',
+  };
+  return {
+    ...cluster,
+    metadata: { ...fieldsOf(cluster['metadata']), name: `${name}${SUFFIX}` },
+    spec: { ...fieldsOf(cluster['spec']), bootstrap: { migrate }, migration: { cutOver: false } },
+  };
+}
+
+function moved(object: Plain): Plain {
+  const spec = fieldsOf(object['spec']);
+  const reference = fieldsOf(spec['clusterRef']);
+  if (reference['name'] === undefined) return object;
+  const clusterRef = { ...reference, name: `${textOf(reference['name'])}${SUFFIX}` };
+  return { ...object, spec: { ...spec, clusterRef } };
+}

@@ -1,0 +1,146 @@
+/** Requests to a migrating cluster, and the waits for their results. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { MysqlCluster } from '@radondb/api';
+import { VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
+import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { NotDoneError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
+import { getCluster } from '../kube/clusters.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { patientLook } from '../kube/patient-look.ts';
+import type { Terminal } from '../terminal.ts';
+import { oneLine, verificationLines } from './lines.ts';
+
+const LOOK_MS = { soon: 100, later: 1_000 };
+const PROGRESS_EVERY_MS = 5_000;
+const UNSEEN: MigrationStatus = { phase: 'Starting', message: 'Waiting for the controller.' };
+
+export interface Call {
+  readonly access: KubeAccess;
+  readonly terminal: Terminal;
+  readonly name: string;
+  readonly waitMs: number;
+}
+
+export async function getMigration({ access, name }: Call): Promise<MigrationStatus> {
+  return migrationOf(await getCluster(access, name));
+}
+
+export async function awaitReady(call: Call): Promise<MigrationStatus> {
+  const status = await follow(call, (migration, cluster) => {
+    requireEqual(call, migration);
+    return isMigrationOver(migration) || conditionOf(cluster, 'Ready')?.status === 'True';
+  });
+  return status ?? late(call, 'The migration continues');
+}
+
+export async function verifyRows(call: Call): Promise<string> {
+  await requireRunning(call);
+  const request = new Date().toISOString();
+  await patch(call, { metadata: { annotations: { [VERIFY_MIGRATION_ANNOTATION]: request } } });
+  const status = await follow(
+    call,
+    (migration) => migration.verification?.request === request || isMigrationOver(migration),
+  );
+  const { verification } = status ?? late(call, 'The comparison continues');
+  if (verification?.request !== request)
+    throw new NotDoneError(`${call.name} has cut over before the comparison could start`);
+  const text = verificationLines(verification).join('\n');
+  if (!verification.equal) throw new NotDoneError(`${call.name}: ${text}`);
+  return text;
+}
+
+export async function cutOver(call: Call, acceptReadOnly: true | undefined): Promise<string> {
+  const { name, access } = call;
+  const before = await getMigration(call);
+  if (isMigrationOver(before)) return before.message;
+  await requireRunning(call);
+  if (before.verification?.equal !== true)
+    throw new NotDoneError(
+      `Cannot cut over: the rows of ${name} are not verified. ${oneLine(before.message)} Keep the source writable, and wait with ${access.command} migrate status ${name} --wait${access.place}`,
+    );
+  await patch(call, {
+    spec: { migration: { cutOver: true, ...(acceptReadOnly && { acceptReadOnly }) } },
+  });
+  const done = await follow(
+    call,
+    (migration, cluster) =>
+      migration.reason === 'RowsDiffer' ||
+      (isMigrationOver(migration) && conditionOf(cluster, 'Available')?.status === 'True'),
+  );
+  if (!isMigrationOver(done ?? undefined))
+    // A forgotten request would cut over whenever somebody makes the source read-only.
+    throw new NotDoneError(`${name} has not cut over: ${await cancelCutOver(call)}`);
+  return 'cut over. The cluster accepts writes: point your applications at it, and keep the source read-only';
+}
+
+export async function cancelCutOver(call: Call): Promise<string> {
+  const { phase } = await getMigration(call);
+  if (phase === 'CuttingOver' || isMigrationOver({ phase }))
+    throw new NotDoneError(`The cutover of ${call.name} is decided and cannot be withdrawn`);
+  await patch(call, { spec: { migration: { cutOver: false } } });
+  const { command, place } = call.access;
+  return `the request is withdrawn. Before you make the source writable again, check that the phase is still Following: ${command} migrate status ${call.name}${place}`;
+}
+
+function migrationOf({ metadata, spec, status }: MysqlCluster): MigrationStatus {
+  if (status?.migration !== undefined) return status.migration;
+  if (spec.bootstrap?.migrate !== undefined) return UNSEEN;
+  throw new NotDoneError(`${metadata.name} was not created with spec.bootstrap.migrate`);
+}
+
+async function requireRunning({ access, name }: Call): Promise<void> {
+  const cluster = await getCluster(access, name);
+  if (isMigrationOver(migrationOf(cluster)))
+    throw new NotDoneError(`The migration of ${name} is over`);
+  if (cluster.spec.paused === true) throw new NotDoneError(`${name} is paused: resume it first`);
+}
+
+function requireEqual({ name }: Call, { reason, verification }: MigrationStatus): void {
+  if (reason === 'RowsDiffer' && verification !== undefined)
+    throw new NotDoneError(`${name}: ${verificationLines(verification).join('\n')}`);
+}
+
+async function patch({ access, name }: Call, value: object): Promise<void> {
+  const { client, namespace, call } = access;
+  const options = { ...call, fieldManager: FIELD_MANAGER };
+  await client.patch(MYSQL_CLUSTERS, { namespace, name }, { type: 'merge', value }, options);
+}
+
+/** Prints each new message, and the progress every few seconds. @returns null at the timeout */
+async function follow(
+  call: Call,
+  isDone: (migration: MigrationStatus, cluster: MysqlCluster) => boolean,
+): Promise<MigrationStatus | null> {
+  const { access, terminal, name, waitMs } = call;
+  const look = patientLook(access, terminal, call);
+  const beganMs = performance.now();
+  let said = { text: '', phase: '', atMs: 0 };
+  for (;;) {
+    const cluster = await look();
+    const migration = migrationOf(cluster);
+    const isSeen = cluster.status?.observedGeneration === cluster.metadata.generation;
+    if (isSeen && isDone(migration, cluster)) return migration;
+    const { phase, message, progress } = migration;
+    const tables = (progress?.tables ?? []).map(
+      (it) => `${it.name} ${it.rowsDone}/${it.rowsTotal}`,
+    );
+    const text = oneLine([message, tables.join(', ')].join(' ').trim());
+    const nowMs = performance.now();
+    const isDue = !progress || phase !== said.phase || nowMs - said.atMs > PROGRESS_EVERY_MS;
+    if (isSeen && text !== said.text && isDue) {
+      terminal.err(`${name}: ${text}\n`);
+      said = { text, phase, atMs: nowMs };
+    }
+    if (nowMs - beganMs > waitMs) return null;
+    await sleep(cluster.spec.migration?.cutOver === true ? LOOK_MS.soon : LOOK_MS.later);
+  }
+}
+
+function late({ access, name, waitMs }: Call, what: string): never {
+  throw new NotDoneError(
+    `${name}: not done after ${waitMs / 1_000} s. ${what}: follow it with ${access.command} migrate status ${name}${access.place}`,
+  );
+}

@@ -1,0 +1,43 @@
+/** `status.migration` as lines of text. Names come from the source, so they are made printable. */
+import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import { renderTable } from '../output/table.ts';
+import { count } from '../transfer/progress.ts';
+
+export function migrationLines(name: string, status: MigrationStatus): readonly string[] {
+  const { phase, reason, message, lead, progress, verification, warnings = [] } = status;
+  const { lagSeconds, lagTransactions = 0 } = status;
+  const tables = (progress?.tables ?? []).map(({ name: table, rowsDone, rowsTotal }) => [
+    oneLine(table),
+    ...[rowsDone, rowsTotal].map((rows) => rows.toLocaleString('en-US')),
+  ]);
+  const lag = `lag: ${lagSeconds} s, ${count(lagTransactions, 'transaction')}`;
+  const lines = [
+    `${name}  ${phase}${reason === undefined ? '' : `, blocked (${reason})`}`,
+    message,
+    ...(lead === undefined ? [] : [`lead: ${lead}`]),
+    ...(lagSeconds === undefined ? [] : [lag]),
+    ...(tables.length === 0 ? [] : renderTable(['TABLE', 'ROWS', 'OF ABOUT'], tables)),
+    ...(verification === undefined ? [] : verificationLines(verification)),
+    ...warnings.map((warning) => `warning: ${warning}`),
+  ];
+  return lines.map(oneLine);
+}
+
+export function verificationLines(
+  verification: NonNullable<MigrationStatus['verification']>,
+): readonly string[] {
+  const { equal, rows, tables, at, differences } = verification;
+  const compared = `${count(rows, 'row')} in ${count(tables, 'table')} compared at ${at}`;
+  const summary = `${compared}: ${equal ? 'all are equal' : 'the copy differs from the source'}`;
+  return [summary, ...differences.map((difference) => `  ${oneLine(difference)}`)];
+}
+
+/** For `radondb status`. Empty unless the cluster is migrating. */
+export function migrationSummary(status: MigrationStatus | undefined): readonly string[] {
+  if (status === undefined || isMigrationOver(status)) return [];
+  return [oneLine(`migration: ${status.phase}. ${status.message}`)];
+}
+
+export function oneLine(text: string): string {
+  return text.replaceAll(/\p{Cc}+/gu, ' ');
+}

@@ -1,0 +1,137 @@
+/** The steps that the tests of migrations into a local cluster share. */
+import assert from 'node:assert/strict';
+import { cp, readFile, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
+import { connectKube } from '../../cli/src/kube/connect.ts';
+import { MIGRATOR, query } from './migration-source.ts';
+import { DemoCluster } from './radondb-command.ts';
+
+const WAIT_MS = 150_000;
+const ROWS = `SELECT COUNT(*) AS n, SUM(CRC32(CONCAT(id, price + 0e0, HEX(name), details))) AS sum
+  FROM shop.items`;
+
+export const clusterOf = (name: string, spec: object) => ({
+  apiVersion: 'radondb.com/v1',
+  kind: 'MysqlCluster',
+  metadata: { name, namespace: 'default' },
+  spec,
+});
+
+export class MigrationDemo extends DemoCluster {
+  #access;
+  #starting: Promise<unknown> | null = null;
+
+  /** Returns as soon as the API answers, because a migration is Ready only after its copy. */
+  async begin(...clusters: object[]): Promise<void> {
+    const file = join(this.folder, 'clusters.yaml');
+    await writeFile(file, clusters.map((it) => JSON.stringify(it)).join('\n---\n'));
+    this.#starting = this.run('up', '--detach', '--timeout', '1s', '--file', file);
+    const context = { env: { RADONDB_DATA: this.data } };
+    const connect = async (): Promise<boolean> => {
+      this.#access ??= await connectKube(context, { requestTimeout: 30_000 });
+      return Boolean(await this.get(MYSQL_CLUSTERS, clusters[0].metadata.name));
+    };
+    await this.eventually('the API', () => connect().catch(() => sleep(500, false)), WAIT_MS);
+  }
+
+  get(resource, name: string) {
+    return this.#access.client.get(resource, { namespace: 'default', name }, this.#access.call);
+  }
+
+  apply(resource, object: object) {
+    const options = { ...this.#access.call, fieldManager: 'test', force: true };
+    return this.#access.client.apply(resource, object, options);
+  }
+
+  patch(spec: object, name = 'demo') {
+    const { client, call } = this.#access;
+    const patch = { type: 'merge', value: { spec } };
+    return client.patch(MYSQL_CLUSTERS, { namespace: 'default', name }, patch, call);
+  }
+
+  secret(name: string, texts: Record<string, string>) {
+    const data = Object.entries(texts).map(([key, it]) => [
+      key,
+      Buffer.from(it).toString('base64'),
+    ]);
+    const metadata = { name, namespace: 'default' };
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata, data: Object.fromEntries(data) };
+    return this.apply(SECRETS, secret);
+  }
+
+  async sourceSecret(caFile?: string, password = MIGRATOR.password) {
+    const ca = caFile && { 'ca.crt': await readFile(caFile, 'utf8') };
+    return await this.secret('source', { username: MIGRATOR.user, password, ...ca });
+  }
+
+  /** Waits for a status of the cluster, and returns it. */
+  async until(what: string, holds: (status) => unknown, name = 'demo') {
+    const endMs = performance.now() + WAIT_MS;
+    for (;;) {
+      const { metadata, status } = await this.get(MYSQL_CLUSTERS, name);
+      if (status?.observedGeneration === metadata.generation && holds(status)) return status;
+      if (performance.now() > endMs) assert.fail(`not reached: ${what}\n${JSON.stringify(status)}`);
+      await sleep(200);
+    }
+  }
+
+  blocked(reason: string) {
+    return this.until(reason, ({ migration }) => migration?.reason === reason);
+  }
+
+  ready(name = 'demo') {
+    const isReady = ({ type, status }) => type === 'Ready' && status === 'True';
+    return this.until('Ready', ({ conditions }) => conditions?.some(isReady), name);
+  }
+
+  /** The application account at the write endpoint. */
+  async login(name = 'demo') {
+    const printed = JSON.parse(await this.ok('credentials', name, '--format', 'json'));
+    const { host, port, user, password } = printed;
+    return { host, port: Number(port), user, password };
+  }
+
+  /** Every member has the source's rows, and every acknowledged one of the writer. */
+  async assertMigrated(source: { sql }, acknowledged: readonly number[]): Promise<void> {
+    const login = await this.login();
+    const expected = await source.sql(ROWS);
+    assert.ok(acknowledged.length > 0, 'the writer has written nothing');
+    for (const { name, local } of (await this.ready()).members) {
+      const member = { ...login, host: local.mysqlAddress.split(':')[0], port: local.mysqlPort };
+      assert.deepEqual(await query(member, ROWS), expected, name);
+      const found = new Set((await query(member, 'SELECT n FROM shop.steady')).map(({ n }) => n));
+      assert.deepEqual(
+        acknowledged.filter((n) => !found.has(n)),
+        [],
+        `acknowledged rows are missing on ${name}`,
+      );
+    }
+  }
+
+  /** Requests the cutover. @returns the milliseconds until the first write has succeeded */
+  async timeCutOver(migration: object = {}): Promise<number> {
+    const login = await this.login();
+    const beganMs = performance.now();
+    await this.patch({ migration: { cutOver: true, ...migration } });
+    const write = () => query(login, 'REPLACE INTO shop.digits VALUES (0)');
+    while (!(await write().catch(() => sleep(20, false))))
+      if (performance.now() - beganMs > WAIT_MS) await this.until('a write', () => false);
+    return Math.round(performance.now() - beganMs);
+  }
+
+  /** Set RADONDB_KEEP_LOGS to a folder to keep the logs. */
+  override async close(): Promise<void> {
+    const kept = process.env['RADONDB_KEEP_LOGS'];
+    const filter = (path: string): boolean =>
+      !/^(mysql|source)(\.new.*)?$|^raft$|\.sock/.test(basename(path));
+    if (kept)
+      await cp(this.folder, join(kept, basename(this.folder)), { recursive: true, filter }).catch(
+        () => {},
+      );
+    this.#access?.close();
+    await this.#starting;
+    await super.close();
+  }
+}
