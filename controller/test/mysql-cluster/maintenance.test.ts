@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { settingsRejected } from '@radondb/api/status/rejected-settings';
 import { POD_DISRUPTION_BUDGETS, PODS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, statusOf } from './passing-time.ts';
@@ -93,6 +94,14 @@ test('a failed member is repaired at once, and the healthy ones still wait', asy
   world.onDelete = (pod) => void world.broken.delete(pod);
   await pass(world, 5);
   assert.deepEqual(restarts(world), ['delete Pod demo-1']);
+});
+
+test('a primary that serves with its last good settings is not restarted outside the window', async () => {
+  const world = await aRunningCluster({ maintenance, replicas: 1 });
+  world.findings = [settingsRejected('unknown value')];
+  world.spec(STATIC);
+  await pass(world, 4);
+  assert.deepEqual(restarts(world), []);
 });
 
 test('a requested restart does not wait', async () => {

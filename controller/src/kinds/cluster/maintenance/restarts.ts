@@ -64,9 +64,9 @@ function isUrgent(observation: Observation, secrets: ClusterModel['secrets']): b
   );
 }
 
-/** The member is out of service or has rejected its settings, so the new spec may be its cure. */
+/** The member is out of service or is a replica that has rejected its settings. */
 function needsRepair({ reports }: Observation, pod: PodFacts): boolean {
   const report = reports.get(pod.name);
   if (!pod.isRunning || pod.isTerminating || pod.isExporterDown === true) return true;
-  return report?.state === 'failed' || rejectionOf(report) !== null;
+  return report?.state === 'failed' || (report?.role === 'replica' && rejectionOf(report) !== null);
 }
