@@ -10,6 +10,7 @@ resources:
   - controller-role-binding.yaml
   - controller-deployment.yaml
   - controller-pod-disruption-budget.yaml
+  - user-roles.yaml
   - network-policies.yaml
   - webhook-rbac.yaml
   - webhook.yaml

@@ -20,6 +20,10 @@ rules:
   - apiGroups: [radondb.com]
     resources: [mysqlclusters]
     verbs: [get]
+  # To ask whether an author may use the Secrets, ConfigMaps and claims that an object names.
+  - apiGroups: [authorization.k8s.io]
+    resources: [localsubjectaccessreviews]
+    verbs: [create]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

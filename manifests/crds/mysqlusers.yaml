@@ -413,6 +413,38 @@ spec:
                   description: MySQL accounts that exist for this object, such as 'app'@'%'.
                   items:
                     type: string
+                retainedGrants:
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  description: Grants on schemas of other namespaces that were given before they were restricted.
+                  items:
+                    type: object
+                    required:
+                      - schema
+                      - privileges
+                    description: A grant.
+                    properties:
+                      schema:
+                        type: string
+                        description: As in spec.grants.
+                      table:
+                        type: string
+                        description: As in spec.grants.
+                      columns:
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        description: As in spec.grants.
+                        items:
+                          type: string
+                      privileges:
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        description: As in spec.grants.
+                        items:
+                          type: string
+                      withGrantOption:
+                        type: boolean
+                        description: As in spec.grants.
                 passwordVersion:
                   type: string
                   description: resourceVersion of the Secret whose password is in effect.

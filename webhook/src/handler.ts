@@ -1,4 +1,5 @@
 /** The webhook as an express app: `POST /validate` and `POST /default`. It knows HTTP; the decisions are in `review.ts`. */
+import { type Authorize, accessProblems } from './look-up/authorize.ts';
 import express, {
   type Express,
   type NextFunction,
@@ -26,12 +27,14 @@ import {
 import { NO_FACTS } from './review/facts.ts';
 import type { ReviewSettings } from './review/kinds/kind-rules.ts';
 import { internalErrorStatus } from './review/status.ts';
-import { referencesOf, reviewDefault, reviewValidate } from './review.ts';
+import { permissionsOf, referencesOf, reviewDefault, reviewValidate } from './review.ts';
 
 export interface WebhookHandlerOptions {
   readonly settings?: ReviewSettings;
   /** Absent: nothing is said about objects that may not exist. */
   readonly lookUp?: LookUp;
+  /** Absent: every author may use everything, as in a local cluster with its single user. */
+  readonly authorize?: Authorize;
   readonly metrics?: WebhookMetrics;
   readonly log?: Logger;
 }
@@ -46,11 +49,15 @@ export function createWebhookHandler(options: WebhookHandlerOptions = {}): Expre
     ...{ limit: BODY_LIMIT_BYTES, inflate: false, strict: false },
     verify: verifyValues,
   });
-  const { lookUp, settings } = options;
+  const { lookUp, authorize, settings } = options;
   const validate = (request: AdmissionRequest): Answer => {
     const references = lookUp === undefined ? [] : referencesOf(request);
-    if (lookUp === undefined || references.length === 0) return reviewValidate(request, NO_FACTS);
-    return gatherFacts(references, lookUp).then((facts) => reviewValidate(request, facts));
+    const needed = authorize === undefined ? [] : permissionsOf(request);
+    if (references.length + needed.length === 0) return reviewValidate(request, NO_FACTS);
+    return Promise.all([
+      lookUp === undefined ? NO_FACTS : gatherFacts(references, lookUp),
+      authorize === undefined ? [] : accessProblems(request, needed, authorize),
+    ]).then(([facts, denied]) => reviewValidate(request, { ...facts, denied }));
   };
   const complete = (request: AdmissionRequest): Answer => reviewDefault(request, settings);
   for (const [path, review] of [

@@ -51,6 +51,7 @@ async function main(): Promise<number> {
     settings: config.settings,
     log,
     ...(inner !== undefined && { lookUp: cachedLookUp(inner, () => performance.now()) }),
+    ...(inner !== undefined && { authorize: inner.authorize }),
   });
   log.info({ port: webhook.port, healthPort: webhook.healthPort }, 'the webhook serves');
   const signal = await asked;

@@ -3,6 +3,7 @@
  * kept. What a review wants to know of other objects comes in as facts; the same answer is given
  * for a dry run.
  */
+import { type NeededPermission, neededPermissions } from './review/access.ts';
 import type { FieldProblem, FieldWarning } from '@radondb/api';
 import {
   type AdmissionRequest,
@@ -33,6 +34,16 @@ export function referencesOf(request: AdmissionRequest): readonly Reference[] {
     : [];
 }
 
+/** The permissions that `reviewValidate` wants to know of. Empty for what is let through. */
+export function permissionsOf(request: AdmissionRequest): readonly NeededPermission[] {
+  const rules = rulesFor(request.address, request.version);
+  if (rules === undefined || !isReviewed(request)) return [];
+  if (whyTooLarge(request.object) !== undefined) return [];
+  const needed = neededPermissions(request);
+  // An invalid object is refused anyway, and only a valid one has a bounded number of references.
+  return needed.length > 0 && findings(rules, request).problems.length === 0 ? needed : [];
+}
+
 /** Whether the request is granted; if not, every reason at once. */
 export function reviewValidate(request: AdmissionRequest, facts: Facts): AdmissionResponse {
   const rules = rulesFor(request.address, request.version);
@@ -40,6 +51,8 @@ export function reviewValidate(request: AdmissionRequest, facts: Facts): Admissi
   if (!isReviewed(request)) return allow(request);
   const { problems, warnings } = findings(rules, request);
   if (problems.length > 0) return refuse(request, invalidStatus(request.address, problems));
+  const { denied = [] } = facts;
+  if (denied.length > 0) return refuse(request, invalidStatus(request.address, denied));
   const missing = facts.missing.map((reference) => missingWarning(reference));
   return allow(request, warningTexts([...warnings, ...missing]));
 }

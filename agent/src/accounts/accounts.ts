@@ -3,6 +3,7 @@
  * say. Every statement is a transaction of its own that waits for acknowledgements; a failover between two of them leaves a state
  * from which the next request goes on.
  */
+import { lookAtLock } from './lock.ts';
 import type {
   AccountProblem,
   AccountsAnswer,
@@ -140,6 +141,8 @@ export class Accounts {
         const plan = planRelease(owner, request.policy, observed);
         return { plan: await keepDefiners(session, plan, observed), oldPasswordUntilMs: null };
       }
+      case 'lockAccount':
+        return { plan: await lookAtLock(session, request), oldPasswordUntilMs: null };
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);
         return { plan: planSchema(request, observed), oldPasswordUntilMs: null };

@@ -35,6 +35,7 @@ export function requestProblems(
         ...problem('charset', request.charset === null ? null : charsetProblem(request.charset)),
         ...problem('collation', orNone(request.collation, charsetProblem)),
       ];
+    case 'lockAccount':
     case 'releaseAccount':
     case 'releaseSchema':
       return own;

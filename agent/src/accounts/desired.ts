@@ -37,6 +37,7 @@ export function inServersCase(request: AccountsRequest, isLower: boolean): Accou
       };
     case 'ensureSchema':
       return { ...request, schema: request.schema.toLowerCase() };
+    case 'lockAccount':
     case 'releaseAccount':
     case 'releaseSchema':
       return request;

@@ -66,6 +66,14 @@ export interface ReleaseAccountRequest {
   readonly policy: 'drop' | 'retain';
 }
 
+/** Locks the owner's accounts and ends their sessions. `retain` also releases them, as above. */
+export interface LockAccountRequest {
+  readonly kind: 'lockAccount';
+  readonly owner: AccountOwner;
+  readonly timeoutMs: number;
+  readonly retain: boolean;
+}
+
 /** Makes a schema; a charset or collation that is null is left as it is. */
 export interface EnsureSchemaRequest {
   readonly kind: 'ensureSchema';
@@ -88,6 +96,7 @@ export interface ReleaseSchemaRequest {
 export type AccountsRequest =
   | EnsureAccountRequest
   | ReleaseAccountRequest
+  | LockAccountRequest
   | EnsureSchemaRequest
   | ReleaseSchemaRequest;
 
@@ -211,6 +220,7 @@ const requestParsers: Readonly<
 > = {
   ensureAccount: requestParser(ensureAccountSchema),
   releaseAccount: requestParser(releaseAccountSchema),
+  lockAccount: requestParser(Type.Object({ kind: Type.Literal('lockAccount'), owner, timeoutMs, retain: flag })),
   ensureSchema: requestParser(ensureSchemaSchema),
   releaseSchema: requestParser(releaseSchemaSchema),
 };

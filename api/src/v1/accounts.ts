@@ -1,6 +1,8 @@
+import { listOf } from './containers.ts';
+import { IDENTIFIER_LENGTH, IDENTIFIER_PATTERN } from './identifiers.ts';
 import { type Static, Type } from 'typebox';
 import { labelSelectorSchema } from './label-selector.ts';
-import { closed, rules } from './structural.ts';
+import { closed, listAtomic, rules } from './structural.ts';
 
 const namespacesSchema = Type.Object(
   {
@@ -28,9 +30,31 @@ const namespacesSchema = Type.Object(
   },
 );
 
+const sharingSchema = Type.Object(
+  {
+    namespace: Type.String({
+      maxLength: 63,
+      pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$',
+      description: 'A namespace that accounts.namespaces allows.',
+    }),
+    schemas: Type.Array(
+      Type.String({ maxLength: IDENTIFIER_LENGTH, pattern: `^\\*$|${IDENTIFIER_PATTERN}` }),
+      { maxItems: 64, ...listAtomic, description: 'Schema names, or * for all schemas and global privileges.' },
+    ),
+  },
+  { ...closed, description: 'Schemas that one namespace may grant.' },
+);
+
 /** Who may have accounts and schemas made here: the cluster decides, not who asks. */
 export const accountsSchema = Type.Object(
-  { namespaces: Type.Optional(namespacesSchema) },
+  {
+    namespaces: Type.Optional(namespacesSchema),
+    sharedSchemas: listOf(
+      sharingSchema,
+      128,
+      'Another namespace can grant only the schemas of its own MysqlDatabases, and those listed here.',
+    ),
+  },
   {
     ...closed,
     description: 'Controls which namespaces can manage accounts and schemas in this cluster.',

@@ -4,10 +4,12 @@ import { API_VERSION } from './group.ts';
 import { isReservedUserCel, USER_LENGTH, userMessage } from './identifiers.ts';
 import { metadataOf } from './metadata.ts';
 import { mysqlUserSpecSchema } from './mysql-user-spec.ts';
-import { closed, listSet, rules } from './structural.ts';
+import { closed, listAtomic, listSet, rules } from './structural.ts';
 import { objectNameSchema } from './values.ts';
 
 export const MYSQL_USER_KIND = 'MysqlUser';
+
+const names = Type.Array(Type.String(), { ...listAtomic, description: 'As in spec.grants.' });
 
 const mysqlUserStatusSchema = Type.Object(
   {
@@ -18,6 +20,24 @@ const mysqlUserStatusSchema = Type.Object(
         ...listSet,
         description: "MySQL accounts that exist for this object, such as 'app'@'%'.",
       }),
+    ),
+    retainedGrants: Type.Optional(
+      Type.Array(
+        Type.Object(
+          {
+            schema: Type.String({ description: 'As in spec.grants.' }),
+            table: Type.Optional(Type.String({ description: 'As in spec.grants.' })),
+            columns: Type.Optional(names),
+            privileges: names,
+            withGrantOption: Type.Optional(Type.Boolean({ description: 'As in spec.grants.' })),
+          },
+          { description: 'A grant.' },
+        ),
+        {
+          ...listAtomic,
+          description: 'Grants on schemas of other namespaces that were given before they were restricted.',
+        },
+      ),
     ),
     passwordVersion: Type.Optional(
       Type.String({ description: 'resourceVersion of the Secret whose password is in effect.' }),

@@ -5,6 +5,7 @@ import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/
 import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';
 import {
   DATABASE_INDICES,
+  databasesIn,
   databasesOf,
   USER_INDICES,
   usersOf,
@@ -129,7 +130,7 @@ export class World implements AsyncDisposable {
 
   async reconcileUser(key: string, client: KubeClient = this.client): Promise<ReconcileResult> {
     const store = this.#store(MYSQL_USERS, USER_INDICES);
-    const deps = { ...this.#deps(client), usersOf: usersOf(store) };
+    const deps = { ...this.#deps(client), usersOf: usersOf(store), databasesIn: databasesIn(this.#store(MYSQL_DATABASES, DATABASE_INDICES)) };
     return await createMysqlUserReconcile(deps)(key, this.#context());
   }
 

@@ -26,6 +26,7 @@ const definitions: readonly Generator[] = KINDS.map((kind) => ({
 /** Hand-written manifests with regions that list the kinds. */
 const regions: readonly Generator[] = [
   'manifests/base/controller-cluster-role.yaml',
+  'manifests/base/user-roles.yaml',
   'manifests/base/webhook-configuration.yaml',
   'manifests/crds/Kustomization',
   'manifests/overlays/namespaced/rights.yaml',

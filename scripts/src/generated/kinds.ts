@@ -6,8 +6,14 @@ import { stringify } from 'yaml';
 type Kinds = readonly KindDescription[];
 
 const REGION = /^( *)(# BEGIN kinds: (\w+).*)\n(?:.*\n)*?\1# END kinds$/gm;
+const READ = ['get', 'list', 'watch'];
+const WRITE = ['create', 'update', 'patch', 'delete'];
 const PARTS: Readonly<Record<string, (kinds: Kinds) => readonly string[]>> = {
   rules,
+  view: (kinds) => userRules(kinds, READ, ['get']),
+  edit: (kinds) => userRules(kinds, [...READ, ...WRITE], ['get', 'patch', 'update']),
+  // Kubernetes' own admin role also includes everything in edit.
+  admin: (kinds) => userRules(kinds, [...READ, ...WRITE], ['get', 'patch', 'update']),
   resources: (kinds) => [`resources: ${list(kinds.map(({ plural }) => plural))}`],
   files: (kinds) => kinds.map(({ plural }) => `- ${plural}.yaml`).toSorted(),
 };
@@ -25,6 +31,16 @@ export function fillKinds(text: string, kinds: Kinds): string {
     if (lines === undefined) throw new Error(`"${begin}" names an unknown part`);
     return [begin, ...lines, '# END kinds'].map((line) => margin + line).join('\n');
   });
+}
+
+function userRules(kinds: Kinds, verbs: readonly string[], scaleVerbs: readonly string[]) {
+  const rule = (resources: readonly string[], its: readonly string[]) => [
+    `- apiGroups: ${list([API_GROUP])}`,
+    ...resourceLines(resources),
+    `  verbs: ${list(its)}`,
+  ];
+  const scalable = kinds.filter(({ scale }) => scale).map(({ plural }) => `${plural}/scale`);
+  return [...rule(kinds.map(({ plural }) => plural), verbs), ...rule(scalable, scaleVerbs)];
 }
 
 function rules(kinds: Kinds): readonly string[] {

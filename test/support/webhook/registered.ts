@@ -22,7 +22,7 @@ type Manifest = { kind: string; webhooks?: { clientConfig: Record<string, unknow
 /** Applies the CRDs and the policies, serves, registers, and waits until the API server asks and obeys. */
 export async function registerWebhook(
   plane: KubectlTarget,
-  options: Pick<WebhookOptions, 'lookUp' | 'settings'> = {},
+  options: Pick<WebhookOptions, 'lookUp' | 'authorize' | 'settings'> = {},
 ): Promise<RegisteredWebhook> {
   await applyKinds(plane);
   await apply(plane, await read('base/webhook-deletion-policy.yaml'));

@@ -1,4 +1,8 @@
 /** Looks at kube-apiserver with the pod's own service account. */
+import type { IncomingMessage } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
+import { fieldOf } from '../review/admission-review.ts';
+import type { Authorize } from './authorize.ts';
 import { readFile } from 'node:fs/promises';
 import { Agent, type RequestOptions, request } from 'node:https';
 import type { Reference } from '../review/facts.ts';
@@ -16,27 +20,43 @@ export interface ApiServerAddress {
 /** Names and labels only: the content of a Secret must not come into this process. */
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
 const MAXIMUM_SOCKETS = 8;
+const AUTHORIZATION = 'authorization.k8s.io/v1';
 
-export function apiServerLookUp(address: ApiServerAddress): LookUp & { close(): void } {
+export function apiServerLookUp(
+  address: ApiServerAddress,
+): LookUp & { readonly authorize: Authorize; close(): void } {
   const agent = new Agent({ keepAlive: true, maxSockets: MAXIMUM_SOCKETS });
+  const call = async (path: string, signal: AbortSignal, body?: object) => {
+    const [ca, token] = await Promise.all([
+      readFile(address.caFile),
+      readFile(address.tokenFile, 'utf8'),
+    ]);
+    const { host, port } = address;
+    const method = body === undefined ? 'GET' : 'POST';
+    const headers = {
+      authorization: `Bearer ${token.trim()}`,
+      ...(body === undefined ? { accept: METADATA_ONLY } : { 'content-type': 'application/json' }),
+    };
+    return await send({ agent, ca, signal, host, port, method, path, headers }, body);
+  };
   return {
     async exists(reference, signal) {
-      const [ca, token] = await Promise.all([
-        readFile(address.caFile),
-        readFile(address.tokenFile, 'utf8'),
-      ]);
-      const status = await getStatus({
-        agent,
-        ca,
-        signal,
-        host: address.host,
-        port: address.port,
-        path: pathOf(reference),
-        headers: { accept: METADATA_ONLY, authorization: `Bearer ${token.trim()}` },
-      });
+      const { status } = await call(pathOf(reference), signal);
       // 403: this installation does not let the webhook look; then there is nothing to say.
       if (status === 200) return true;
       return status === 404 ? false : undefined;
+    },
+    // The local kind of review needs no permission outside the namespace.
+    authorize: async ({ user: { username, uid, groups, extra }, namespace }, permission, signal) => {
+      const path = `/apis/${AUTHORIZATION}/namespaces/${encodeURIComponent(namespace)}/localsubjectaccessreviews`;
+      const resourceAttributes = { ...permission, namespace };
+      const { status, text } = await call(path, signal, {
+        apiVersion: AUTHORIZATION,
+        kind: 'LocalSubjectAccessReview',
+        spec: { user: username, uid, groups, extra, resourceAttributes },
+      });
+      if (status !== 201) throw new Error(`the webhook's access review got HTTP status ${status}`);
+      return fieldOf(fieldOf(JSON.parse(text), 'status'), 'allowed') === true;
     },
     close: () => agent.destroy(),
   };
@@ -49,14 +69,11 @@ function pathOf({ kind, namespace, name }: Reference): string {
   return `${prefixes[kind]}/namespaces/${where}/${resources[kind]}/${what}`;
 }
 
-function getStatus(options: RequestOptions): Promise<number | undefined> {
-  return new Promise((resolve, reject) => {
-    request(options, (response) => {
-      response.resume();
-      response.on('end', () => resolve(response.statusCode));
-      response.on('error', reject);
-    })
+async function send(options: RequestOptions, body?: object) {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(options, resolve)
       .on('error', reject)
-      .end();
+      .end(body && JSON.stringify(body));
   });
+  return { status: response.statusCode, text: await readText(response) };
 }

@@ -16,6 +16,13 @@ export interface AdmissionRequest {
   readonly version: string;
   readonly namespace: string;
   readonly operation: Operation;
+  /** Who makes the change, in the form of a SubjectAccessReview. */
+  readonly user: {
+    readonly username: string;
+    readonly uid?: unknown;
+    readonly groups?: unknown;
+    readonly extra?: unknown;
+  };
   /** `status`, `scale`, or empty for the object itself. */
   readonly subresource: string;
   /** Null for DELETE. */
@@ -69,6 +76,7 @@ export function parseAdmissionReview(body: unknown): AdmissionRequest {
   }
   const kind = recordOf(request['kind']);
   const object = request['object'] ?? null;
+  const user = recordOf(request['userInfo']);
   return {
     uid,
     address: {
@@ -79,6 +87,7 @@ export function parseAdmissionReview(body: unknown): AdmissionRequest {
     version: textOf(kind?.['version']),
     namespace: textOf(request['namespace']),
     operation,
+    user: { ...user, username: textOf(user?.['username']) },
     subresource: textOf(request['subResource']),
     object,
     oldObject: request['oldObject'] ?? null,

@@ -9,6 +9,7 @@ import { createMysqlDatabaseReconcile } from './database/reconcile.ts';
 import { ACCOUNT_EVENT_REASONS } from './reasons.ts';
 import {
   DATABASE_INDICES,
+  databasesIn,
   databasesOf,
   mysqlDatabaseSources,
   mysqlUserSources,
@@ -28,9 +29,10 @@ export const mysqlUserKind: Kind = {
       clusters: caches.of(MYSQL_CLUSTERS),
       namespaces: caches.of(NAMESPACES),
       secrets: caches.secrets,
+      databases: caches.of(MYSQL_DATABASES),
     }),
   reconciler: (context, caches) =>
-    createMysqlUserReconcile({ ...context, usersOf: usersOf(caches.of(MYSQL_USERS).store) }),
+    createMysqlUserReconcile({ ...context, usersOf: usersOf(caches.of(MYSQL_USERS).store), databasesIn: databasesIn(caches.of(MYSQL_DATABASES).store) }),
 };
 
 export const mysqlDatabaseKind: Kind = {

@@ -22,7 +22,20 @@ export type DeclaredPlan =
   | { readonly do: 'release'; readonly cluster: KubeObject; readonly request: AccountsRequest }
   /** Nothing is asked of MySQL. */
   | { readonly do: 'say'; readonly verdict: Verdict }
-  | { readonly do: 'ensure'; readonly cluster: KubeObject; readonly request: AccountsRequest };
+  /** `refusal`: the request is only a part of what is declared. */
+  | {
+      readonly do: 'ensure';
+      readonly cluster: KubeObject;
+      readonly request: AccountsRequest;
+      readonly refusal?: Verdict;
+    }
+  /** The object may not keep its access, for the reason in `verdict`. */
+  | {
+      readonly do: 'lock';
+      readonly cluster: KubeObject;
+      readonly request: AccountsRequest;
+      readonly verdict: Verdict;
+    };
 
 /** The object's deletion. */
 export function planDeletion(

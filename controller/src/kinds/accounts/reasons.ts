@@ -22,6 +22,12 @@ export const ACCOUNT_REASONS = Object.freeze({
   passwordDiffers: 'PasswordDiffers',
   /** Stalled: the cluster does not allow this namespace. */
   namespaceNotAllowed: 'NamespaceNotAllowed',
+  /** Stalled: the namespace may not grant a schema. The other grants are in effect. */
+  schemaNotAllowed: 'SchemaNotAllowed',
+  /** Reconciling: a MysqlDatabase of the namespace does not own its schema yet. */
+  waitingForDatabase: 'WaitingForDatabase',
+  /** ForeignGrants: grants on schemas of others remain from an earlier release. */
+  grantsRetained: 'GrantsRetained',
   /** Reconciling: the Secret does not exist yet. */
   secretNotFound: 'SecretNotFound',
   /** Reconciling: the Secret has no such key yet. */

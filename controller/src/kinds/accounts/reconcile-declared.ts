@@ -8,7 +8,7 @@ import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '../.
 import { recordOf } from '../cluster/observation.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
-import { type Outcome, retryAfterMs, verdictOf } from './outcome.ts';
+import { describeLock, type Outcome, retryAfterMs, verdictOf } from './outcome.ts';
 import { type DeclaredPlan, FINALIZER } from './plan.ts';
 import {
   type AccountEventReason,
@@ -42,6 +42,10 @@ export interface Planned {
   readonly inForce: string;
   /** Fields of the status next to the conditions, once it is in force; before, those that are there stay. */
   readonly status: Readonly<Record<string, unknown>>;
+  /** Fields of the status that are written whatever the outcome. */
+  readonly always?: Readonly<Record<string, unknown>>;
+  /** Further conditions, which are True while they exist. */
+  readonly warnings?: readonly Pick<Condition, 'type' | 'reason' | 'message'>[];
   /** For a verdict that can change without an event. */
   readonly requeueAfterMs?: number;
 }
@@ -59,6 +63,7 @@ class Run {
   readonly #deps: DeclaredDeps;
   readonly #signal: AbortSignal;
   #object: KubeObject;
+  #planned: Planned | undefined;
 
   constructor(kind: DeclaredKind, deps: DeclaredDeps, object: KubeObject, signal: AbortSignal) {
     this.#kind = kind;
@@ -70,6 +75,7 @@ class Run {
   async run(): Promise<ReconcileResult> {
     const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
     const { plan, requeueAfterMs } = planned;
+    this.#planned = planned;
     switch (plan.do) {
       case 'nothing':
         return { outcome: 'being deleted' };
@@ -87,6 +93,8 @@ class Run {
         return { outcome: plan.verdict.reason, ...(requeueAfterMs && { requeueAfterMs }) };
       case 'release':
         return await this.#release(plan);
+      case 'lock':
+        return await this.#lock(plan);
       case 'ensure':
         return await this.#ensure(plan, planned);
     }
@@ -106,6 +114,15 @@ class Run {
     return waitFor('waits for its release', outcome, this.#deps.now());
   }
 
+  async #lock(plan: Extract<DeclaredPlan, { do: 'lock' }>): Promise<ReconcileResult> {
+    const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
+    if (outcome.kind === 'answer' && outcome.answer.changes.length > 0)
+      this.#tell('Normal', E.changed, outcome.answer.changes.join('; '));
+    const message = `${plan.verdict.message} ${describeLock(outcome)}`;
+    await this.#say({ ...plan.verdict, message }, null);
+    return waitFor(plan.verdict.reason, outcome, this.#deps.now());
+  }
+
   async #ensure(
     plan: Extract<DeclaredPlan, { do: 'ensure' }>,
     planned: Planned,
@@ -113,12 +130,13 @@ class Run {
     // Before the first statement: from here on a deletion has something to undo.
     await this.#addFinalizer();
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
-    const verdict = verdictOf(outcome, planned.inForce);
+    const result = verdictOf(outcome, planned.inForce);
+    const verdict = result.state === 'stalled' ? result : (plan.refusal ?? result);
     if (outcome.kind === 'answer' && outcome.answer.changes.length > 0) {
       this.#tell('Normal', E.changed, outcome.answer.changes.join('; '));
       this.#tellWarnings(outcome.answer);
     }
-    await this.#say(verdict, verdict.state === 'ready' ? planned.status : null);
+    await this.#say(verdict, result.state === 'ready' ? planned.status : null);
     return waitFor(verdict.reason, outcome, this.#deps.now());
   }
 
@@ -159,11 +177,13 @@ class Run {
     const conditions = conditionsOf(verdict, {
       ...{ before: (known ?? []) as readonly Condition[], generation },
       now: new Date(this.#deps.now()).toISOString(),
+      warnings: this.#planned?.warnings ?? [],
     });
     const status = {
       ...(generation === undefined ? {} : { observedGeneration: generation }),
       ...{ conditions },
       ...(fields ?? kept),
+      ...this.#planned?.always,
     };
     if (isDeepStrictEqual(before, status)) return;
     if (verdict.state === 'stalled' && !isStalledSo(before, verdict))

@@ -39,11 +39,15 @@ export interface DeclaredSources {
 
 /** Secrets trigger by an index: a password that changes is in force at once. */
 export function mysqlUserSources(
-  sources: DeclaredSources & { readonly secrets: readonly Source<KubeObject>[] },
+  sources: DeclaredSources & {
+    readonly secrets: readonly Source<KubeObject>[];
+    readonly databases?: Source<KubeObject>;
+  },
 ): readonly KeySource[] {
-  const { objects, secrets } = sources;
+  const { objects, secrets, databases } = sources;
   return [
     ...declaredSources(sources, accountKey, BY_ACCOUNT),
+    ...(databases === undefined ? [] : [tenantsOf(databases, objects.store)]),
     ...secrets.map((source) =>
       keysFrom({
         ...{ source, isDependent: true },
@@ -52,6 +56,27 @@ export function mysqlUserSources(
       }),
     ),
   ];
+}
+
+/** What a user outside its cluster's namespace may be granted depends on its databases. */
+function tenantsOf(source: Source<KubeObject>, users: Store<KubeObject>): KeySource {
+  return keysFrom({
+    source,
+    isDependent: true,
+    keysOf: (database) => {
+      const own = `${database.metadata.namespace}/`;
+      return clusterKeys(database)
+        .filter((cluster) => !cluster.startsWith(own))
+        .flatMap((cluster) => keysBy(users, BY_CLUSTER, cluster))
+        .filter((user) => user.startsWith(own));
+    },
+    isRelevant: (now, old) => !isDeepStrictEqual(now['status'], old['status']),
+  });
+}
+
+/** For MysqlUserDeps.databasesIn. */
+export function databasesIn(store: Store<KubeObject>): (cluster: string) => readonly KubeObject[] {
+  return (cluster) => store.byIndex(BY_CLUSTER, cluster);
 }
 
 export function mysqlDatabaseSources(sources: DeclaredSources): readonly KeySource[] {

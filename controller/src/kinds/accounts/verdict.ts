@@ -20,6 +20,7 @@ export interface ConditionContext {
   readonly generation: number | undefined;
   /** RFC 3339. */
   readonly now: string;
+  readonly warnings?: readonly Pick<Condition, 'type' | 'reason' | 'message'>[];
 }
 
 export function conditionsOf(verdict: Verdict<string>, context: ConditionContext): Condition[] {
@@ -50,5 +51,6 @@ export function conditionsOf(verdict: Verdict<string>, context: ConditionContext
     state === 'stalled'
       ? one(stalled, true, reason, message)
       : one(stalled, false, ACCOUNT_REASONS.progressing, 'No manual action is required.'),
+    ...(context.warnings ?? []).map((it) => one(it.type, true, it.reason, it.message)),
   ];
 }

@@ -288,7 +288,7 @@ describe('a MysqlUser', () => {
         { namespace: 'other', name: 'app-password' },
         { password: 'hunter2hunter2' },
       );
-      const spec = { ...SPEC, clusterRef: { name: 'demo', namespace: 'shop' } };
+      const spec = { ...SPEC, grants: [], clusterRef: { name: 'demo', namespace: 'shop' } };
       await world.put(MYSQL_USERS, name, { spec });
       await world.reconcileUser('other/app');
       const conditions = conditionsOf(world.read(MYSQL_USERS, name));

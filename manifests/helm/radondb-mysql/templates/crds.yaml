@@ -863,6 +863,32 @@ spec:
                                         - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
                                           message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
                                           reason: FieldValueInvalid
+                    sharedSchemas:
+                      type: array
+                      maxItems: 128
+                      x-kubernetes-list-type: atomic
+                      description: Another namespace can grant only the schemas of its own MysqlDatabases, and those listed here.
+                      items:
+                        type: object
+                        required:
+                          - namespace
+                          - schemas
+                        description: Schemas that one namespace may grant.
+                        properties:
+                          namespace:
+                            type: string
+                            maxLength: 63
+                            pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            description: A namespace that accounts.namespaces allows.
+                          schemas:
+                            type: array
+                            maxItems: 64
+                            x-kubernetes-list-type: atomic
+                            description: Schema names, or * for all schemas and global privileges.
+                            items:
+                              type: string
+                              maxLength: 64
+                              pattern: ^\*$|^[^\x00-\x20\x7f"'`\\/;*%]([^\x00-\x1f\x7f"'`\\/;*%]*[^\x00-\x20\x7f"'`\\/;*%])?$
                 routing:
                   type: object
                   description: How clients reach the members.
@@ -5839,6 +5865,38 @@ spec:
                   description: MySQL accounts that exist for this object, such as 'app'@'%'.
                   items:
                     type: string
+                retainedGrants:
+                  type: array
+                  x-kubernetes-list-type: atomic
+                  description: Grants on schemas of other namespaces that were given before they were restricted.
+                  items:
+                    type: object
+                    required:
+                      - schema
+                      - privileges
+                    description: A grant.
+                    properties:
+                      schema:
+                        type: string
+                        description: As in spec.grants.
+                      table:
+                        type: string
+                        description: As in spec.grants.
+                      columns:
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        description: As in spec.grants.
+                        items:
+                          type: string
+                      privileges:
+                        type: array
+                        x-kubernetes-list-type: atomic
+                        description: As in spec.grants.
+                        items:
+                          type: string
+                      withGrantOption:
+                        type: boolean
+                        description: As in spec.grants.
                 passwordVersion:
                   type: string
                   description: resourceVersion of the Secret whose password is in effect.

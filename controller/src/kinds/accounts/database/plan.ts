@@ -18,7 +18,7 @@ import type { DatabaseObservation } from './observe.ts';
 export function planDatabase(observation: DatabaseObservation): DeclaredPlan {
   const { object, database, cluster, nowMs } = observation;
   if (object.metadata.deletionTimestamp !== undefined)
-    return planDeletion(object, cluster, releaseOf(object), nowMs);
+    return planDeletion(object, cluster, releaseOf(object, cluster?.allows === true), nowMs);
   if (database === null || cluster === null)
     return { do: 'say', verdict: invalidSpec(observation.problems) };
   const obstacle =
@@ -41,14 +41,14 @@ export function planDatabase(observation: DatabaseObservation): DeclaredPlan {
   };
 }
 
-/** Only the word Delete drops tables: a stored policy that cannot be read keeps them. */
-function releaseOf(object: KubeObject): ReleaseSchemaRequest {
+/** Only the word Delete drops tables, and only from a namespace that the cluster still allows. */
+function releaseOf(object: KubeObject, isAllowed: boolean): ReleaseSchemaRequest {
   const { reclaimPolicy } = recordOf(object['spec']);
   return {
     kind: 'releaseSchema',
     owner: ownerOf(object),
     timeoutMs: REQUEST_MS,
-    policy: reclaimPolicy === 'Delete' ? 'drop' : 'retain',
+    policy: isAllowed && reclaimPolicy === 'Delete' ? 'drop' : 'retain',
   };
 }
 

@@ -8,7 +8,7 @@ import {
   validateMysqlUser,
 } from '@radondb/api';
 import { isNotFound } from '../../../runtime/kube/api-error.ts';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
+import { type KubeObject, keyOf } from '../../../runtime/kube-object.ts';
 import type { KubeReader } from '../../../runtime/ports.ts';
 import { SECRETS } from '../../../runtime/resources.ts';
 import { recordOf } from '../../cluster/observation.ts';
@@ -36,6 +36,8 @@ export interface UserObservation {
   readonly password: ObservedPassword;
   /** Other MysqlUsers of that cluster and user name. */
   readonly rivals: readonly KubeObject[];
+  /** The MysqlDatabases of that cluster. */
+  readonly databases: readonly KubeObject[];
 }
 
 export interface ObserveUserDeps {
@@ -43,6 +45,8 @@ export interface ObserveUserDeps {
   readonly client: KubeReader;
   /** All MysqlUsers that name this account (userIndexKey), from the cache. */
   readonly usersOf: (account: string) => readonly KubeObject[];
+  /** All MysqlDatabases of a cluster (`namespace/name`), from the cache. */
+  readonly databasesIn: (cluster: string) => readonly KubeObject[];
   readonly now: () => number;
 }
 
@@ -71,6 +75,7 @@ export async function observeUser(
       user === null || deletionTimestamp !== undefined
         ? { kind: 'no-secret' }
         : await observePassword(deps.client, namespace, user, signal),
+    databases: clusterName === null ? [] : deps.databasesIn(keyOf(clusterName)),
     rivals:
       account === null
         ? []

@@ -1,4 +1,6 @@
 /** From what was seen of a MysqlUser to what is asked of the primary. Pure. */
+import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
+import type { TenantGrants } from './tenancy.ts';
 import {
   type CompleteMysqlUser,
   type EnsureAccountRequest,
@@ -11,6 +13,7 @@ import { REQUEST_MS } from '../call-primary.ts';
 import {
   clusterVerdict,
   type DeclaredPlan,
+  FINALIZER,
   invalidSpec,
   isBefore,
   ownerOf,
@@ -20,23 +23,55 @@ import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { Verdict } from '../verdict.ts';
 import type { ObservedPassword, UserObservation } from './observe.ts';
 
-export function planUser(observation: UserObservation): DeclaredPlan {
+export function planUser(observation: UserObservation, tenant: TenantGrants | null): DeclaredPlan {
   const { object, user, cluster, password, nowMs } = observation;
-  if (object.metadata.deletionTimestamp !== undefined)
-    return planDeletion(object, cluster, releaseOf(object), nowMs);
+  const { namespace = 'default', deletionTimestamp, finalizers } = object.metadata;
+  if (deletionTimestamp !== undefined) {
+    const release = cluster?.allows === true ? releaseOf(object) : lockOf(object, true);
+    return planDeletion(object, cluster, release, nowMs);
+  }
   if (user === null || cluster === null)
     return { do: 'say', verdict: invalidSpec(observation.problems) };
-  const obstacle =
-    clusterVerdict(cluster, object.metadata.namespace ?? 'default') ??
-    rivalVerdict(observation, user) ??
-    passwordVerdict(password, object, user);
-  if (obstacle !== null) return { do: 'say', verdict: obstacle };
+  const lock = (verdict: Verdict): DeclaredPlan => {
+    const isChangeable = clusterVerdict({ ...cluster, allows: true }, namespace) === null;
+    if (cluster.object === null || !isChangeable || finalizers?.includes(FINALIZER) !== true)
+      return { do: 'say', verdict };
+    return { do: 'lock', cluster: cluster.object, request: lockOf(object, false), verdict };
+  };
+  const ofCluster = clusterVerdict(cluster, namespace);
+  if (ofCluster !== null) return lock(ofCluster);
+  const refusal = tenant && schemaVerdict(tenant, namespace);
+  // Leaving the grant out for a moment would interrupt a running application.
+  if (refusal?.state === 'waiting') return { do: 'say', verdict: refusal };
+  const obstacle = rivalVerdict(observation, user) ?? passwordVerdict(password, object, user);
+  // Without its password the account cannot be updated, so a refused grant could not be revoked.
+  if (obstacle !== null) return refusal ? lock(refusal) : { do: 'say', verdict: obstacle };
   if (cluster.object === null || password.kind !== 'found') return { do: 'nothing' };
+  const spec = { ...user.spec, grants: tenant?.granted ?? user.spec.grants };
   return {
     do: 'ensure',
     cluster: cluster.object,
-    request: ensureRequest(object, user, password.password),
+    request: ensureRequest(object, { ...user, spec }, password.password),
+    ...(refusal && { refusal }),
   };
+}
+
+function schemaVerdict({ refused, awaited }: TenantGrants, namespace: string): Verdict | null {
+  if (refused.length === 0) return null;
+  if (awaited.length === refused.length) {
+    const message = `Waiting for the MysqlDatabase of ${awaited.join(', ')} to become ready.`;
+    return { state: 'waiting', reason: R.waitingForDatabase, message };
+  }
+  const schemas = refused.filter((it) => !awaited.includes(it)).join(', ');
+  return {
+    state: 'stalled',
+    reason: R.schemaNotAllowed,
+    message: `Namespace ${namespace} cannot grant privileges on ${schemas}: create a MysqlDatabase for it in this namespace, or list it in the cluster's spec.accounts.sharedSchemas.`,
+  };
+}
+
+function lockOf(object: KubeObject, retain: boolean): LockAccountRequest {
+  return { kind: 'lockAccount', owner: ownerOf(object), timeoutMs: REQUEST_MS, retain };
 }
 
 /** `'app'@'%'`, one a host. */

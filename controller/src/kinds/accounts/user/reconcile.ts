@@ -1,5 +1,6 @@
 /** Keeps the accounts of MysqlUsers. */
 
+import { retainedCondition, tenantGrants } from './tenancy.ts';
 import type { Reconcile } from '../../../runtime/ports.ts';
 import { MYSQL_USERS } from '../../../runtime/resources.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
@@ -12,7 +13,7 @@ import {
   type StandbyPasswordDeps,
 } from './standby-password.ts';
 
-export type MysqlUserDeps = DeclaredDeps & StandbyPasswordDeps & Pick<ObserveUserDeps, 'usersOf'>;
+export type MysqlUserDeps = DeclaredDeps & StandbyPasswordDeps & Pick<ObserveUserDeps, 'usersOf' | 'databasesIn'>;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
@@ -22,12 +23,14 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const observation = await observeUser(deps, object, signal);
         const accounts = observation.user === null ? [] : accountsOf(observation.user);
         const { password } = observation;
-        const plan = planUser(observation);
+        const tenant = tenantGrants(observation);
+        const plan = planUser(observation, tenant);
         const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
         const verdict = isStandby ? await differingPassword(deps, observation, signal) : null;
         return {
           plan: verdict === null ? plan : { do: 'say', verdict },
           ...(isStandby && { requeueAfterMs: COMPARE_EVERY_MS }),
+          ...(tenant && { always: { retainedGrants: tenant.retained }, warnings: retainedCondition(tenant) }),
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,

@@ -1,0 +1,117 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, SECRETS } from '../../src/runtime/resources.ts';
+import { conditionsOf, DONE, messageOf, World } from './world.ts';
+
+const CLUSTER = { namespace: 'shop', name: 'demo' };
+const USER = { namespace: 'other', name: 'app' };
+const SECRET = { namespace: 'other', name: 'password' };
+const read = (schema) => ({ schema, privileges: ['SELECT'] });
+
+async function aTenant(grants) {
+  const world = await World.open({ accounts: { namespaces: { from: 'All' } } });
+  await world.secret(SECRET, { password: 'hunter2hunter2' });
+  const spec = { clusterRef: CLUSTER, passwordSecretRef: { name: SECRET.name }, grants };
+  await world.put(MYSQL_USERS, USER, { spec });
+  return world;
+}
+
+async function addDatabase(world, namespace, name) {
+  await world.put(MYSQL_DATABASES, { namespace, name }, { spec: { clusterRef: CLUSTER, reclaimPolicy: 'Delete' } });
+  await world.reconcileDatabase(`${namespace}/${name}`);
+}
+
+/** Reconciles the user. `granted` is undefined unless its grants were sent. */
+async function reconcile(world) {
+  world.asked.length = 0;
+  await world.reconcileUser('other/app');
+  const request = world.asked.at(-1)?.request;
+  const object = world.read(MYSQL_USERS, USER);
+  const granted = request?.grants?.map((it) => `${it.privileges} ON ${it.schema}`);
+  return { request, granted, ...conditionsOf(object), message: messageOf(object) };
+}
+
+const setAccounts = (world, accounts) => world.patch(MYSQL_CLUSTERS, CLUSTER, { spec: { accounts } });
+
+test('a namespace gets grants on its own schemas, and on others only when they are shared', async () => {
+  await using world = await aTenant([read('mine'), read('theirs'), read('*')]);
+  await addDatabase(world, 'other', 'mine');
+  await addDatabase(world, 'shop', 'theirs');
+  const refused = await reconcile(world);
+  assert.deepEqual(refused.granted, ['SELECT ON mine']);
+  assert.equal(refused.Stalled, 'True SchemaNotAllowed');
+  assert.match(refused.message, /other cannot grant privileges on theirs, \*/);
+  assert.deepEqual((await reconcile(world)).granted, ['SELECT ON mine'], 'a second look');
+
+  const sharing = (schemas) => [{ namespace: 'other', schemas }, { namespace: 'third', schemas: ['*'] }];
+  await setAccounts(world, { sharedSchemas: sharing(['theirs']) });
+  assert.deepEqual((await reconcile(world)).granted, ['SELECT ON mine', 'SELECT ON theirs']);
+  await setAccounts(world, { sharedSchemas: sharing(['*']) });
+  assert.equal((await reconcile(world)).Ready, 'True InForce');
+  await setAccounts(world, { sharedSchemas: null });
+  assert.deepEqual((await reconcile(world)).granted, ['SELECT ON mine']);
+});
+
+test("declaring somebody else's schema gives no access to it", async () => {
+  await using world = await aTenant([read('app')]);
+  const problems = [{ code: 'CONFLICT', field: 'schema', message: 'exists' }];
+  world.answer = (_, { kind }) => (kind === 'ensureSchema' ? { ...DONE, done: false, problems } : DONE);
+  await addDatabase(world, 'other', 'app');
+  assert.deepEqual((await reconcile(world)).granted, []);
+});
+
+test('nothing is revoked while the MysqlDatabase is still being applied', async () => {
+  await using world = await aTenant([read('mine')]);
+  await world.put(MYSQL_DATABASES, { namespace: 'other', name: 'mine' }, { spec: { clusterRef: CLUSTER } });
+  assert.partialDeepStrictEqual(await reconcile(world), { request: undefined, Ready: 'False WaitingForDatabase' });
+});
+
+test('a grant does not outlive its schema, even if the password is deleted first', async () => {
+  await using world = await aTenant([read('mine')]);
+  await addDatabase(world, 'other', 'mine');
+  await reconcile(world);
+  await world.delete(SECRETS, SECRET);
+  await world.delete(MYSQL_DATABASES, { namespace: 'other', name: 'mine' });
+  await world.reconcileDatabase('other/mine');
+  assert.equal((await reconcile(world)).request.kind, 'lockAccount');
+});
+
+test('grants of an earlier release remain and are reported, and can only be narrowed', async () => {
+  await using world = await aTenant([{ schema: 'theirs', privileges: ['SELECT', 'INSERT'] }]);
+  await world.patch(MYSQL_USERS, USER, { metadata: { finalizers: ['radondb.com/accounts'] } });
+  await world.setStatus(MYSQL_USERS, USER, { observedGeneration: 1 });
+  const declare = async (grants) => {
+    await world.patch(MYSQL_USERS, USER, { spec: { grants } });
+    return await reconcile(world);
+  };
+  assert.partialDeepStrictEqual(await reconcile(world), {
+    granted: ['SELECT,INSERT ON theirs'],
+    Ready: 'True InForce',
+    ForeignGrants: 'True GrantsRetained',
+  });
+  const widened = await declare([{ schema: 'theirs', privileges: ['ALL'] }, read('more')]);
+  assert.deepEqual([widened.granted, widened.Ready], [['SELECT,INSERT ON theirs'], 'False SchemaNotAllowed']);
+  assert.deepEqual((await declare([read('theirs')])).granted, ['SELECT ON theirs']);
+  assert.equal((await declare([])).ForeignGrants, undefined);
+  assert.deepEqual((await declare([read('theirs')])).granted, []);
+});
+
+test("a removed namespace's accounts are locked, and nothing of it is ever dropped", async () => {
+  await using world = await aTenant([read('mine')]);
+  await addDatabase(world, 'other', 'mine');
+  await reconcile(world);
+  await setAccounts(world, { namespaces: { from: 'Same' } });
+  const locked = await reconcile(world);
+  assert.partialDeepStrictEqual(locked, { request: { kind: 'lockAccount', retain: false }, Ready: 'False NamespaceNotAllowed' });
+  assert.match(locked.message, /The account is locked\.$/);
+
+  world.answer = () => 'unreachable';
+  assert.match((await reconcile(world)).message, /not locked yet: .*does not answer/);
+  world.answer = () => DONE;
+
+  await world.delete(MYSQL_USERS, USER);
+  assert.partialDeepStrictEqual((await reconcile(world)).request, { kind: 'lockAccount', retain: true });
+  await world.delete(MYSQL_DATABASES, { namespace: 'other', name: 'mine' });
+  await world.reconcileDatabase('other/mine');
+  assert.partialDeepStrictEqual(world.asked.at(-1).request, { kind: 'releaseSchema', policy: 'retain' });
+});

@@ -1,0 +1,73 @@
+/** Which permissions the author of a change needs, because the operator would act for them. Pure. */
+import { REFERENCES, type ReferencedKind, referencesIn, valuesAt } from '@radondb/api/references';
+import { type AdmissionRequest, fieldOf } from './admission-review.ts';
+import { sameJson } from './same-json.ts';
+
+/** A permission in the namespace of the reviewed object. */
+export interface Permission {
+  readonly verb: string;
+  readonly group?: string;
+  readonly resource: string;
+  /** Absent: all objects of the resource. */
+  readonly name?: string;
+}
+
+export interface NeededPermission extends Permission {
+  readonly field: string;
+}
+
+/** Everybody who may view a namespace can `get` a claim, but mounting it gives access to its data. */
+const PERMISSIONS: Readonly<Record<ReferencedKind, Permission>> = {
+  Secret: { verb: 'get', resource: 'secrets' },
+  ConfigMap: { verb: 'get', resource: 'configmaps' },
+  PersistentVolumeClaim: { verb: 'update', resource: 'persistentvolumeclaims' },
+};
+
+/** A reference that the object already had needs none, unless its data would go somewhere else. */
+export function neededPermissions(request: AdmissionRequest): readonly NeededPermission[] {
+  const { kind } = request.address;
+  const [spec, oldSpec] = [request.object, request.oldObject].map((it) => fieldOf(it, 'spec'));
+  const isRedirected = REFERENCES[kind]?.receivers?.some((path) => {
+    const now = valuesAt(spec, path);
+    return now.length > 0 && !sameJson(now, valuesAt(oldSpec, path));
+  });
+  const known = isRedirected === true ? [] : referencesIn(kind, oldSpec);
+  const withoutIndexes = (field: string): string => field.replaceAll(/\[\d+\]/g, '');
+  const named = referencesIn(kind, spec)
+    .filter(
+      ({ field, name }) =>
+        !known.some((it) => it.name === name && withoutIndexes(it.field) === withoutIndexes(field)),
+    )
+    .map(({ kind: referenced, name, field }) => ({ ...PERMISSIONS[referenced], name, field }));
+  const restored = isRedirected === true ? borrowed(request, spec) : [];
+  return [...named, ...restored, ...issued(spec, oldSpec)];
+}
+
+/** The operator would request a certificate for names of the author's choice. */
+function issued(spec: unknown, oldSpec: unknown): readonly NeededPermission[] {
+  const [issuer] = valuesAt(spec, 'tls.certManager');
+  const isSame = (path: string): boolean => sameJson(valuesAt(spec, path), valuesAt(oldSpec, path));
+  if (issuer === undefined || (isSame('tls.certManager') && isSame('tls.extraNames'))) return [];
+  return [{ verb: 'create', group: 'cert-manager.io', resource: 'certificates', field: issuer.field }];
+}
+
+/**
+ * A restore from another cluster or from a Backup uses that one's store and keys. They can change
+ * or appear after admission, so the author needs access to all that they could be.
+ */
+function borrowed(request: AdmissionRequest, spec: unknown): readonly NeededPermission[] {
+  const path = REFERENCES[request.address.kind]?.restoreFrom;
+  const [from] = path === undefined ? [] : valuesAt(spec, path);
+  if (from === undefined) return [];
+  const source = fieldOf(from.value, 'cluster');
+  const target = fieldOf(fieldOf(spec, 'clusterRef'), 'name') ?? request.address.name;
+  const isElsewhere = (fieldOf(source, 'namespace') ?? request.namespace) !== request.namespace;
+  if (isElsewhere || fieldOf(source, 'name') === target) return [];
+  const { Secret, PersistentVolumeClaim } = PERMISSIONS;
+  return [Secret, PersistentVolumeClaim].map((it) => ({ ...it, field: from.field }));
+}
+
+export function describePermission({ verb, resource, name }: Permission): string {
+  if (name !== undefined) return `${verb} ${resource}/${name}`;
+  return verb === 'create' ? `create ${resource}` : `${verb} all ${resource}`;
+}

@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { accessProblems } from '../src/look-up/authorize.ts';
+import { describePermission, neededPermissions } from '../src/review/access.ts';
+
+const needed = (kind, spec, oldSpec) =>
+  neededPermissions({
+    address: { kind, name: 'demo' },
+    namespace: 'shop',
+    object: { spec },
+    oldObject: oldSpec && { spec: oldSpec },
+  }).map(describePermission);
+
+const secret = (name) => ({ name, secret: { secretName: name } });
+const backup = (s3 = {}) => ({ store: { s3: { bucket: 'backups', credentialsSecret: 's3', ...s3 } } });
+
+test('only new references need a permission', () => {
+  const before = { backup: backup(), pod: { volumes: [secret('a')] } };
+  assert.deepEqual(needed('MysqlCluster', before), ['get secrets/s3', 'get secrets/a']);
+  assert.deepEqual(needed('MysqlCluster', { ...before, replicas: 5 }, before), []);
+  const more = { ...before, pod: { volumes: [secret('s3'), secret('a')] } };
+  assert.deepEqual(needed('MysqlCluster', more, before), ['get secrets/s3']);
+});
+
+test('a change of who receives the data makes every reference new', () => {
+  const before = { backup: backup() };
+  for (const change of [
+    { mysql: { image: 'mine:1' } },
+    { pod: { sidecars: [{ name: 'mine' }] } },
+    { backup: backup({ endpoint: 'https://mine.example' }) },
+  ])
+    assert.deepEqual(needed('MysqlCluster', { ...before, ...change }, before), ['get secrets/s3']);
+  const user = (key) => ({ passwordSecretRef: { name: 'a', key } });
+  assert.deepEqual(needed('MysqlUser', user('other'), user('password')), ['get secrets/a']);
+});
+
+test("a restore that borrows another cluster's store needs access to whatever that can be", () => {
+  const all = ['get all secrets', 'update all persistentvolumeclaims'];
+  const restore = (from) => needed('Restore', { clusterRef: { name: 'db' }, from });
+  assert.deepEqual(restore({ cluster: { name: 'other' } }), all);
+  assert.deepEqual(restore({ backupRef: { name: 'nightly' } }), all);
+  assert.deepEqual(restore({ cluster: { name: 'db' } }), []);
+  assert.deepEqual(restore({ cluster: { name: 'other', namespace: 'far' }, identitySecret: 'key' }), ['get secrets/key']);
+  const bootstrap = { restore: { from: { cluster: { name: 'other' } } } };
+  assert.deepEqual(needed('MysqlCluster', { bootstrap }), all);
+});
+
+test('a cert-manager issuer needs permission to request certificates', () => {
+  const tls = { certManager: { issuerRef: { name: 'ca' } } };
+  assert.deepEqual(needed('MysqlCluster', { tls }, { tls }), []);
+  assert.deepEqual(needed('MysqlCluster', { tls: { ...tls, extraNames: ['a.example'] } }, { tls }), ['create certificates']);
+});
+
+test('a permission that cannot be checked is refused, and many references take one request', async () => {
+  const author = { user: { username: 'dev' }, namespace: 'shop' };
+  const many = ['a', 'b', 'c'].map((name) => ({ verb: 'get', resource: 'secrets', name, field: name }));
+  let requests = 0;
+  assert.deepEqual(await accessProblems(author, many, async () => ++requests > 0), []);
+  assert.equal(requests, 1);
+  const problems = await accessProblems(author, many, () => Promise.reject(new Error('refused')));
+  assert.equal(problems.length, 3);
+  assert.match(problems[0].message, /cannot check your permission to get secrets\/a .*\(refused\)/);
+});
