@@ -26,6 +26,15 @@ const OURS = '/apis/radondb.com/v1/namespaces/default';
 const CORE = '/api/v1/namespaces/default';
 const DEFAULTS = 'SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines';
 
+/** The current controller adds these keys to the released Secrets, and changes no others. */
+const ADDED_KEYS = [
+  'demo-ca/pod-revision',
+  'demo-credentials/any-host',
+  'demo-credentials/ca.crt',
+  'demo-tls/mysql-ca.crt',
+  'demo-tls/revision',
+];
+
 describe('a cluster that the released code created', { skip }, () => {
   let demo: DemoCluster;
   let released: string;
@@ -95,7 +104,13 @@ describe('a cluster that the released code created', { skip }, () => {
       clusters: await list(`${OURS}/mysqlclusters`, 'spec'),
       users: await list(`${OURS}/mysqlusers`, 'spec'),
       databases: await list(`${OURS}/mysqldatabases`, 'spec'),
-      secrets: await list(`${CORE}/secrets`, 'data'),
+      secrets: (await list(`${CORE}/secrets`, 'data')).map(([name, uid, data]) => [
+        name,
+        uid,
+        Object.fromEntries(
+          Object.entries(data).filter(([key]) => !ADDED_KEYS.includes(`${name}/${key}`)),
+        ),
+      ]),
       login: [login.user, login.password, login.database],
       grants: await query(orders, 'SHOW GRANTS'),
       rows: await query(orders, 'SELECT * FROM orders ORDER BY id'),

@@ -5,6 +5,7 @@ import { storedStatus } from '../status/part.ts';
 import type { StorageState } from './state.ts';
 
 const ENDED_RESTORE = /^(Confirmed|Undone|Failed)$/;
+const HARMLESS_OPERATIONS: readonly string[] = ['maintenance', 'rotate-ca'];
 /** A clone has no binary logs, so the old volumes may hold the only ones that these still need. */
 const NEED_BINLOGS: readonly string[] = ['Archiving', 'StandbyCurrent'];
 
@@ -15,7 +16,9 @@ export function replacementObstacle(
   const { operations = [], conditions = [] } = storedStatus(observation);
   const reports = [...view.members.values()].filter((report) => report !== null);
   if (rollout.kind !== 'done') return 'members are being restarted';
-  const running = operations.find((it) => it.state === 'Running' && it.operation !== 'maintenance');
+  const running = operations.find(
+    ({ state, operation }) => state === 'Running' && !HARMLESS_OPERATIONS.includes(operation),
+  );
   if (running !== undefined) return `the operation ${running.operation} is running`;
   const restore = observation.restores?.find((it) => !ENDED_RESTORE.test(it.status?.phase ?? ''));
   if (restore !== undefined) return `the Restore ${restore.metadata.name} has not ended`;
