@@ -52,6 +52,7 @@ export async function connect(site: Site, as: 'application' | 'agent' = 'applica
   const connection = await mysql.createConnection({
     host,
     port: Number(mysqlAddress!.split(':')[1]),
+    ssl: { rejectUnauthorized: false },
     user: as === 'agent' ? 'radondb_agent' : 'app',
     password: Buffer.from(data[as === 'agent' ? 'agent' : 'password'], 'base64').toString(),
   });

@@ -136,7 +136,7 @@ export class TwoSites {
     this.standby = new Site('west', this.#boxes.at(-1)!);
   }
 
-  async start(replicas: Readonly<Record<SiteName, number>>): Promise<void> {
+  async start(replicas: Readonly<Record<SiteName, number>>, spec: object = {}): Promise<void> {
     const { active: east, standby: west } = this;
     const manifest = (self: SiteName, peer: SiteName, address?: string) =>
       JSON.stringify({
@@ -144,6 +144,7 @@ export class TwoSites {
         kind: 'MysqlCluster',
         metadata: { name: self },
         spec: {
+          ...spec,
           replicas: replicas[self],
           sites: {
             self,

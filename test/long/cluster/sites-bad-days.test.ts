@@ -106,7 +106,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   before(async () => {
     sites = new TwoSites(false, { RADONDB_LOCAL_BACKUPS: 'manual' });
     ({ active: east, standby: west } = sites);
-    await sites.start({ east: 1, west: 1 });
+    await sites.start({ east: 1, west: 1 }, { tls: { mode: 'required' } });
     await query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
     await replicates(east, west);
   });
@@ -212,16 +212,19 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     });
   });
 
+  /** Leaves the link cut. The row is archived, but no longer in the binlog of east. */
+  async function purgeUnsentRow(): Promise<void> {
+    sites.cutLink();
+    await write(east);
+    await query(east, 'FLUSH BINARY LOGS', 'agent');
+    await sleep(1_500);
+    await query(east, 'PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY', 'agent');
+  }
+
   it('applies the archive instead of cloning when binlogs were purged', async (t) => {
     const clones = await counter(west, 'logs/agent.log', '"msg":"cloning"');
     const refusals = await counter(west, 'logs/agent.log', 'purged required binary logs');
-    const admin = await connect(east, 'agent');
-    t.after(() => admin.destroy());
-    sites.cutLink();
-    await write(east);
-    await admin.query('FLUSH BINARY LOGS');
-    await sleep(1_500);
-    await admin.query('PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY');
+    await purgeUnsentRow();
     sites.mendLink();
     await replicates(east, west);
     assert.equal(clones(), 0);
@@ -304,6 +307,23 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
       return isArchiving && (await archivedOf(diverged)) === '';
     });
     assert.ok(wasArchived, 'the diverged row must have been in the archive');
+  });
+
+  it('clones again when neither the binlog nor the archive has what it lacks', async () => {
+    const clones = await counter(west, 'logs/agent.log', '"msg":"cloned"');
+    // A stopped agent cannot apply the archive before it is deleted.
+    const { agentPid } = await firstMember(west);
+    process.kill(agentPid, 'SIGSTOP');
+    try {
+      await purgeUnsentRow();
+      for (const segment of globSync(join(east.box.data, 'backups/default/east/*/binlog/*.seg')))
+        rmSync(segment, { force: true });
+    } finally {
+      sites.mendLink();
+      process.kill(agentPid, 'SIGCONT');
+    }
+    await eventually('west has cloned', async () => clones() > 0);
+    await replicates(east, west);
   });
 
   it('stays a standby when its object is pruned and created without spec.sites', async () => {

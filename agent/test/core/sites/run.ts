@@ -138,7 +138,9 @@ class Pair {
       site.decide(node);
     }
     const isFair = site.nodes.every((node) => node.running && node.group === 0);
-    if (isFair) calmRound(site, round);
+    // A calm round reads every acknowledgement, which a frozen mysqld never does.
+    const isStuck = site.acks.some(({ to }) => site.node(to).mysql.frozen);
+    if (isFair && !isStuck) calmRound(site, round);
     site.other.now = site.now;
   }
 
