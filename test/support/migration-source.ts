@@ -51,7 +51,7 @@ export class SourceServer {
     const subject = ['-subj', '/CN=127.0.0.1', '-addext', 'subjectAltName=IP:127.0.0.1'];
     const files = ['-keyout', join(this.#folder, 'source.key'), '-out', this.caFile];
     await run('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...subject, ...files]);
-    await run(this.#installation.mysqld, [...this.#args(), '--initialize-insecure']);
+    await run(this.#installation.mysqld.file, [...this.#args(), '--initialize-insecure']);
     await this.start();
     await this.sql(`CREATE USER migrator IDENTIFIED BY ${mysql.escape(MIGRATOR.password)};
       GRANT ${PRIVILEGES} ON *.* TO migrator; ${SHOP}`);
@@ -70,7 +70,7 @@ export class SourceServer {
       '--gtid-mode=ON',
       '--enforce-gtid-consistency=ON',
     ];
-    this.#child = spawn(this.#installation.mysqld, [...this.#args(), ...args, ...more], {
+    this.#child = spawn(this.#installation.mysqld.file, [...this.#args(), ...args, ...more], {
       stdio: 'ignore',
     });
     const answers = () => this.sql('SELECT 1').then(Boolean, () => false);
@@ -93,6 +93,7 @@ export class SourceServer {
 
   #args(): string[] {
     return [
+      ...this.#installation.mysqld.args,
       '--no-defaults',
       ...this.#installation.serverArgs,
       ...(process.getuid?.() === 0 ? ['--user=root'] : []),

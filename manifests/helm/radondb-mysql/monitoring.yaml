@@ -171,7 +171,7 @@ rules:
                 description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers.
                 runbook: docs/runbook/availability.md#radondbreplicalags
             - alert: RadonDBNeedsAttention
-              expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+              expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
               for: 10m
               labels:
                 severity: warning
@@ -227,6 +227,26 @@ rules:
                 summary: A backup of {{ $labels.namespace }}/{{ $labels.cluster }} did not pass verification
                 description: The backup or its archive could not be restored, or a table failed its check.
                 runbook: docs/runbook/backup.md#radondbbackupverificationfailed
+        - name: radondb-mysql-migration
+          rules:
+            - alert: RadonDBMigrationBlocked
+              expr: max by (namespace, cluster, reason) (radondb_finding{type="MigrationBlocked"}) > 0
+              for: 5m
+              labels:
+                severity: warning
+              annotations:
+                summary: "The migration into {{ $labels.namespace }}/{{ $labels.cluster }} is blocked: {{ $labels.reason }}"
+                description: The source may purge binlogs that the cluster still needs. Run kubectl radondb migrate status for the cause.
+                runbook: docs/runbook/migration.md#radondbmigrationblocked
+            - alert: RadonDBMigrationLags
+              expr: max by (namespace, cluster) (radondb_migration_lag_seconds) > 300
+              for: 30m
+              labels:
+                severity: warning
+              annotations:
+                summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is more than five minutes behind the source of its migration"
+                description: A cutover would have to wait for that. Run kubectl radondb migrate status, and check that the lag falls.
+                runbook: docs/runbook/migration.md#radondbmigrationlags
         - name: radondb-server
           rules:
             - alert: RadonDBConnectionsNearLimit

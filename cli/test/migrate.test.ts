@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { convert } from '../src/convert/convert.ts';
+import { checkLines } from '../src/migrate/check.ts';
+import { migrationLines } from '../src/migrate/lines.ts';
+
+test('convert --migrate makes a second cluster that follows the leader of the old one', () => {
+  const old = { apiVersion: 'mysql.radondb.com/v1alpha1', kind: 'MysqlCluster', metadata: { name: 'shop' } };
+  const spec = { mysqlOpts: { user: 'web', database: 'orders' } };
+  const [{ objects, notes }] = convert([{ ...old, spec }], { migrate: true });
+  const [cluster, ...others] = objects;
+  assert.equal(cluster.metadata.name, 'shop-new');
+  assert.deepEqual(cluster.spec.bootstrap, {
+    migrate: { host: 'shop-leader', credentialsSecret: 'shop-migration', tls: 'Required' },
+  });
+  assert.deepEqual(others.map((it) => it.spec.clusterRef.name), ['shop-new', 'shop-new']);
+  assert.doesNotMatch(JSON.stringify(notes), /is not accepted/);
+});
+
+test('the status shows each table in progress, without control characters', () => {
+  const tables = [{ name: 'shop.\x1b[2Jitems', rowsDone: 1_500, rowsTotal: 20_000 }];
+  const status = { phase: 'Copying', message: 'Copying the source.', progress: { tables } };
+  assert.deepEqual(migrationLines('demo', status).slice(2), [
+    'TABLE           ROWS   OF ABOUT',
+    'shop. [2Jitems  1,500  20,000',
+  ]);
+});
+
+test('the check prints each fix below its finding', () => {
+  const findings = [{ severity: 'error', reason: 'GtidOff', message: 'Off.', fix: 'Run:\nSET x;' }];
+  assert.deepEqual(checkLines({ version: '', tables: 0, bytes: 0, findings }), [
+    'error GtidOff: Off.',
+    '  Run:',
+    '  SET x;',
+    '',
+    'The source cannot be migrated yet: correct 1 error.',
+  ]);
+});
