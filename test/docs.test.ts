@@ -52,11 +52,20 @@ test('every page of the manual is in an index', () => {
 const NOT_REASONS =
   /^(FieldValue\w+|[KMGTPE]i|MyISAM|Aborting|Killed|Running|Done|Failed|Unknown|Open|NotLeader|ElectPrimary|ForceApply|Operate|Rebuild|Reconcile|Recover|Restart|Scale)$/;
 
+/** Values of Kubernetes' own fields. */
+const KUBERNETES_VALUES =
+  /^(Kubernetes|Always|IfNotPresent|OnRootMismatch|RuntimeDefault|Memory|Cluster|Local)$/;
+
 const surface = await surfaceOf(ROOT);
 const namesAfter = (prefix) => surface.flatMap((line) => prefix.exec(line)?.[1] ?? []);
 
 for (const [page, names] of [
-  ['conditions', namesAfter(/^reason (\w+)$/).filter((name) => !NOT_REASONS.test(name))],
+  [
+    'conditions',
+    namesAfter(/^reason (\w+)$/).filter(
+      (name) => !NOT_REASONS.test(name) && !KUBERNETES_VALUES.test(name),
+    ),
+  ],
   ['metrics', namesAfter(/^metric \w+ (\w+)$/)],
   ['cli', namesAfter(/^command radondb (\S+)$/)],
 ]) {

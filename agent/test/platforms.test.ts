@@ -23,7 +23,7 @@ test("a new cluster's mysqld is sized by the limits of its container", () => {
   const place = { ...placeIn('10.96.0.1'), limits: { memoryBytes: 8 * 1024 ** 3, processors: 2 } };
   assert.match(
     podMyCnf({ ...cluster, defaultsVersion: 2 }, place),
-    /pool_size = 4096M[^]*read_io_threads = 4/,
+    /pool_size = 4096M.*read_io_threads = 4/s,
   );
   assert.equal(podMyCnf(cluster, place), podMyCnf(cluster, { ...place, limits: {} }));
   assert.equal(placeIn('127.0.0.1', { RADONDB_INSTALL: 'link' }).limits, undefined);

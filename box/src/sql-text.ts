@@ -9,7 +9,7 @@ export * from '@radondb/agent/sql/lexis';
 export * from '@radondb/agent/sql/literals';
 export * from '@radondb/agent/sql/memory';
 export * from '@radondb/agent/sql/names';
+export { type Piece, rejectClientCommand, Splitter } from '@radondb/agent/sql/splitter';
 export * from '@radondb/agent/sql/sql-modes';
 export * from '@radondb/agent/sql/statement';
 export * from '@radondb/agent/sql/tokens';
-export { type Piece, rejectClientCommand, Splitter } from '@radondb/agent/sql/splitter';

@@ -1,7 +1,8 @@
 /** The only reader of the controller's environment and arguments. */
-import { listenHostOf } from '@radondb/api/ip';
+
 import { parseArgs } from 'node:util';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
+import { listenHostOf } from '@radondb/api/ip';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import type { KubeconfigSource } from './runtime/kube/kubeconfig-connection.ts';
 

@@ -65,11 +65,17 @@ const ALLOWED: readonly {
   },
   {
     ...{ account: 'radondb-webhook', of: OPERATOR, in: 'shop' },
-    rights: ['get mysqlclusters.radondb.com', 'create localsubjectaccessreviews.authorization.k8s.io'],
+    rights: [
+      'get mysqlclusters.radondb.com',
+      'create localsubjectaccessreviews.authorization.k8s.io',
+    ],
   },
   {
     ...{ account: 'radondb-webhook', of: OPERATOR, in: OPERATOR },
-    rights: ['get mysqlclusters.radondb.com', 'create localsubjectaccessreviews.authorization.k8s.io'],
+    rights: [
+      'get mysqlclusters.radondb.com',
+      'create localsubjectaccessreviews.authorization.k8s.io',
+    ],
   },
   {
     // Its own pods' role labels and whether they are ready, by name; nothing of any other pod.

@@ -9,9 +9,16 @@ import { type ControlPlane, startControlPlane } from '../support/kube/control-pl
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
 import { eventually } from '../support/mysqld-sandbox.ts';
-import { mustSucceed, type RegisteredWebhook, registerWebhook } from '../support/webhook/registered.ts';
+import {
+  mustSucceed,
+  type RegisteredWebhook,
+  registerWebhook,
+} from '../support/webhook/registered.ts';
 
-const base = (name) => ['-f', fileURLToPath(new URL(`../../manifests/base/${name}.yaml`, import.meta.url))];
+const base = (name) => [
+  '-f',
+  fileURLToPath(new URL(`../../manifests/base/${name}.yaml`, import.meta.url)),
+];
 const volume = (source) => ({ pod: { volumes: [{ name: 'files', ...source }] } });
 const store = (credentialsSecret) => ({ s3: { bucket: 'backups', credentialsSecret } });
 const user = (name) => ({ clusterRef: { name: 'demo' }, passwordSecretRef: { name } });
@@ -30,10 +37,15 @@ describe("an author's access", { skip: await whyNoControlPlane() }, () => {
 
   before(async () => {
     plane = await startControlPlane({ signal: AbortSignal.timeout(120_000) });
-    await mustSucceed(plane, ['apply', ...['namespace', 'webhook-rbac', 'user-roles'].flatMap(base)]);
+    await mustSucceed(plane, [
+      'apply',
+      ...['namespace', 'webhook-rbac', 'user-roles'].flatMap(base),
+    ]);
     await admin('create rolebinding team --clusterrole=radondb-edit --group=team');
     await admin('create rolebinding viewer --clusterrole=radondb-view --user=viewer');
-    await admin('create role mine --verb=get,update --resource=secrets,configmaps,pvc --resource-name=mine');
+    await admin(
+      'create role mine --verb=get,update --resource=secrets,configmaps,pvc --resource-name=mine',
+    );
     await admin('create rolebinding mine --role=mine --group=team');
     const [tokenFile, caFile] = ['token', 'webhook-ca.crt'].map((it) => join(plane.directory, it));
     await writeFile(tokenFile, await admin('create token -n radondb-system radondb-webhook'));
@@ -50,14 +62,31 @@ describe("an author's access", { skip: await whyNoControlPlane() }, () => {
 
   for (const [kind, field, specWith] of [
     ['MysqlUser', 'passwordSecretRef.name', user],
-    ['MysqlCluster', 'backup.store.s3.credentialsSecret', (name) => ({ backup: { store: store(name) } })],
+    [
+      'MysqlCluster',
+      'backup.store.s3.credentialsSecret',
+      (name) => ({ backup: { store: store(name) } }),
+    ],
     ['MysqlCluster', 'tls.secretName', (secretName) => ({ tls: { secretName } })],
     ['MysqlCluster', 'pod.volumes[0].configMap.name', (name) => volume({ configMap: { name } })],
-    ['MysqlCluster', 'pod.volumes[0].persistentVolumeClaim.claimName', (claimName) => volume({ persistentVolumeClaim: { claimName } })],
-    ['Restore', 'from.identitySecret', (identitySecret) => ({ clusterRef: { name: 'demo' }, from: { cluster: { name: 'demo' }, identitySecret } })],
+    [
+      'MysqlCluster',
+      'pod.volumes[0].persistentVolumeClaim.claimName',
+      (claimName) => volume({ persistentVolumeClaim: { claimName } }),
+    ],
+    [
+      'Restore',
+      'from.identitySecret',
+      (identitySecret) => ({
+        clusterRef: { name: 'demo' },
+        from: { cluster: { name: 'demo' }, identitySecret },
+      }),
+    ],
   ]) {
     it(`is required for ${field} of a ${kind}`, async () => {
-      const [mine, theirs] = await Promise.all(['mine', 'theirs'].map((it) => apply(kind, 'demo', specWith(it))));
+      const [mine, theirs] = await Promise.all(
+        ['mine', 'theirs'].map((it) => apply(kind, 'demo', specWith(it))),
+      );
       assert.equal(mine.code, 0, mine.stderr);
       assert.ok(theirs.stderr.includes(`spec.${field}: requires permission to`), theirs.stderr);
       assert.match(theirs.stderr, /\/theirs in namespace default, which dev does not have/);
@@ -68,7 +97,10 @@ describe("an author's access", { skip: await whyNoControlPlane() }, () => {
     const spec = { backup: { store: store('theirs') } };
     assert.equal((await apply('MysqlCluster', 'shared', spec, [])).code, 0);
     assert.equal((await apply('MysqlCluster', 'shared', { ...spec, replicas: 5 })).stderr, '');
-    const { stderr } = await apply('MysqlCluster', 'shared', { ...spec, mysql: { image: 'mine:9.7' } });
+    const { stderr } = await apply('MysqlCluster', 'shared', {
+      ...spec,
+      mysql: { image: 'mine:9.7' },
+    });
     assert.match(stderr, /get secrets\/theirs/);
   });
 
@@ -78,7 +110,8 @@ describe("an author's access", { skip: await whyNoControlPlane() }, () => {
   });
 
   it('comes from roles that cannot write a status', async () => {
-    const can = async (who, ...what) => (await kubectl(plane, ['auth', 'can-i', ...what, ...who])).code === 0;
+    const can = async (who, ...what) =>
+      (await kubectl(plane, ['auth', 'can-i', ...what, ...who])).code === 0;
     const answers = await Promise.all([
       can(['--as=viewer'], 'list', 'backups.radondb.com'),
       can(['--as=viewer'], 'patch', 'mysqlclusters'),

@@ -124,6 +124,7 @@ describe('the Helm chart', {
         priorityClass: { name: 'system-cluster-critical', create: false },
         networkPolicies: { enabled: false },
         crds: { install: false },
+        openshift: true,
         // Rancher adds these to every release.
         global: { cattle: { clusterId: 'local' }, systemDefaultRegistry: '' },
       }),
@@ -133,6 +134,11 @@ describe('the Helm chart', {
     for (const left of ['NetworkPolicy', 'PriorityClass', 'CustomResourceDefinition'])
       assert.ok(!kinds.includes(left), left);
     assert.ok(!JSON.stringify(objects).includes('radondb-system'));
+    assert.doesNotMatch(JSON.stringify(objects), /runAsUser|fsGroup/);
+    assert.match(
+      JSON.stringify(objects),
+      /"secrets","persistentvolumeclaims"\],"verbs":\["delete"/,
+    );
     const [controller, webhook] = ['controller', 'webhook'].map((name) =>
       objects.find((it) => it.kind === 'Deployment' && it.metadata.name === `radondb-${name}`),
     );

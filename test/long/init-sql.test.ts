@@ -5,7 +5,11 @@ import { readProgress } from '@radondb/agent/init-sql/progress';
 import { runScript } from '@radondb/agent/init-sql/run-script';
 import { Sessions, type SessionTarget } from '@radondb/agent/mysqld/sessions';
 import type { Connection } from 'mysql2/promise';
-import { findRealMysqld, type MysqldSandbox, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+import {
+  findRealMysqld,
+  type MysqldSandbox,
+  openMysqldSandbox,
+} from '../support/mysqld-sandbox.ts';
 
 const found = await findRealMysqld();
 

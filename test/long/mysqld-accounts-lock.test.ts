@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { accountsOnServers, aGrant, anAccount, OWNER, skip } from '../support/accounts-on-servers.ts';
+import {
+  accountsOnServers,
+  aGrant,
+  anAccount,
+  OWNER,
+  skip,
+} from '../support/accounts-on-servers.ts';
 
 describe('locking the accounts of an owner', { skip }, () => {
   const { servers, settle, grantsFor } = accountsOnServers();

@@ -7,7 +7,10 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseAllDocuments } from 'yaml';
-import { type ControllerProcess, startController } from '../integration/controller/controller-process.ts';
+import {
+  type ControllerProcess,
+  startController,
+} from '../integration/controller/controller-process.ts';
 import { FakeNodes } from '../integration/controller/fake-nodes.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
@@ -29,14 +32,25 @@ const SPEC = {
     imagePullSecrets: [{ name: 'registry' }],
     imagePullPolicy: 'Always',
     securityContext: { omitDefaultIds: true },
-    env: [{ name: 'EMPTY', value: '' }, { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } }],
+    env: [
+      { name: 'EMPTY', value: '' },
+      { name: 'NODE', valueFrom: { fieldRef: { fieldPath: 'spec.nodeName' } } },
+    ],
     volumes: [
       { name: 'rules', configMap: { name: 'rules', items: [{ key: 'a', path: 'a' }] } },
       { name: 'spool', emptyDir: { sizeLimit: '1024Mi' } },
       { name: 'shared', persistentVolumeClaim: { claimName: 'shared', readOnly: false } },
     ],
     volumeMounts: [{ name: 'shared', mountPath: '/mnt/shared', readOnly: false }],
-    sidecars: [{ name: 'shipper', image: 'shipper:1', args: [], ports: [{ containerPort: 2020 }], resources: { limits: { cpu: 1 } } }],
+    sidecars: [
+      {
+        name: 'shipper',
+        image: 'shipper:1',
+        args: [],
+        ports: [{ containerPort: 2020 }],
+        resources: { limits: { cpu: 1 } },
+      },
+    ],
   },
 };
 
@@ -44,13 +58,16 @@ describe('platform settings', { skip: await whyNoControlPlane() }, () => {
   let plane: ControlPlane;
   let nodes: FakeNodes;
   let controller: ControllerProcess;
-  const run = (command, stdin) => mustSucceed(plane, command.split(' '), stdin && JSON.stringify(stdin));
+  const run = (command, stdin) =>
+    mustSucceed(plane, command.split(' '), stdin && JSON.stringify(stdin));
   const get = async (what) => JSON.parse(await run(`get ${what} -o json`));
   const patch = (spec) => run(`patch myc demo --type=merge -p ${JSON.stringify({ spec })}`);
   const until = (what, holds) =>
-    eventually(what, async () => (await holds()) || (await sleep(300, false)), 90_000).catch((cause) => {
-      throw new Error(`${what}\n${controller.log().slice(-3_000)}`, { cause });
-    });
+    eventually(what, async () => (await holds()) || (await sleep(300, false)), 90_000).catch(
+      (cause) => {
+        throw new Error(`${what}\n${controller.log().slice(-3_000)}`, { cause });
+      },
+    );
   const podIds = async () => (await get('pods')).items.map(({ metadata }) => metadata.uid);
 
   before(async () => {
@@ -69,8 +86,17 @@ describe('platform settings', { skip: await whyNoControlPlane() }, () => {
     controller = startController(await plane.kubeconfigFor({ token: token.trim() }));
     nodes = new FakeNodes(plane, 'default');
     nodes.start();
-    await run('apply -f -', { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' }, spec: SPEC });
-    await until('Ready', async () => (await get('myc demo')).status?.conditions?.some((it) => it.type === 'Ready' && it.status === 'True'));
+    await run('apply -f -', {
+      apiVersion: 'radondb.com/v1',
+      kind: 'MysqlCluster',
+      metadata: { name: 'demo' },
+      spec: SPEC,
+    });
+    await until('Ready', async () =>
+      (await get('myc demo')).status?.conditions?.some(
+        (it) => it.type === 'Ready' && it.status === 'True',
+      ),
+    );
   });
   after(async () => {
     await controller?.kill('SIGKILL');
@@ -82,7 +108,13 @@ describe('platform settings', { skip: await whyNoControlPlane() }, () => {
     assert.equal((await get('svc demo-any')).spec.ports[0].nodePort, 30_306);
     assert.equal((await get('pvc data-demo-0')).metadata.annotations.tier, 'gold');
     const applies = async () =>
-      (await run('get --raw /metrics')).split('\n').filter((it) => /^apiserver_request_total.*resource="(statefulsets|services|networkpolicies|persistentvolumeclaims)".*"APPLY"/.test(it));
+      (await run('get --raw /metrics'))
+        .split('\n')
+        .filter((it) =>
+          /^apiserver_request_total.*resource="(statefulsets|services|networkpolicies|persistentvolumeclaims)".*"APPLY"/.test(
+            it,
+          ),
+        );
     await until('no more writes', async () => {
       const earlier = await applies();
       await sleep(3_000);
@@ -92,19 +124,32 @@ describe('platform settings', { skip: await whyNoControlPlane() }, () => {
 
   it('can be taken back without a restart', async () => {
     const pods = await podIds();
-    await patch({ routing: null, networkPolicy: { enabled: false }, storage: { annotations: null } });
+    await patch({
+      routing: null,
+      networkPolicy: { enabled: false },
+      storage: { annotations: null },
+    });
     await until('no policy', async () => (await get('netpol')).items.length === 0);
     await until('ClusterIP', async () => (await get('svc demo-any')).spec.type === 'ClusterIP');
     // No garbage collector runs here to release the pods of the old StatefulSet.
-    await until('the deletion', async () => (await get('sts demo')).metadata.deletionTimestamp !== undefined);
+    await until(
+      'the deletion',
+      async () => (await get('sts demo')).metadata.deletionTimestamp !== undefined,
+    );
     await run('patch sts demo --type=merge -p {"metadata":{"finalizers":null}}');
     await until('a new StatefulSet', async () => (await get('sts')).items.length === 1);
-    assert.equal((await get('sts demo')).spec.volumeClaimTemplates[0].metadata.annotations, undefined);
+    assert.equal(
+      (await get('sts demo')).spec.volumeClaimTemplates[0].metadata.annotations,
+      undefined,
+    );
     assert.deepEqual(await podIds(), pods);
   });
 
   it('let the controller change the owners of claims and Secrets', async () => {
-    for (const [reclaimPolicy, owners] of [['Delete', 1], ['Retain', 0]]) {
+    for (const [reclaimPolicy, owners] of [
+      ['Delete', 1],
+      ['Retain', 0],
+    ]) {
       await patch({ storage: { reclaimPolicy } });
       await until(reclaimPolicy, async () => {
         const { items } = await get('pvc/data-demo-0 secret/demo-internal');

@@ -3,8 +3,9 @@
  * kept. What a review wants to know of other objects comes in as facts; the same answer is given
  * for a dry run.
  */
-import { type NeededPermission, neededPermissions } from './review/access.ts';
+
 import type { FieldProblem, FieldWarning } from '@radondb/api';
+import { type NeededPermission, neededPermissions } from './review/access.ts';
 import {
   type AdmissionRequest,
   type AdmissionResponse,

@@ -12,7 +12,9 @@ const needed = (kind, spec, oldSpec) =>
   }).map(describePermission);
 
 const secret = (name) => ({ name, secret: { secretName: name } });
-const backup = (s3 = {}) => ({ store: { s3: { bucket: 'backups', credentialsSecret: 's3', ...s3 } } });
+const backup = (s3 = {}) => ({
+  store: { s3: { bucket: 'backups', credentialsSecret: 's3', ...s3 } },
+});
 
 test('only new references need a permission', () => {
   const before = { backup: backup(), pod: { volumes: [secret('a')] } };
@@ -40,7 +42,10 @@ test("a restore that borrows another cluster's store needs access to whatever th
   assert.deepEqual(restore({ cluster: { name: 'other' } }), all);
   assert.deepEqual(restore({ backupRef: { name: 'nightly' } }), all);
   assert.deepEqual(restore({ cluster: { name: 'db' } }), []);
-  assert.deepEqual(restore({ cluster: { name: 'other', namespace: 'far' }, identitySecret: 'key' }), ['get secrets/key']);
+  assert.deepEqual(
+    restore({ cluster: { name: 'other', namespace: 'far' }, identitySecret: 'key' }),
+    ['get secrets/key'],
+  );
   const bootstrap = { restore: { from: { cluster: { name: 'other' } } } };
   assert.deepEqual(needed('MysqlCluster', { bootstrap }), all);
 });
@@ -48,12 +53,20 @@ test("a restore that borrows another cluster's store needs access to whatever th
 test('a cert-manager issuer needs permission to request certificates', () => {
   const tls = { certManager: { issuerRef: { name: 'ca' } } };
   assert.deepEqual(needed('MysqlCluster', { tls }, { tls }), []);
-  assert.deepEqual(needed('MysqlCluster', { tls: { ...tls, extraNames: ['a.example'] } }, { tls }), ['create certificates']);
+  assert.deepEqual(
+    needed('MysqlCluster', { tls: { ...tls, extraNames: ['a.example'] } }, { tls }),
+    ['create certificates'],
+  );
 });
 
 test('a permission that cannot be checked is refused, and many references take one request', async () => {
   const author = { user: { username: 'dev' }, namespace: 'shop' };
-  const many = ['a', 'b', 'c'].map((name) => ({ verb: 'get', resource: 'secrets', name, field: name }));
+  const many = ['a', 'b', 'c'].map((name) => ({
+    verb: 'get',
+    resource: 'secrets',
+    name,
+    field: name,
+  }));
   let requests = 0;
   assert.deepEqual(await accessProblems(author, many, async () => ++requests > 0), []);
   assert.equal(requests, 1);

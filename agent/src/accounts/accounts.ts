@@ -3,7 +3,7 @@
  * say. Every statement is a transaction of its own that waits for acknowledgements; a failover between two of them leaves a state
  * from which the next request goes on.
  */
-import { lookAtLock } from './lock.ts';
+
 import type {
   AccountProblem,
   AccountsAnswer,
@@ -24,6 +24,7 @@ import {
   READ_ONLY,
 } from './errors.ts';
 import { planKillProcedures } from './kill-procedures.ts';
+import { lookAtLock } from './lock.ts';
 import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';

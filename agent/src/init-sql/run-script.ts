@@ -86,6 +86,28 @@ async function resume(
   hidesErrors: boolean,
 ): Promise<void> {
   const { next } = progress;
+  await checkResumable(session, statements, progress);
+  for (const [index, statement] of statements.entries()) {
+    try {
+      if (index >= next) await execute(session, statement, index, progress);
+      else if (isSessionSetting(statement)) await session.execute(statement.text);
+      if (/autocommit/i.test(statement.head)) await session.execute('SET autocommit = 0');
+    } catch (error) {
+      if (!(error instanceof MysqlStatementError) || TRANSIENT.includes(error.errno)) throw error;
+      if (index >= next) await rollBack(session, statements, index);
+      const cause = hidesErrors ? `MySQL error ${error.errno}` : error.message;
+      throw new InputError(`${cause}. Correct the script to continue.`, statement.line);
+    }
+  }
+}
+
+/** @throws InputError if continuing could give another result than an uninterrupted run */
+async function checkResumable(
+  session: Session,
+  statements: readonly Statement[],
+  progress: Progress,
+): Promise<void> {
+  const { next } = progress;
   const first = statements[next];
   if (next > 0 && first?.after !== progress.prefix)
     throw new InputError(
@@ -104,28 +126,16 @@ async function resume(
       first.line,
     );
   }
-  for (const [index, statement] of statements.entries()) {
-    try {
-      if (index >= next) await execute(session, statement, index, index === next ? progress : null);
-      else if (isSessionSetting(statement)) await session.execute(statement.text);
-      if (/autocommit/i.test(statement.head)) await session.execute('SET autocommit = 0');
-    } catch (error) {
-      if (!(error instanceof MysqlStatementError) || TRANSIENT.includes(error.errno)) throw error;
-      if (index >= next) await rollBack(session, statements, index);
-      const cause = hidesErrors ? `MySQL error ${error.errno}` : error.message;
-      throw new InputError(`${cause}. Correct the script to continue.`, statement.line);
-    }
-  }
 }
 
-/** @param earlier the progress of an earlier run, which stopped at this statement */
+/** @param earlier the progress when this run started */
 async function execute(
   session: Session,
   statement: Statement,
   index: number,
-  earlier: Progress | null,
+  earlier: Progress,
 ): Promise<void> {
-  const isInDoubt = earlier?.started === 1;
+  const isInDoubt = earlier.started === 1 && earlier.next === index;
   const table = alteredTable(statement);
   const definition = table === undefined ? '' : await definitionOf(session, table);
   if (isInDoubt && definition !== earlier.definition) return;

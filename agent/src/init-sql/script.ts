@@ -89,7 +89,7 @@ export function lostVariable(statements: readonly Statement[], next: number): st
   const computed = new Set(
     statements
       .slice(0, next)
-      .filter(({ head }) => /^SET\s+@\w[^]*\(|^SELECT\b[^]*(\bINTO\s+@|:=)/i.test(head))
+      .filter(({ head }) => /^SET\s+@\w.*\(|^SELECT\b.*(\bINTO\s+@|:=)/is.test(head))
       .flatMap(variablesIn),
   );
   for (const statement of statements.slice(next)) {

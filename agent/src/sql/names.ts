@@ -6,6 +6,7 @@ export const SYSTEM_SCHEMAS: readonly string[] = [
   'information_schema',
   'performance_schema',
   'radondb',
+  'radondb_init_sql',
 ];
 
 /** The server's own schemas and the operator's. They are neither dumped nor imported. */

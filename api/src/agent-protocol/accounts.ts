@@ -220,7 +220,9 @@ const requestParsers: Readonly<
 > = {
   ensureAccount: requestParser(ensureAccountSchema),
   releaseAccount: requestParser(releaseAccountSchema),
-  lockAccount: requestParser(Type.Object({ kind: Type.Literal('lockAccount'), owner, timeoutMs, retain: flag })),
+  lockAccount: requestParser(
+    Type.Object({ kind: Type.Literal('lockAccount'), owner, timeoutMs, retain: flag }),
+  ),
   ensureSchema: requestParser(ensureSchemaSchema),
   releaseSchema: requestParser(releaseSchemaSchema),
 };

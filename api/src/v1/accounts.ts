@@ -1,6 +1,6 @@
+import { type Static, Type } from 'typebox';
 import { listOf } from './containers.ts';
 import { IDENTIFIER_LENGTH, IDENTIFIER_PATTERN } from './identifiers.ts';
-import { type Static, Type } from 'typebox';
 import { labelSelectorSchema } from './label-selector.ts';
 import { closed, listAtomic, rules } from './structural.ts';
 
@@ -39,7 +39,11 @@ const sharingSchema = Type.Object(
     }),
     schemas: Type.Array(
       Type.String({ maxLength: IDENTIFIER_LENGTH, pattern: `^\\*$|${IDENTIFIER_PATTERN}` }),
-      { maxItems: 64, ...listAtomic, description: 'Schema names, or * for all schemas and global privileges.' },
+      {
+        maxItems: 64,
+        ...listAtomic,
+        description: 'Schema names, or * for all schemas and global privileges.',
+      },
     ),
   },
   { ...closed, description: 'Schemas that one namespace may grant.' },

@@ -35,7 +35,8 @@ const mysqlUserStatusSchema = Type.Object(
         ),
         {
           ...listAtomic,
-          description: 'Grants on schemas of other namespaces that were given before they were restricted.',
+          description:
+            'Grants on schemas of other namespaces that were given before they were restricted.',
         },
       ),
     ),

@@ -1,12 +1,14 @@
 /** Runs an import: an optional dry run over the whole input, then one statement at a time. */
 
-import { type Piece, rejectClientCommand, Splitter } from '@radondb/box/sql-text';
 import type { ByteConnection } from '@radondb/box/sql-session';
 import {
   InputError,
   isInsert,
   noteGarbage,
+  type Piece,
   readStatement,
+  rejectClientCommand,
+  Splitter,
   type Statement,
 } from '@radondb/box/sql-text';
 import type { SchemaObject } from './catalog.ts';

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, SECRETS } from '../../src/runtime/resources.ts';
+import {
+  MYSQL_CLUSTERS,
+  MYSQL_DATABASES,
+  MYSQL_USERS,
+  SECRETS,
+} from '../../src/runtime/resources.ts';
 import { conditionsOf, DONE, messageOf, World } from './world.ts';
 
 const CLUSTER = { namespace: 'shop', name: 'demo' };
@@ -17,7 +22,11 @@ async function aTenant(grants) {
 }
 
 async function addDatabase(world, namespace, name) {
-  await world.put(MYSQL_DATABASES, { namespace, name }, { spec: { clusterRef: CLUSTER, reclaimPolicy: 'Delete' } });
+  await world.put(
+    MYSQL_DATABASES,
+    { namespace, name },
+    { spec: { clusterRef: CLUSTER, reclaimPolicy: 'Delete' } },
+  );
   await world.reconcileDatabase(`${namespace}/${name}`);
 }
 
@@ -31,7 +40,8 @@ async function reconcile(world) {
   return { request, granted, ...conditionsOf(object), message: messageOf(object) };
 }
 
-const setAccounts = (world, accounts) => world.patch(MYSQL_CLUSTERS, CLUSTER, { spec: { accounts } });
+const setAccounts = (world, accounts) =>
+  world.patch(MYSQL_CLUSTERS, CLUSTER, { spec: { accounts } });
 
 test('a namespace gets grants on its own schemas, and on others only when they are shared', async () => {
   await using world = await aTenant([read('mine'), read('theirs'), read('*')]);
@@ -43,7 +53,10 @@ test('a namespace gets grants on its own schemas, and on others only when they a
   assert.match(refused.message, /other cannot grant privileges on theirs, \*/);
   assert.deepEqual((await reconcile(world)).granted, ['SELECT ON mine'], 'a second look');
 
-  const sharing = (schemas) => [{ namespace: 'other', schemas }, { namespace: 'third', schemas: ['*'] }];
+  const sharing = (schemas) => [
+    { namespace: 'other', schemas },
+    { namespace: 'third', schemas: ['*'] },
+  ];
   await setAccounts(world, { sharedSchemas: sharing(['theirs']) });
   assert.deepEqual((await reconcile(world)).granted, ['SELECT ON mine', 'SELECT ON theirs']);
   await setAccounts(world, { sharedSchemas: sharing(['*']) });
@@ -55,15 +68,23 @@ test('a namespace gets grants on its own schemas, and on others only when they a
 test("declaring somebody else's schema gives no access to it", async () => {
   await using world = await aTenant([read('app')]);
   const problems = [{ code: 'CONFLICT', field: 'schema', message: 'exists' }];
-  world.answer = (_, { kind }) => (kind === 'ensureSchema' ? { ...DONE, done: false, problems } : DONE);
+  world.answer = (_, { kind }) =>
+    kind === 'ensureSchema' ? { ...DONE, done: false, problems } : DONE;
   await addDatabase(world, 'other', 'app');
   assert.deepEqual((await reconcile(world)).granted, []);
 });
 
 test('nothing is revoked while the MysqlDatabase is still being applied', async () => {
   await using world = await aTenant([read('mine')]);
-  await world.put(MYSQL_DATABASES, { namespace: 'other', name: 'mine' }, { spec: { clusterRef: CLUSTER } });
-  assert.partialDeepStrictEqual(await reconcile(world), { request: undefined, Ready: 'False WaitingForDatabase' });
+  await world.put(
+    MYSQL_DATABASES,
+    { namespace: 'other', name: 'mine' },
+    { spec: { clusterRef: CLUSTER } },
+  );
+  assert.partialDeepStrictEqual(await reconcile(world), {
+    request: undefined,
+    Ready: 'False WaitingForDatabase',
+  });
 });
 
 test('a grant does not outlive its schema, even if the password is deleted first', async () => {
@@ -90,7 +111,10 @@ test('grants of an earlier release remain and are reported, and can only be narr
     ForeignGrants: 'True GrantsRetained',
   });
   const widened = await declare([{ schema: 'theirs', privileges: ['ALL'] }, read('more')]);
-  assert.deepEqual([widened.granted, widened.Ready], [['SELECT,INSERT ON theirs'], 'False SchemaNotAllowed']);
+  assert.deepEqual(
+    [widened.granted, widened.Ready],
+    [['SELECT,INSERT ON theirs'], 'False SchemaNotAllowed'],
+  );
   assert.deepEqual((await declare([read('theirs')])).granted, ['SELECT ON theirs']);
   assert.equal((await declare([])).ForeignGrants, undefined);
   assert.deepEqual((await declare([read('theirs')])).granted, []);
@@ -102,7 +126,10 @@ test("a removed namespace's accounts are locked, and nothing of it is ever dropp
   await reconcile(world);
   await setAccounts(world, { namespaces: { from: 'Same' } });
   const locked = await reconcile(world);
-  assert.partialDeepStrictEqual(locked, { request: { kind: 'lockAccount', retain: false }, Ready: 'False NamespaceNotAllowed' });
+  assert.partialDeepStrictEqual(locked, {
+    request: { kind: 'lockAccount', retain: false },
+    Ready: 'False NamespaceNotAllowed',
+  });
   assert.match(locked.message, /The account is locked\.$/);
 
   world.answer = () => 'unreachable';
@@ -110,8 +137,14 @@ test("a removed namespace's accounts are locked, and nothing of it is ever dropp
   world.answer = () => DONE;
 
   await world.delete(MYSQL_USERS, USER);
-  assert.partialDeepStrictEqual((await reconcile(world)).request, { kind: 'lockAccount', retain: true });
+  assert.partialDeepStrictEqual((await reconcile(world)).request, {
+    kind: 'lockAccount',
+    retain: true,
+  });
   await world.delete(MYSQL_DATABASES, { namespace: 'other', name: 'mine' });
   await world.reconcileDatabase('other/mine');
-  assert.partialDeepStrictEqual(world.asked.at(-1).request, { kind: 'releaseSchema', policy: 'retain' });
+  assert.partialDeepStrictEqual(world.asked.at(-1).request, {
+    kind: 'releaseSchema',
+    policy: 'retain',
+  });
 });

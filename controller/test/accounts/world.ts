@@ -130,7 +130,11 @@ export class World implements AsyncDisposable {
 
   async reconcileUser(key: string, client: KubeClient = this.client): Promise<ReconcileResult> {
     const store = this.#store(MYSQL_USERS, USER_INDICES);
-    const deps = { ...this.#deps(client), usersOf: usersOf(store), databasesIn: databasesIn(this.#store(MYSQL_DATABASES, DATABASE_INDICES)) };
+    const deps = {
+      ...this.#deps(client),
+      usersOf: usersOf(store),
+      databasesIn: databasesIn(this.#store(MYSQL_DATABASES, DATABASE_INDICES)),
+    };
     return await createMysqlUserReconcile(deps)(key, this.#context());
   }
 

@@ -10,8 +10,11 @@ images:
   mysql:
     "8.4": mysql:8.4.13
     "9.7": mysql:9.7.4
-# [{name: my-registry}]: for the operator's pods. Members' pods use those of the service account in their namespace.
+# [{name: my-registry}]: for the operator's pods. Each cluster has spec.pod.imagePullSecrets.
 imagePullSecrets: []
+
+# Leaves user and group IDs to OpenShift, and lets the controller change the owners of Secrets and claims.
+openshift: false
 
 controller:
   replicas: 2

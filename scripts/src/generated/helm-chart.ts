@@ -10,6 +10,11 @@ const NAMESPACE = 'radondb-system';
 const POD = ['spec', 'template', 'spec'] as const;
 const CONTAINER = [...POD, 'containers', 0] as const;
 
+/** As in `manifests/overlays/openshift`. */
+const OPENSHIFT_RULE = `{{- if .Values.openshift }}
+  - {apiGroups: [""], resources: [secrets, persistentvolumeclaims], verbs: [delete]}
+  {{- end }}`;
+
 /** A word that no manifest has → the text of the template in its place. */
 type Places = Map<string, string>;
 
@@ -21,6 +26,9 @@ export function renderHelmTemplates(base: readonly Document[]): string {
       const copy = it.clone() as Document;
       const places: Places = new Map();
       if (copy.get('kind') === 'Deployment') editDeployment(copy, places);
+      const name = copy.getIn(['metadata', 'name']);
+      if (copy.get('kind') === 'ClusterRole' && name === 'radondb-controller')
+        copy.addIn(['rules'], place(places, OPENSHIFT_RULE, 'item'));
       return wrapped(copy, renderWith(copy, places));
     })
     .join('---\n');
@@ -97,6 +105,19 @@ function editDeployment(document: Document, places: Places): void {
     ),
   );
   if (name === 'webhook') editWebhookNetwork(document, places);
+  editIds(document, places);
+}
+
+/** OpenShift assigns the IDs itself. */
+function editIds(document: Document, places: Places): void {
+  const context = [...POD, 'securityContext'];
+  const ids = ['runAsUser', 'runAsGroup', 'fsGroup'].filter((it) =>
+    document.hasIn([...context, it]),
+  );
+  const fields = ids.map((it) => `${it}: ${Number(document.getIn([...context, it]))}`);
+  for (const id of ids) document.deleteIn([...context, id]);
+  const lines = ['{{- if not .Values.openshift }}', ...fields, '{{- end }}'];
+  line(document, context, places, lines.map((text) => `        ${text}`).join('\n'));
 }
 
 /** For control planes that cannot reach port 9443 of a pod. */

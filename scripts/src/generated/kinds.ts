@@ -40,7 +40,13 @@ function userRules(kinds: Kinds, verbs: readonly string[], scaleVerbs: readonly 
     `  verbs: ${list(its)}`,
   ];
   const scalable = kinds.filter(({ scale }) => scale).map(({ plural }) => `${plural}/scale`);
-  return [...rule(kinds.map(({ plural }) => plural), verbs), ...rule(scalable, scaleVerbs)];
+  return [
+    ...rule(
+      kinds.map(({ plural }) => plural),
+      verbs,
+    ),
+    ...rule(scalable, scaleVerbs),
+  ];
 }
 
 function rules(kinds: Kinds): readonly string[] {

@@ -1,11 +1,12 @@
 /** Looks at kube-apiserver with the pod's own service account. */
+
+import { readFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
+import { Agent, type RequestOptions, request } from 'node:https';
 import { text as readText } from 'node:stream/consumers';
 import { fieldOf } from '../review/admission-review.ts';
-import type { Authorize } from './authorize.ts';
-import { readFile } from 'node:fs/promises';
-import { Agent, type RequestOptions, request } from 'node:https';
 import type { Reference } from '../review/facts.ts';
+import type { Authorize } from './authorize.ts';
 import type { LookUp } from './look-up.ts';
 
 export interface ApiServerAddress {
@@ -47,7 +48,11 @@ export function apiServerLookUp(
       return status === 404 ? false : undefined;
     },
     // The local kind of review needs no permission outside the namespace.
-    authorize: async ({ user: { username, uid, groups, extra }, namespace }, permission, signal) => {
+    authorize: async (
+      { user: { username, uid, groups, extra }, namespace },
+      permission,
+      signal,
+    ) => {
       const path = `/apis/${AUTHORIZATION}/namespaces/${encodeURIComponent(namespace)}/localsubjectaccessreviews`;
       const resourceAttributes = { ...permission, namespace };
       const { status, text } = await call(path, signal, {

@@ -48,7 +48,9 @@ function issued(spec: unknown, oldSpec: unknown): readonly NeededPermission[] {
   const [issuer] = valuesAt(spec, 'tls.certManager');
   const isSame = (path: string): boolean => sameJson(valuesAt(spec, path), valuesAt(oldSpec, path));
   if (issuer === undefined || (isSame('tls.certManager') && isSame('tls.extraNames'))) return [];
-  return [{ verb: 'create', group: 'cert-manager.io', resource: 'certificates', field: issuer.field }];
+  return [
+    { verb: 'create', group: 'cert-manager.io', resource: 'certificates', field: issuer.field },
+  ];
 }
 
 /**

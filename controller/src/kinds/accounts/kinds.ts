@@ -32,7 +32,11 @@ export const mysqlUserKind: Kind = {
       databases: caches.of(MYSQL_DATABASES),
     }),
   reconciler: (context, caches) =>
-    createMysqlUserReconcile({ ...context, usersOf: usersOf(caches.of(MYSQL_USERS).store), databasesIn: databasesIn(caches.of(MYSQL_DATABASES).store) }),
+    createMysqlUserReconcile({
+      ...context,
+      usersOf: usersOf(caches.of(MYSQL_USERS).store),
+      databasesIn: databasesIn(caches.of(MYSQL_DATABASES).store),
+    }),
 };
 
 export const mysqlDatabaseKind: Kind = {

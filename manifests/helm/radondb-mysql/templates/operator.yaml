@@ -102,6 +102,9 @@ rules:
   - apiGroups: [events.k8s.io]
     resources: [events]
     verbs: [create, patch]
+  {{- if .Values.openshift }}
+  - {apiGroups: [""], resources: [secrets, persistentvolumeclaims], verbs: [delete]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding
@@ -180,10 +183,12 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
+        {{- if not .Values.openshift }}
+        runAsUser: 65532
+        runAsGroup: 65532
+        {{- end }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -479,11 +484,13 @@ spec:
       terminationGracePeriodSeconds: 30
       securityContext:
         runAsNonRoot: true
+        seccompProfile:
+          type: RuntimeDefault
+        {{- if not .Values.openshift }}
         runAsUser: 65532
         runAsGroup: 65532
         fsGroup: 65532
-        seccompProfile:
-          type: RuntimeDefault
+        {{- end }}
       topologySpreadConstraints:
         - topologyKey: kubernetes.io/hostname
           whenUnsatisfiable: ScheduleAnyway

@@ -1,12 +1,12 @@
 /** From what was seen of a MysqlUser to what is asked of the primary. Pure. */
-import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
-import type { TenantGrants } from './tenancy.ts';
+
 import {
   type CompleteMysqlUser,
   type EnsureAccountRequest,
   parseDurationMs,
   type ReleaseAccountRequest,
 } from '@radondb/api';
+import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
 import { type KubeObject, keyOf } from '../../../runtime/kube-object.ts';
 import { recordOf } from '../../cluster/observation.ts';
 import { REQUEST_MS } from '../call-primary.ts';
@@ -22,6 +22,7 @@ import {
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { Verdict } from '../verdict.ts';
 import type { ObservedPassword, UserObservation } from './observe.ts';
+import type { TenantGrants } from './tenancy.ts';
 
 export function planUser(observation: UserObservation, tenant: TenantGrants | null): DeclaredPlan {
   const { object, user, cluster, password, nowMs } = observation;

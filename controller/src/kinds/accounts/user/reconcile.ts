@@ -1,6 +1,5 @@
 /** Keeps the accounts of MysqlUsers. */
 
-import { retainedCondition, tenantGrants } from './tenancy.ts';
 import type { Reconcile } from '../../../runtime/ports.ts';
 import { MYSQL_USERS } from '../../../runtime/resources.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
@@ -12,8 +11,11 @@ import {
   differingPassword,
   type StandbyPasswordDeps,
 } from './standby-password.ts';
+import { retainedCondition, tenantGrants } from './tenancy.ts';
 
-export type MysqlUserDeps = DeclaredDeps & StandbyPasswordDeps & Pick<ObserveUserDeps, 'usersOf' | 'databasesIn'>;
+export type MysqlUserDeps = DeclaredDeps &
+  StandbyPasswordDeps &
+  Pick<ObserveUserDeps, 'usersOf' | 'databasesIn'>;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
@@ -30,7 +32,10 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         return {
           plan: verdict === null ? plan : { do: 'say', verdict },
           ...(isStandby && { requeueAfterMs: COMPARE_EVERY_MS }),
-          ...(tenant && { always: { retainedGrants: tenant.retained }, warnings: retainedCondition(tenant) }),
+          ...(tenant && {
+            always: { retainedGrants: tenant.retained },
+            warnings: retainedCondition(tenant),
+          }),
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,
