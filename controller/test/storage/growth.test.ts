@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { Registry } from 'prom-client';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
+import { registerStorageMetrics } from '../../src/kinds/cluster/storage/metrics.ts';
 import { GIB, MIB } from '../../src/kinds/cluster/storage/volume.ts';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '../../src/runtime/resources.ts';
 import { restarts } from '../mysql-cluster/a-running-cluster.ts';
@@ -75,6 +77,9 @@ suite('automatic expansion', () => {
     assert.equal(world.requestOf('demo-0'), '11500Mi');
     assert.equal(reasonOf(world), 'MaximumSizeReached');
     assert.equal(notes(world, 'StorageProblem').length, 1);
+    const registry = new Registry();
+    registerStorageMetrics(registry, { of: () => ({ store: [world.cluster] }) });
+    assert.match(await registry.metrics(), /cluster="demo",.*reason="MaximumSizeReached"} 1\n/);
     world.spec({ storage: { expand: { maximum: '30Gi' } } });
     await world.until(isAtRest(world));
     assert.equal(world.requestOf('demo-0'), '14Gi');

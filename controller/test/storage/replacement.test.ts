@@ -117,6 +117,15 @@ suite('a smaller size or another class', () => {
     assert.deepEqual([deletions(world), world.voters.includes('demo-1')], [[], true]);
   });
 
+  test('replaces a claim again that was created just before the class changed back', async () => {
+    const world = await large();
+    world.spec({ storage: { storageClassName: 'fast' } });
+    await world.until(() => world.claim('demo-1')?.spec.storageClassName === 'fast');
+    world.spec({ storage: { storageClassName: 'standard' } });
+    await world.until(isAtRest(world));
+    assert.deepEqual(world.volumes(), all('20Gi standard'));
+  });
+
   test('never deletes the pod of a voter whose claim the user has deleted', async () => {
     const world = await large();
     world.edit(CLAIMS, 'data-demo-2', { metadata: { deletionTimestamp: 'now' } });

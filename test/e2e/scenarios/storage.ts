@@ -152,7 +152,7 @@ async function reportsProblems(stage: Stage, resizer: Resizer): Promise<void> {
   await mysql.patch({ storage: { size: '2Gi', expand: null } });
   await untilReason(stage, 'Stalled', 'DataDoesNotFit');
   await mysql.kubectl(['create', 'quota', 'disks', '--hard=requests.storage=1Gi']);
-  await mysql.kubectl(['wait', 'quota/disks', '--for=jsonpath={.status.used}']);
+  await mysql.kubectl(['wait', 'quota/disks', '--for=jsonpath={.status.used.requests\\.storage}']);
   resizer.error = 'VolumeModificationRateExceeded: wait at least 6 hours between modifications';
   await mysql.patch({ storage: { size: '1Ti' } });
   await untilReason(stage, 'VolumesExpanded', 'QuotaExceeded');
