@@ -1,6 +1,7 @@
 /** Decides which binlog files a member purges (B5). */
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import { containsGtids, type GtidSet } from '@radondb/api/gtid';
+import { type ClusterState, readersOf, wantedVoters } from './cluster-log.ts';
 import { type DiskSpace, judgeSpace, stopsBelowBytes } from './disk-space.ts';
 
 export interface ClosedBinlog {
@@ -41,6 +42,12 @@ const AT_RISK_UNITS = 3;
 
 export function isDiskAtRisk(space: DiskSpace): boolean {
   return space.freeBytes < AT_RISK_UNITS * stopsBelowBytes(space);
+}
+
+/** The directory is no such list: it keeps a voter that has left until the settings next change. */
+export function replicatingMembers(state: ClusterState): readonly string[] {
+  const readers = readersOf(state).map(({ name }) => name);
+  return [...new Set([...state.config.voters, ...wantedVoters(state), ...readers])];
 }
 
 export function planPurge(input: PurgeInput): PurgePlan {

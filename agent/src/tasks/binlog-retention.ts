@@ -12,6 +12,7 @@ import {
   isDiskAtRisk,
   type PurgePlan,
   planPurge,
+  replicatingMembers,
 } from '../core/binlog-purge.ts';
 import { spaceOf } from '../disk/disk-space.ts';
 import { MysqlStatementError } from '../mysqld/errors.ts';
@@ -116,9 +117,8 @@ async function consumersOf(
 ): Promise<readonly BinlogConsumer[]> {
   const { config, view } = context;
   const state = view.cluster();
-  const members = [...state.config.voters, ...(state.settings?.directory ?? []).map((m) => m.name)];
   const has = new Map<string, string | null | undefined>();
-  for (const name of members)
+  for (const name of replicatingMembers(state))
     if (name !== config.member) has.set(name, view.health(name)?.health.executed);
   if (state.site?.role === 'active' && config.sites !== undefined)
     has.set('the standby site', view.peerSite()?.status.executed);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planPurge } from '../../src/core/binlog-purge.ts';
+import { planPurge, replicatingMembers } from '../../src/core/binlog-purge.ts';
 import { gtids } from '../archiver/an-archive.ts';
 
 const MIB = 1024 ** 2;
@@ -43,4 +43,11 @@ test('a disk at risk gives up only as many needed files as it must, and says so'
     deprived: ['the archive'],
     keptFor: ['the archive'],
   });
+});
+
+test('binlogs are kept for joining and leaving members, and not for one that has left', () => {
+  const directory = ['a', 'joining', 'leaving', 'left', 'reader'].map((name) => ({ name }));
+  const settings = { wanted: ['a', 'joining'], readers: [{ name: 'reader' }], directory };
+  const members = replicatingMembers({ config: { voters: ['a', 'leaving'] }, settings });
+  assert.deepEqual(members, ['a', 'leaving', 'joining', 'reader']);
 });
