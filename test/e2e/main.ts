@@ -177,11 +177,12 @@ function clustersOn(nodes: NodeCluster, onStep: (what: string) => void) {
   let shared: DeployedCluster | undefined;
   let own: DeployedCluster | undefined;
   return {
-    async next({ cluster }: Scenario): Promise<DeployedCluster> {
+    async next(scenario: Scenario): Promise<DeployedCluster> {
+      const { cluster } = scenario;
       if (own !== undefined) await ok(nodes, ['delete', 'namespace', own.namespace], 180_000);
       own = undefined;
       if (cluster === undefined && shared !== undefined) return shared;
-      const made = await create(nodes, cluster === undefined ? NAMESPACE : 'tenant', cluster);
+      const made = await create(nodes, cluster === undefined ? NAMESPACE : 'tenant', scenario);
       onStep('a cluster of three members is Ready');
       if (cluster === undefined) shared = made;
       else own = made;
@@ -193,16 +194,20 @@ function clustersOn(nodes: NodeCluster, onStep: (what: string) => void) {
 async function create(
   nodes: NodeCluster,
   namespace: string,
-  own: Scenario['cluster'],
+  scenario: Scenario,
 ): Promise<DeployedCluster> {
+  const own = scenario.cluster;
   await ok(nodes, ['create', 'namespace', namespace]);
   const restricted = 'pod-security.kubernetes.io/enforce=restricted';
   await ok(nodes, ['label', 'namespace', namespace, restricted]);
   const mysql = new DeployedCluster(nodes, namespace, NAME);
   if (own) await mysql.kubectl(['create', 'quota', 'limits', `--hard=${own.quota.join(',')}`]);
-  await mysql.create({ replicas: 3, mysql: { version: '9.7' }, ...own?.spec });
-  const wait = ['wait', `myc/${NAME}`, '--for=condition=Ready', `--timeout=${READY_WITHIN_S}s`];
-  await mysql.kubectl(wait, (READY_WITHIN_S + 10) * 1_000);
+  const start = async (spec?: object): Promise<void> => {
+    await mysql.create({ replicas: 3, mysql: { version: '9.7' }, ...spec });
+    const wait = ['wait', `myc/${NAME}`, '--for=condition=Ready', `--timeout=${READY_WITHIN_S}s`];
+    await mysql.kubectl(wait, (READY_WITHIN_S + 10) * 1_000);
+  };
+  await (scenario.create?.(nodes, start) ?? start(own?.spec));
   return mysql;
 }
 

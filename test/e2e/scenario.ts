@@ -40,5 +40,7 @@ export interface Scenario {
   readonly wholeWithinMs?: number;
   /** It plays on a cluster of its own, in a namespace with this quota. Its clients use TLS. */
   readonly cluster?: { readonly spec: object; readonly quota: readonly string[] };
+  /** If it is the first on the shared cluster, it creates that with the spec that it needs. */
+  create?(nodes: NodeCluster, create: (spec: object) => Promise<void>): Promise<void>;
   act(stage: Stage): Promise<void>;
 }

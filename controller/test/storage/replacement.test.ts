@@ -1,7 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { GIB } from '../../src/kinds/cluster/storage/volume.ts';
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
+import {
+  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
+  MYSQL_CLUSTERS,
+  PODS,
+} from '../../src/runtime/resources.ts';
 import { ask } from '../mysql-cluster/a-running-cluster.ts';
 import { aClusterWithVolumes, deletions, isAtRest, notes } from './storage-world.ts';
 
@@ -124,6 +128,14 @@ suite('a smaller size or another class', () => {
     world.spec({ storage: { storageClassName: 'standard' } });
     await world.until(isAtRest(world));
     assert.deepEqual(world.volumes(), all('20Gi standard'));
+  });
+
+  test('schedules a replaced member without regard to the temporary voter', async () => {
+    const world = await large();
+    shrink(world);
+    await world.until(() => deletions(world).length === 2);
+    const [{ labelSelector }] = world.get(PODS, 'demo-1').spec.topologySpreadConstraints;
+    assert.deepEqual(labelSelector.matchExpressions.at(-1).values, ['demo-3']);
   });
 
   test('never deletes the pod of a voter whose claim the user has deleted', async () => {

@@ -10,7 +10,7 @@ import { processesOf } from '../pod-processes.ts';
 import type { Scenario, Stage } from '../scenario.ts';
 import { receivedAgoMs } from './nodes.ts';
 
-const WITHIN_MS = 300_000;
+const WITHIN_MS = 420_000;
 const SMALL = { storageClassName: TMPFS, size: '1Gi' };
 const USUAL = { storageClassName: 'local', size: '10Gi', expand: null };
 const WRITTEN_MIB = 3 * 1024;
@@ -26,18 +26,19 @@ export const STORAGE_SCENARIOS: readonly Scenario[] = [
     name: 'storage: volumes shrink and change their class with one switchover',
     act: onTmpfs(async (stage) => {
       const { epoch = 0 } = await statusOf(stage);
+      let looksWithoutSpare = 0;
       await moveTo(stage, SMALL, ({ conditions = [] }) => {
         const redundant = conditions.find(({ type }) => type === 'Redundant');
-        // The controller can look in the middle of the switchover.
-        const isOpen = conditions.some((it) => it.type === 'Available' && it.status === 'True');
-        if (isOpen && redundant?.status !== 'True') stage.say(`Redundant: ${redundant?.message}`);
-        return Promise.resolve();
+        looksWithoutSpare = redundant?.status === 'True' ? 0 : looksWithoutSpare + 1;
+        // The controller can look in the middle of the switchover. A clone takes much longer.
+        assert.ok(looksWithoutSpare < 8, redundant?.message);
       });
       assert.equal((await statusOf(stage)).epoch, epoch + 1);
     }),
   },
   {
     name: 'storage: volumes grow while three times their size is written',
+    create: (nodes, create) => withTmpfsVolumes(nodes, () => create({ storage: SMALL })),
     act: onTmpfs(async (stage, resizer) => {
       await moveTo(stage, SMALL);
       const expand = { threshold: '60%', step: '1Gi', maximum: '8Gi' };
@@ -51,6 +52,7 @@ export const STORAGE_SCENARIOS: readonly Scenario[] = [
         const status = await statusOf(stage);
         stage.say(`no write failed; the volumes have ${status.storage?.size}`);
         assert.equal(status.epoch, epoch);
+        assert.ok(status.conditions?.every(({ type }) => type !== 'DiskSpace'));
         await reportsProblems(stage, resizer);
       } finally {
         await connection.query('DROP TABLE IF EXISTS filler').finally(() => connection.destroy());
@@ -60,18 +62,16 @@ export const STORAGE_SCENARIOS: readonly Scenario[] = [
   {
     name: 'storage: a change of class survives the loss of the controller and of the primary',
     act: onTmpfs(async (stage) => {
-      await moveTo(stage, SMALL);
+      const isLocal = (await claimsOf(stage)).every((it) => it.startsWith(USUAL.storageClassName));
+      if (isLocal) await refusesToExpand(stage);
       const faults = [killController, killPrimary];
-      await moveTo(stage, USUAL, async ({ conditions = [], primary }) => {
+      await moveTo(stage, isLocal ? SMALL : USUAL, async ({ conditions = [], primary }) => {
         const message = conditions.find(({ type }) => type === 'VolumesReplaced')?.message ?? '';
         const isBetweenMembers = /is next, but demo-[012] /.test(message);
         if (isBetweenMembers && primary !== undefined) await faults.shift()?.(stage, primary);
       });
       assert.deepEqual(faults, []);
-      await stage.mysql.patch({ storage: { size: '200Gi' } });
-      await untilReason(stage, 'Stalled', 'ExpansionNotSupported');
-      await stage.mysql.patch({ storage: USUAL });
-      await untilReason(stage, 'VolumesExpanded', undefined);
+      if (!isLocal) await refusesToExpand(stage);
     }),
   },
 ];
@@ -106,20 +106,21 @@ async function untilReason(stage: Stage, type: string, reason: string | undefine
   );
 }
 
+/** `class size` of each voter's claim. */
+async function claimsOf({ mysql }: Stage): Promise<readonly string[]> {
+  const path = '{range .items[*]}{.spec.storageClassName} {.spec.resources.requests.storage},{end}';
+  const names = ['data-demo-0', 'data-demo-1', 'data-demo-2'];
+  const text = await mysql.kubectl(['get', 'pvc', ...names, '-o', `jsonpath=${path}`]);
+  return text.split(',').slice(0, -1);
+}
+
 /** Does nothing if the volumes have that class already. */
 async function moveTo(
   stage: Stage,
   storage: { readonly storageClassName: string; readonly size: string },
-  meanwhile?: (status: Status) => Promise<void>,
+  meanwhile?: (status: Status) => Promise<void> | void,
 ): Promise<void> {
-  const claims = async (): Promise<readonly string[]> => {
-    const path =
-      '{range .items[*]}{.spec.storageClassName} {.spec.resources.requests.storage},{end}';
-    const names = ['data-demo-0', 'data-demo-1', 'data-demo-2'];
-    const text = await stage.mysql.kubectl(['get', 'pvc', ...names, '-o', `jsonpath=${path}`]);
-    return text.split(',').slice(0, -1);
-  };
-  if ((await claims()).every((it) => it.startsWith(storage.storageClassName))) return;
+  if ((await claimsOf(stage)).every((it) => it.startsWith(storage.storageClassName))) return;
   await stage.mysql.patch({ storage });
   let hasBegun = false;
   await follow(stage, 'VolumesReplaced', async (status) => {
@@ -127,7 +128,12 @@ async function moveTo(
     hasBegun ||= status.storage?.replacement !== undefined;
     return hasBegun && status.storage?.replacement === undefined;
   });
-  assert.deepEqual(await claims(), Array(3).fill(`${storage.storageClassName} ${storage.size}`));
+  assert.deepEqual(
+    await claimsOf(stage),
+    Array(3).fill(`${storage.storageClassName} ${storage.size}`),
+  );
+  const nodes = (await stage.mysql.pods()).map(({ node }) => node);
+  assert.equal(new Set(nodes).size, 3, `the members run on ${nodes.join(', ')}`);
 }
 
 /** @throws the error of the first write that fails */
@@ -165,6 +171,13 @@ async function reportsProblems(stage: Stage, resizer: Resizer): Promise<void> {
   resizer.error = null;
   await untilReason(stage, 'VolumesExpanded', undefined);
   assert.deepEqual((await statusOf(stage)).storage?.size, '9Gi');
+}
+
+async function refusesToExpand(stage: Stage): Promise<void> {
+  await stage.mysql.patch({ storage: { size: '200Gi' } });
+  await untilReason(stage, 'Stalled', 'ExpansionNotSupported');
+  await stage.mysql.patch({ storage: USUAL });
+  await untilReason(stage, 'VolumesExpanded', undefined);
 }
 
 async function killController({ nodes, say }: Stage): Promise<void> {

@@ -24,7 +24,7 @@ import { openPrimary } from './open-primary.ts';
 import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
 import { claimName } from './resources/volume-claim.ts';
-import { votersNeeded } from './storage/state.ts';
+import { temporaryMemberOf, votersNeeded } from './storage/state.ts';
 
 export interface Kept extends KeptDecisions {
   /** Series that the data was last run with; null: it has not been run. */
@@ -70,6 +70,7 @@ function recordedDecisions(
   const opened = hasOpened(observation);
   if (found !== null) {
     const bootstrap = found.bootstrap && !opened;
+    const temporaryMember = temporaryMemberOf(observation, spec?.replicas ?? 0);
     return {
       ...incarnationNow(observation, found),
       // Before the first opening all must begin with the same members.
@@ -78,6 +79,7 @@ function recordedDecisions(
       bootstrap,
       defaultsVersion: found.defaultsVersion ?? FIRST_DEFAULTS_VERSION,
       version: found.mysql.version,
+      ...(temporaryMember && { temporaryMember }),
       ...(isStandby(observation) && { isStandby: true }),
     };
   }

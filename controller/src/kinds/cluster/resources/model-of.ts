@@ -31,6 +31,8 @@ export interface KeptDecisions {
   readonly recovery?: ClusterRecovery;
   /** The volume store that a new cluster restores from. */
   readonly sourceClaim?: string;
+  /** The additional voter that stands in while volumes are replaced. */
+  readonly temporaryMember?: string;
   /** No member may run now. */
   readonly isHalted?: boolean;
   /** The members report a standby. */

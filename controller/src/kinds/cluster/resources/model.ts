@@ -29,6 +29,8 @@ export interface ClusterModel {
   readonly clusterId: string;
   /** The voters; they stand from the bootstrap on. */
   readonly members: readonly ClusterConfigMember[];
+  /** The additional voter that stands in while volumes are replaced. */
+  readonly temporaryMember?: string;
   /** Pods of voters that should run: all, or none while the cluster hibernates or is about to be recovered. */
   readonly running: number;
   /** False once the cluster has taken writes. */

@@ -48,7 +48,16 @@ export const RESTRICTED = {
 
 /** The voters' pods. The annotation changes whenever a running member would have to restart, and only then. */
 export function podTemplate(model: ClusterModel) {
-  return templateOf(model, { resources: model.resources, selector: voterSelector(model) });
+  return templateOf(model, { resources: model.resources, selector: lastingVoters(model) });
+}
+
+/** If the temporary voter counted, a member with a new volume could settle beside another one. */
+function lastingVoters(model: ClusterModel) {
+  const selector = voterSelector(model);
+  if (model.temporaryMember === undefined) return selector;
+  const key = 'statefulset.kubernetes.io/pod-name';
+  const lasting = { key, operator: 'NotIn', values: [model.temporaryMember] };
+  return { ...selector, matchExpressions: [...selector.matchExpressions, lasting] };
 }
 
 /** The readers' pods: the same but for their resources, and apart from each other alone. */

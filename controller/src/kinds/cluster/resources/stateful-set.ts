@@ -1,5 +1,6 @@
 import { membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { STATEFUL_SETS } from '../../../runtime/resources.ts';
+import { DECLARED_CLASS } from '../storage/volume.ts';
 import { claimLabels, memberSelector, objectOf, readerSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { DATA_VOLUME, podTemplate, readerTemplate } from './pod-template.ts';
@@ -61,13 +62,18 @@ function setOf(
 
 function claimTemplate(model: ClusterModel) {
   const { size, className } = model.storage;
+  // The spec can change again before the controller has seen a new claim and recorded its class.
+  const annotations =
+    model.temporaryMember === undefined || className === null
+      ? model.claims?.annotations
+      : { ...model.claims?.annotations, [DECLARED_CLASS]: className };
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
     metadata: {
       name: DATA_VOLUME,
       labels: claimLabels(model),
-      ...(model.claims?.annotations && { annotations: model.claims.annotations }),
+      ...(annotations && { annotations }),
     },
     spec: {
       accessModes: ['ReadWriteOnce'],

@@ -2,10 +2,9 @@
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
-import type { ClusterModel } from '../resources/model.ts';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
 import { replacementOf, volumesOf } from './state.ts';
-import { bytesOf, DECLARED_CLASS, GIB, isTooLarge, MIB, usualSize } from './volume.ts';
+import { bytesOf, GIB, isTooLarge, MIB, usualSize } from './volume.ts';
 
 /** A clone runs through an empty server on the same volume. */
 const CLONE_RESERVE_BYTES = 256 * MIB;
@@ -15,7 +14,6 @@ const MOST_FULL = { toStart: 0.8, toContinue: 0.9 } as const;
 export interface Fit {
   /** The size in the claim templates. It shrinks only while a replacement is in progress. */
   readonly claimSize: string;
-  readonly isReplacing: boolean;
   /** What a clone of the primary copies. Null: unknown. */
   readonly dataBytes: number | null;
   /** Set if the data does not fit into the volumes that a replacement would create. */
@@ -34,20 +32,9 @@ export function judgeFit(
   const dataBytes = openPrimary(observation)?.volume?.dataBytes ?? null;
   const neededBytes = (dataBytes ?? 0) + CLONE_RESERVE_BYTES;
   if (neededBytes <= bytesOf(target) * (isReplacing ? MOST_FULL.toContinue : MOST_FULL.toStart))
-    return { claimSize: isReplacing ? target : usual, isReplacing, dataBytes, refusal: null };
+    return { claimSize: isReplacing ? target : usual, dataBytes, refusal: null };
   const enough = Math.ceil(neededBytes / MOST_FULL.toStart / GIB);
   const message = `The volumes are not replaced, because the data would not fit into ${target}. Set spec.storage.size to ${enough}Gi or more, or delete data.`;
   const refusal = { reason: R.doesNotFit, message, stalls: true };
-  return { claimSize: usual, isReplacing, dataBytes, refusal };
-}
-
-/**
- * The model for the claim templates. During a replacement, a claim is created with the record of
- * its class, because the spec can change again before the controller has seen the claim.
- */
-export function withClaimTemplate(model: ClusterModel, fit: Fit): ClusterModel {
-  const storage = { ...model.storage, size: fit.claimSize };
-  if (!fit.isReplacing || storage.className === null) return { ...model, storage };
-  const annotations = { ...model.claims?.annotations, [DECLARED_CLASS]: storage.className };
-  return { ...model, storage, claims: { ...model.claims, annotations } };
+  return { claimSize: usual, dataBytes, refusal };
 }

@@ -39,11 +39,17 @@ export function replacementOf(
   return temporary === memberName(observation.cluster, replicas) ? record : undefined;
 }
 
-/** `spec.replicas`, and one more while a temporary member stands in. */
-export function votersNeeded(observation: Pick<Observation, 'cluster'>, replicas: number): number {
+/** The voter beyond `spec.replicas` that stands in while volumes are replaced. */
+export function temporaryMemberOf(
+  observation: Pick<Observation, 'cluster'>,
+  replicas: number,
+): string | undefined {
   const { phase, temporaryMember } = replacementOf(observation, replicas) ?? {};
-  const hasTemporary = replicas > 0 && phase === 'Replacing' && temporaryMember !== undefined;
-  return hasTemporary ? replicas + 1 : replicas;
+  return replicas > 0 && phase === 'Replacing' ? temporaryMember : undefined;
+}
+
+export function votersNeeded(observation: Pick<Observation, 'cluster'>, replicas: number): number {
+  return temporaryMemberOf(observation, replicas) === undefined ? replicas : replicas + 1;
 }
 
 export function volumesOf(observation: Observation, members: readonly string[]): readonly Volume[] {
