@@ -29,6 +29,7 @@ export type BareServer = Awaited<ReturnType<typeof startBareServer>>;
 
 export async function startBareServer(installation: MysqlInstallation, options: string[] = []) {
   const base = [
+    ...installation.mysqld.args,
     '--no-defaults',
     ...installation.serverArgs,
     ...(process.getuid?.() === 0 ? ['--user=root'] : []),
@@ -47,7 +48,7 @@ export async function startBareServer(installation: MysqlInstallation, options: 
     `--log-error=${log}`,
   ];
   const local = ['--bind-address=127.0.0.1', '--socket=mysql.sock', '--pid-file=mysqld.pid'];
-  const child = spawn(installation.mysqld, [...base, ...place, ...local, ...GTIDS, ...options], {
+  const child = spawn(installation.mysqld.file, [...base, ...place, ...local, ...GTIDS, ...options], {
     stdio: 'ignore',
   });
   const exited = once(child, 'exit');
@@ -134,7 +135,7 @@ async function template(installation: MysqlInstallation, args: string[]): Promis
   if (existsSync(folder)) return folder;
   await mkdir(TEMPLATES, { recursive: true });
   const made = await mkdtemp(`${folder}-`);
-  await promisify(execFile)(installation.mysqld, [
+  await promisify(execFile)(installation.mysqld.file, [
     ...args,
     '--initialize-insecure',
     `--datadir=${made}`,

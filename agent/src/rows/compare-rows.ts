@@ -74,7 +74,8 @@ async function compareRange(pair: ServerPair, scan: TableScan, options: RowOptio
 }
 
 function causeOf(error: SqlError, table: Table): string {
-  if (error.errno !== QUERY_TIMEOUT) return error.message;
+  // The server's message could quote a row.
+  if (error.errno !== QUERY_TIMEOUT) return `MySQL error ${error.errno}, for example after DDL`;
   return rangeKey(table).length === 0
     ? 'it is too large to read at once and has no primary key that divides it'
     : 'a query took too long';

@@ -41,15 +41,17 @@ export class RowHash {
  */
 function cell({ name, type }: Column, hasMysql57: boolean): string {
   const column = quoteName(name);
-  const quoted = (value: string): string => `QUOTE(CAST(${value} AS BINARY))`;
-  if (type === 'json') return quoted(`SHA2(${hasMysql57 ? wholeNumbers(column) : column}, 256)`);
-  if (LARGE.test(type)) return quoted(`SHA2(${column}, 256)`);
+  const framed = (value: string): string =>
+    `IFNULL(CONCAT(LENGTH(${value}), ':', CAST(${value} AS BINARY)), 'N')`;
+  const hashed = (value: string): string => `IFNULL(SHA2(${value}, 256), 'N')`;
+  if (type === 'json') return hashed(hasMysql57 ? wholeNumbers(column) : column);
+  if (LARGE.test(type)) return hashed(column);
   // A FLOAT is printed with only 6 digits.
-  if (type === 'float' || type === 'double') return quoted(`${column} * 1e0`);
-  if (type === 'bit') return quoted(`${column} + 0`);
+  if (type === 'float' || type === 'double') return framed(`${column} * 1e0`);
+  if (type === 'bit') return framed(`${column} + 0`);
   // The error value of an ENUM prints like a member that is the empty string.
-  if (type === 'enum' || type === 'set') return `${quoted(`${column} + 0`)}, ${quoted(column)}`;
-  return quoted(column);
+  if (type === 'enum' || type === 'set') return `${framed(`${column} + 0`)}, ${framed(column)}`;
+  return framed(column);
 }
 
 function wholeNumbers(json: string): string {
