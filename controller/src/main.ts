@@ -1,5 +1,4 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-/** The controller: wiring, signals and exit codes only. */
 import { randomBytes } from 'node:crypto';
 import { dropUnwritable } from '@radondb/api';
 import { type Logger, pino } from 'pino';
@@ -9,6 +8,8 @@ import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { registerStorageMetrics } from './kinds/cluster/storage/metrics.ts';
+/** The controller: wiring, signals and exit codes only. */
+import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
 import { createKubeClient } from './runtime/kube/kube-client.ts';
 import { connectByKubeconfig } from './runtime/kube/kubeconfig-connection.ts';
 import { createTransport } from './runtime/kube/transport.ts';
@@ -60,6 +61,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
   for (const reflector of sources.reflectors) metrics.watchReflector(reflector);
   registerBackupMetrics(registry, sources);
   registerStorageMetrics(registry, sources);
+  registerVerifyMetrics(registry, sources);
   const health = await startHealthServer({
     ...listen,
     registry,

@@ -319,3 +319,14 @@ spec:
             summary: A lost member of {{ $labels.namespace }}/{{ $labels.cluster }} is not being replaced
             description: The cluster runs with fewer copies of its data. Run kubectl radondb status to see what the replacement is waiting for.
             runbook: docs/runbook/storage.md#radondblostmembernotreplaced
+    - name: radondb-verify
+      rules:
+        - alert: RadonDBMembersDiffer
+          expr: max by (namespace, cluster) (radondb_verify_differing_members) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: Members of {{ $labels.namespace }}/{{ $labels.cluster }} have different rows
+            description: A failover would change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them.
+            runbook: docs/runbook/verify.md#radondbmembersdiffer

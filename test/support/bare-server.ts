@@ -48,9 +48,13 @@ export async function startBareServer(installation: MysqlInstallation, options: 
     `--log-error=${log}`,
   ];
   const local = ['--bind-address=127.0.0.1', '--socket=mysql.sock', '--pid-file=mysqld.pid'];
-  const child = spawn(installation.mysqld.file, [...base, ...place, ...local, ...GTIDS, ...options], {
-    stdio: 'ignore',
-  });
+  const child = spawn(
+    installation.mysqld.file,
+    [...base, ...place, ...local, ...GTIDS, ...options],
+    {
+      stdio: 'ignore',
+    },
+  );
   const exited = once(child, 'exit');
   const root: ServerLogin = {
     host: '127.0.0.1',

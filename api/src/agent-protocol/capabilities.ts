@@ -14,6 +14,7 @@ export const CAPABILITIES = [
   'logs-v1',
   'roles-v1',
   'load-v1',
+  'verify-v1',
   'upgrade-v1',
 ] as const;
 

@@ -40,6 +40,7 @@ import {
   type SwitchoverRequest,
 } from './switchover.ts';
 import { parseUpgradeCheckAnswer, parseUpgradeCheckRequest } from './upgrade.ts';
+import { parseVerifyRequest } from './verify.ts';
 
 const MEMBERS = ['member'] as const;
 const OPERATORS = ['operator'] as const;
@@ -178,6 +179,8 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseForceApplyRequest,
   },
+  /** The primary starts or continues a row comparison. Its report shows the result. */
+  verify: { method: 'POST', path: '/v1/verify', callers: OPERATORS, request: parseVerifyRequest },
   /** Applies the settings that need no restart. */
   configure: {
     method: 'POST',

@@ -21,6 +21,7 @@ import { type RestoreReport, restoreReportSchema } from './restore.ts';
 import { type Load, loadSchema } from './roles.ts';
 import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 import { type SiteReport, siteReportSchema } from './sites.ts';
+import { type VerifyReport, verifyReportSchema } from './verify.ts';
 import { type VolumeReport, volumeReportSchema } from './volume.ts';
 
 /**
@@ -208,6 +209,8 @@ export interface MemberReport {
   readonly link?: LinkReport;
   /** Only from an open primary that archives its binlog. */
   readonly archive?: ArchiveReport;
+  /** Absent: the agent cannot compare rows. */
+  readonly verify?: VerifyReport;
   /** Only from the open primary of a cluster with `spec.initSql`. */
   readonly initSql?: InitSqlReport;
   /** Absent: the agent has just started, or is too old to measure its volume. */
@@ -356,6 +359,7 @@ const memberReportSchema = Type.Object({
   migration: Type.Optional(migrationReportSchema),
   link: Type.Optional(linkReportSchema),
   archive: Type.Optional(archiveReportSchema),
+  verify: Type.Optional(verifyReportSchema),
   initSql: Type.Optional(initSqlReportSchema),
   volume: Type.Optional(volumeReportSchema),
   tls: Type.Optional(Type.Object({ revision: text, required: flag })),

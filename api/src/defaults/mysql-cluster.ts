@@ -22,6 +22,7 @@ import { DEFAULT_STORAGE_SIZE, type Expand } from '../v1/storage.ts';
 import type { TlsSpec } from '../v1/tls.ts';
 import type { UpgradeSpec } from '../v1/upgrade.ts';
 import type { ConfigValue } from '../v1/values.ts';
+import type { Verify } from '../v1/verify.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -98,6 +99,7 @@ export interface CompleteMysqlClusterSpec {
   readonly sites?: Sites;
   readonly primary?: PrimarySpec;
   readonly maintenance?: Maintenance;
+  readonly verify?: Verify;
   readonly monitoring?: MonitoringSpec;
   readonly logs?: LogsSpec;
   readonly upgrade?: UpgradeSpec;
@@ -169,6 +171,7 @@ const AS_GIVEN = [
   'sites',
   'primary',
   'maintenance',
+  'verify',
   'tls',
   'logs',
   'upgrade',

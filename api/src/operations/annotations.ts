@@ -20,6 +20,8 @@ export const OPERATION_ANNOTATIONS = Object.freeze({
   forceApply: 'radondb.com/force-apply',
   /** `ID`: the pending changes are applied without waiting for the maintenance window. */
   maintenance: 'radondb.com/maintenance',
+  /** `ID [load=PERCENT]`: the rows of the replicas are compared with those of the primary. */
+  verify: 'radondb.com/verify',
   /** `ID [overlap=DURATION]`: the operator's CA is replaced without a restart, once for each ID. */
   rotateCa: 'radondb.com/rotate-ca',
   /** `ID`: the application account gets a new password, and members restart in turn. */

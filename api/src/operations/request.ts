@@ -1,5 +1,7 @@
 /** What an annotation asks for, read and written in one place: the command line, Argo CD's actions and people write them, the controller reads them. */
+
 import { parseDurationMs } from '../duration.ts';
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '../v1/verify.ts';
 import { DEFAULT_CA_OVERLAP_MS, DEFAULT_SWITCHOVER_MS } from './annotations.ts';
 
 /** The `key=value` words that follow the ID in an operation's annotation. */
@@ -54,6 +56,18 @@ const ROTATE_CA: Syntax<{ readonly overlapMs: number }> = {
   write: ({ overlapMs }) => (overlapMs === DEFAULT_CA_OVERLAP_MS ? [] : [`overlap=${overlapMs}ms`]),
 };
 
+const VERIFY: Syntax<{ readonly loadPercent: number }> = {
+  usage: 'ID, or ID load=PERCENT',
+  keys: ['load'],
+  read(values) {
+    const text = values.get('load') ?? String(DEFAULT_VERIFY_LOAD_PERCENT);
+    if (/^([1-9]\d?|100)%?$/.test(text)) return { loadPercent: Number.parseInt(text, 10) };
+    return 'has a load that is not between 1 and 100';
+  },
+  write: ({ loadPercent }) =>
+    loadPercent === DEFAULT_VERIFY_LOAD_PERCENT ? [] : [`load=${loadPercent}`],
+};
+
 /** Every operation. The annotation `radondb.com/NAME` requests it. */
 const SYNTAX = {
   switchover: SWITCHOVER,
@@ -64,6 +78,7 @@ const SYNTAX = {
   'force-apply': NO_ARGUMENTS,
   'rotate-ca': ROTATE_CA,
   maintenance: NO_ARGUMENTS,
+  verify: VERIFY,
 } as const;
 
 export type OperationName = keyof typeof SYNTAX;

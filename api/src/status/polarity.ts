@@ -13,6 +13,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'SiteLinked',
   'PrimaryPlaced',
   'Autoscaling',
+  'DataConsistent',
   'StandbyCurrent',
 ]);
 const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
@@ -32,7 +33,7 @@ export function needsAttention(
 ): boolean {
   const { type, status, reason } = condition;
   if (type === 'Available' && reason === 'Standby') return false;
-  if (type === 'StandbyCurrent') return status !== 'True';
+  if (type === 'StandbyCurrent' || type === 'DataConsistent') return status !== 'True';
   if (status === 'True') return !HEALTHY_WHEN_TRUE.has(type);
   return status === 'False' && !HEALTHY_WHEN_FALSE.has(type);
 }

@@ -22,6 +22,7 @@ import { closed, rules } from './structural.ts';
 import { tlsSchema } from './tls.ts';
 import { upgradeSchema } from './upgrade.ts';
 import { configSchema, DURATION_PATTERN, durationSchema, MYSQL_VERSIONS } from './values.ts';
+import { verifySchema } from './verify.ts';
 
 const versionOf = (self: string): string =>
   `(has(${self}.version) ? ${self}.version : '${MYSQL_VERSIONS[0]}')`;
@@ -158,6 +159,7 @@ export const mysqlClusterSpecSchema = Type.Object(
     ha: Type.Optional(haSchema),
     primary: Type.Optional(primarySchema),
     maintenance: Type.Optional(maintenanceSchema),
+    verify: Type.Optional(verifySchema),
     accounts: Type.Optional(accountsSchema),
     routing: Type.Optional(routingSchema),
     networkPolicy: Type.Optional(networkPolicySchema),

@@ -10,6 +10,7 @@ import { sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
 import { mysqlVersionStatusSchema, upgradeStatusSchema } from './upgrade.ts';
+import { verifyStatusSchema } from './verify.ts';
 
 const text = (description: string) => Type.String({ description });
 const count = (description: string) => Type.Integer({ description });
@@ -121,12 +122,12 @@ const operationSchema = Type.Object(
     operation: Type.String({
       maxLength: 63,
       description:
-        'Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover, force-apply or rotate-ca.',
+        'Requested operation: switchover, restart, restart-member, maintenance, rebuild, verify, recover, force-apply or rotate-ca.',
     }),
     id: Type.String({
       maxLength: 63,
       description:
-        'Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy.',
+        'Request ID from the annotation, schedule/TIME for a scheduled comparison, or degrade/TIME for a recovery started by quorumLossPolicy.',
     }),
     state: Type.Enum(['Running', 'Done', 'Refused', 'Failed'], {
       type: 'string',
@@ -180,6 +181,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
     maintenance: Type.Optional(maintenanceStatusSchema),
+    verify: Type.Optional(verifyStatusSchema),
     placement: Type.Optional(placementStatusSchema),
     autoscale: Type.Optional(autoscaleStatusSchema),
     storage: Type.Optional(storageStatusSchema),

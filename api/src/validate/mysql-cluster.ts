@@ -43,6 +43,7 @@ import {
   warnOfReplacement,
 } from './storage.ts';
 import { checkTls } from './tls.ts';
+import { checkVerify } from './verify.ts';
 
 const PROBLEM_RULES: readonly ProblemRule[] = [
   checkName,
@@ -50,6 +51,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkReadersDelay,
   checkAutoscale,
   checkMaintenance,
+  checkVerify,
   checkPrimary,
   checkFlowControl,
   checkMaxLag,

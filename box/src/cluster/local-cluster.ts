@@ -186,6 +186,7 @@ export class LocalCluster {
       ...(operations && { operations }),
       ...(quorumLoss && { quorumLoss }),
       ...(stored?.maintenance && { maintenance: stored.maintenance }),
+      ...(stored?.verify && { verify: stored.verify }),
       ...(stored?.placement && { placement: stored.placement }),
       ...(stored?.autoscale && { autoscale: stored.autoscale }),
       ...(stored?.recoverable && { recoverable: stored.recoverable }),

@@ -777,6 +777,35 @@ spec:
                         - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
                           message: must be a time zone name such as Europe/Berlin
                           reason: FieldValueInvalid
+                verify:
+                  type: object
+                  required:
+                    - schedule
+                  description: Compares the rows of the replicas with those of the primary on a schedule. Differences are reported and never repaired automatically.
+                  properties:
+                    schedule:
+                      type: string
+                      maxLength: 256
+                      description: A cron expression with five fields, or @hourly, @daily, @weekly or @monthly.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^ *(@(hourly|daily|weekly|monthly|yearly)|[-0-9A-Za-z*,/]+( +[-0-9A-Za-z*,/]+){4}) *$")
+                          message: must have five fields (minute, hour, day of month, month, day of week), such as "0 2 * * *"
+                          reason: FieldValueInvalid
+                    timeZone:
+                      type: string
+                      maxLength: 64
+                      default: UTC
+                      description: IANA time zone of the schedule.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^[A-Za-z][-A-Za-z0-9_+/]*$")
+                          message: must be a time zone name such as Europe/Berlin
+                          reason: FieldValueInvalid
+                    loadPercent:
+                      type: integer
+                      minimum: 1
+                      maximum: 100
+                      default: 5
+                      description: The share of time in which the comparison runs a query.
                 accounts:
                   type: object
                   description: Controls which namespaces can manage accounts and schemas in this cluster.
@@ -5188,6 +5217,56 @@ spec:
                     credentialsRevision:
                       type: string
                       description: Identifies the application password that all members use.
+                verify:
+                  type: object
+                  required:
+                    - updatedAt
+                    - differences
+                    - notCompared
+                  description: The results of row comparisons between the members.
+                  properties:
+                    updatedAt:
+                      type: string
+                      description: When the last comparison of any tables finished (RFC 3339).
+                    comparedAt:
+                      type: string
+                      description: When the last comparison of all tables finished (RFC 3339).
+                    differences:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: At most 20 for each member. They stay until a comparison or a rebuild clears them.
+                      items:
+                        type: object
+                        required:
+                          - member
+                          - source
+                          - object
+                          - detail
+                          - foundAt
+                        description: One object that differs on one member.
+                        properties:
+                          member:
+                            type: string
+                            description: The member that differs.
+                          source:
+                            type: string
+                            description: The member that it was compared with, which was the primary then.
+                          object:
+                            type: string
+                            description: The table or other object, as schema.name.
+                          detail:
+                            type: string
+                            description: What differs.
+                          foundAt:
+                            type: string
+                            description: When the comparison finished (RFC 3339).
+                    notCompared:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: What could not be compared since the last comparison of all tables began.
+                      items:
+                        type: string
+                        description: A member or table, and the cause.
                 placement:
                   type: object
                   required:
@@ -5401,11 +5480,11 @@ spec:
                       operation:
                         type: string
                         maxLength: 63
-                        description: "Requested operation: switchover, restart, restart-member, maintenance, rebuild, recover, force-apply or rotate-ca."
+                        description: "Requested operation: switchover, restart, restart-member, maintenance, rebuild, verify, recover, force-apply or rotate-ca."
                       id:
                         type: string
                         maxLength: 63
-                        description: Request ID from the annotation, or degrade/TIME for a recovery started by quorumLossPolicy.
+                        description: Request ID from the annotation, schedule/TIME for a scheduled comparison, or degrade/TIME for a recovery started by quorumLossPolicy.
                       state:
                         enum:
                           - Running

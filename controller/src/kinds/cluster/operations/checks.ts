@@ -28,5 +28,5 @@ export function suspended(record: OperationStatus, input: OperationsInput): Oper
 
 /** A rolling restart waits for other operations by itself, and a rebuild leaves the primary alone. */
 export function mayChangePrimary({ operation }: OperationStatus): boolean {
-  return !['restart', 'maintenance', 'rebuild', 'rotate-ca'].includes(operation);
+  return !['restart', 'maintenance', 'rebuild', 'rotate-ca', 'verify'].includes(operation);
 }

@@ -1,4 +1,5 @@
 /** Starts the operations that annotations request, and polls those that are running. Pure. */
+
 import { isDeepStrictEqual } from 'node:util';
 import {
   type BadRequest,
@@ -11,6 +12,7 @@ import {
 } from '@radondb/api';
 import type { KubeObject } from '../../../runtime/kube-object.ts';
 import type { PlannedEvent } from '../actions.ts';
+import { isScheduled, scheduledVerify } from '../verify/schedule.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';
 import { ended, eventOf, warningOf } from './record.ts';
 import { isOperationName, operationNamed } from './table.ts';
@@ -43,9 +45,10 @@ export function askedToRestart(cluster: KubeObject): ReadonlySet<string> {
 /** @param due a recovery that `ha.quorumLossPolicy` asks for now */
 export function planOperations(input: OperationsInput, due?: OperationStatus): OperationsPlan {
   const before = recordsOf(input.cluster);
-  const requests = OPERATIONS.flatMap(
+  const annotated = OPERATIONS.flatMap(
     (name) => readRequest(name, input.cluster.metadata.annotations) ?? [],
   );
+  const requests = [...annotated, ...scheduledVerify(input, before)];
   const valid = requests.flatMap((it) => ('problem' in it ? [] : [it]));
   const polled = before.map((it) => (isRunning(it) ? poll(it, valid, input) : it));
   const started: OperationStatus[] = [];
@@ -74,7 +77,8 @@ export function planOperations(input: OperationsInput, due?: OperationStatus): O
       .flatMap((record) => eventOf(record, actionOf(record)) ?? [])
       .concat(begun.map(warningOf)),
     order: orders.find(({ changesPrimary }) => changesPrimary) ?? orders[0] ?? null,
-    isBusy: all.some(isRunning),
+    // Nobody waits for a scheduled comparison, and it can take days.
+    isBusy: all.some((it) => isRunning(it) && !isScheduled(it)),
   };
 }
 

@@ -1,4 +1,5 @@
 /** The implementation of each operation that `@radondb/api` names. */
+
 import { OPERATIONS, type OperationName } from '@radondb/api';
 import { forceApply } from './force-apply.ts';
 import { maintenance } from './maintenance.ts';
@@ -8,6 +9,7 @@ import { recover } from './recover.ts';
 import { restart, restartMember } from './restart.ts';
 import { rotateCa } from './rotate-ca.ts';
 import { switchover } from './switchover.ts';
+import { verify } from './verify.ts';
 
 const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = {
   switchover,
@@ -18,6 +20,7 @@ const TABLE: { readonly [Name in OperationName]: Operation<RequestOf<Name>> } = 
   'force-apply': forceApply,
   'rotate-ca': rotateCa,
   maintenance,
+  verify,
 };
 
 export function operationNamed(name: OperationName): Operation {

@@ -1,0 +1,26 @@
+/**
+ * The account that compares rows. It is an ordinary client to the rest of the agent: the fence
+ * disconnects it, and so does a promotion whose applier waits for one of its locks.
+ */
+import { createHmac } from 'node:crypto';
+import { quote, quoteAccount } from '../mysqld/quote.ts';
+
+const USER = 'radondb_verify';
+
+/** All members derive the same password. The suffix satisfies validate_password. */
+export function verifyAccount(agentPassword: string): { user: string; password: string } {
+  const password = `${createHmac('sha256', agentPassword).update(USER).digest('hex')}Aa-1`;
+  return { user: USER, password };
+}
+
+export function verifyAccountStatements(agentPassword: string): readonly string[] {
+  const name = quoteAccount(USER, '%');
+  // Without TRIGGER and EVENT, information_schema hides triggers and events.
+  const privileges = 'SELECT, SHOW VIEW, TRIGGER, EVENT';
+  return [
+    `DROP USER IF EXISTS ${name}`,
+    `CREATE USER ${name} IDENTIFIED BY ${quote(verifyAccount(agentPassword).password)} REQUIRE SSL PASSWORD EXPIRE NEVER`,
+    `GRANT ${privileges}, SHOW_ROUTINE ON *.* TO ${name}`,
+    `REVOKE ${privileges} ON mysql.* FROM ${name}`,
+  ];
+}

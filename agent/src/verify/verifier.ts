@@ -1,0 +1,173 @@
+/** Runs the row comparisons of a primary, or of the lead of a standby, and keeps their results. */
+import { readFile } from 'node:fs/promises';
+import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import {
+  type MemberResult,
+  VERIFY_LEASE_MS,
+  type VerifyReport,
+  type VerifyRequest,
+  type VerifyRun,
+} from '@radondb/api/agent-protocol/verify';
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
+import { NotPrimaryError } from '../accounts/errors.ts';
+import type { AddressBook } from '../cluster/address-book.ts';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { currentPrimaryship, readersOf } from '../core/cluster-log.ts';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
+import type { Clock, Logger } from '../ports.ts';
+import type { Named } from '../rows/catalog.ts';
+import type { ServerLogin } from '../sql/login.ts';
+import { printable } from '../sql/names.ts';
+import type { MemberView } from '../tasks/task.ts';
+import { startWorker } from '../workers/start-worker.ts';
+import { verifyAccount } from './account.ts';
+import type { VerifyInput, VerifyProgress } from './worker.ts';
+
+export interface VerifierParts {
+  readonly config: Pick<AgentConfig, 'member' | 'peers' | 'tls'>;
+  readonly credentials: AgentCredentials;
+  readonly view: Pick<MemberView, 'cluster' | 'health'>;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly book?: AddressBook;
+}
+
+interface Job extends VerifyRequest {
+  readonly only?: readonly Named[];
+  readonly stop: AbortController;
+  requestedAtMs: number;
+  progress: VerifyProgress;
+}
+
+const WATCH_MS = 250;
+const RUNS_KEPT = 3;
+const MAX_GAINED_KEYS = 100;
+
+export class Verifier {
+  readonly #parts: VerifierParts;
+  #full: Job | null = null;
+  #finished: readonly VerifyRun[] = [];
+  /** These have their own worker, so that they do not wait for a comparison of all tables. */
+  readonly #gainedKeys: Named[] = [];
+  #isComparingKeys = false;
+
+  constructor(parts: VerifierParts) {
+    this.#parts = parts;
+  }
+
+  /** Starts a comparison in place of any other, or renews its lease. @throws NotPrimaryError */
+  request(request: VerifyRequest): void {
+    if (this.#epoch() === null) throw new NotPrimaryError(null);
+    if (this.#finished.some(({ id }) => id === request.id)) return;
+    if (this.#full?.id === request.id) {
+      this.#full.requestedAtMs = this.#parts.clock.monotonicMs();
+      return;
+    }
+    this.#full?.stop.abort();
+    const job = this.#job(request);
+    this.#full = job;
+    void this.#run(job).then(() => {
+      if (this.#full === job) this.#full = null;
+    });
+  }
+
+  /** Compares tables whose rows each member may have numbered differently. */
+  compareGainedKeys(tables: readonly Named[]): void {
+    this.#gainedKeys.push(...tables);
+    if (this.#isComparingKeys || this.#gainedKeys.length === 0) return;
+    this.#isComparingKeys = true;
+    const id = `keys-${this.#parts.clock.unixMs()}`;
+    const job = this.#job({ id, loadPercent: DEFAULT_VERIFY_LOAD_PERCENT });
+    void this.#run({ ...job, only: this.#gainedKeys.splice(0, MAX_GAINED_KEYS) }).then(() => {
+      this.#isComparingKeys = false;
+      this.compareGainedKeys([]);
+    });
+  }
+
+  report(): VerifyReport {
+    const finished = [...this.#finished];
+    if (this.#full === null) return { finished };
+    const { id, progress, requestedAtMs } = this.#full;
+    const requestedAgoMs = this.#parts.clock.monotonicMs() - requestedAtMs;
+    return { running: { id, ...progress, requestedAgoMs }, finished };
+  }
+
+  #job(request: VerifyRequest): Job {
+    const progress = { member: '', percent: 0, secondsLeft: null };
+    const requestedAtMs = this.#parts.clock.monotonicMs();
+    return { ...request, stop: new AbortController(), requestedAtMs, progress };
+  }
+
+  /** The epoch in which the other members replicate from this one, or null. */
+  #epoch(): number | null {
+    const state = this.#parts.view.cluster();
+    const isSource = currentPrimaryship(state)?.primary === this.#parts.config.member;
+    return isSource && state.phase === 'open' ? state.epoch : null;
+  }
+
+  /** Never rejects. A comparison that is stopped leaves no result. */
+  async #run(job: Job): Promise<void> {
+    const { clock, log } = this.#parts;
+    const epoch = this.#epoch();
+    const members = this.#members();
+    if (epoch === null || (members.length === 0 && job.only !== undefined)) return;
+    const watch = setInterval(() => {
+      const isAbandoned = !job.only && clock.monotonicMs() - job.requestedAtMs > VERIFY_LEASE_MS;
+      if (isAbandoned || this.#epoch() !== epoch) job.stop.abort();
+    }, WATCH_MS).unref();
+    const results = await this.#compare(job, members).catch((error: Error) =>
+      members.map((member) => ({ member, error: error.message })),
+    );
+    clearInterval(watch);
+    // The fence ends the sessions in a change of primary. That says nothing about the members.
+    if (job.stop.signal.aborted || this.#epoch() !== epoch) return;
+    const only = job.only?.map(({ schema, name }) => printable(`${schema}.${name}`));
+    const run = {
+      id: job.id,
+      finishedAtMs: clock.unixMs(),
+      ...(only && { only }),
+      members: results,
+    };
+    const ofSameKind = this.#finished.filter((it) => Boolean(it.only) === Boolean(only));
+    const outdated = ofSameKind.length < RUNS_KEPT ? undefined : ofSameKind[0];
+    this.#finished = [...this.#finished.filter((it) => it !== outdated), run];
+    log.info(run, 'compared the rows of the members');
+  }
+
+  /** A delayed reader never has the current rows. */
+  #members(): string[] {
+    const state = this.#parts.view.cluster();
+    const readers = readersOf(state).filter(({ delaySeconds }) => delaySeconds === 0);
+    return [...state.config.voters, ...readers.map(({ name }) => name)].filter(
+      (name) => name !== this.#parts.config.member,
+    );
+  }
+
+  async #compare(job: Job, members: readonly string[]): Promise<MemberResult[]> {
+    const { config, credentials, view, book } = this.#parts;
+    const ca = await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8');
+    const loginOf = (member: string): ServerLogin => {
+      const peer = config.peers.find(({ name }) => name === member);
+      if (peer === undefined) throw new Error(`The address of ${member} is unknown`);
+      const address = { host: book?.of(peer.host) ?? peer.host, port: peer.mysqlPort };
+      const account = verifyAccount(credentials.agent.password);
+      return { ...address, ...account, tls: { mode: 'VerifyCA', ca } };
+    };
+    const lacking = membersLacking('verify-v1', members, (name) => view.health(name)?.health);
+    const able = members.filter((member) => !lacking.includes(member));
+    const input: VerifyInput = {
+      source: loginOf(config.member),
+      targets: able.map((member) => ({ member, login: loginOf(member) })),
+      load: job.loadPercent / 100,
+      only: job.only,
+    };
+    const onMessage = (progress: VerifyProgress): void => {
+      job.progress = progress;
+    };
+    const options = { signal: job.stop.signal, onMessage };
+    const results = await startWorker<MemberResult[], VerifyProgress>('verify', input, options)
+      .done;
+    const error = 'Its agent does not answer, or is an earlier version that needs a restart';
+    return [...results, ...lacking.map((member) => ({ member, error }))];
+  }
+}

@@ -1,0 +1,44 @@
+/** Compares one member after the other with the source, in a process of its own. */
+import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
+import type { MemberResult } from '@radondb/api/agent-protocol/verify';
+import type { Named } from '../rows/catalog.ts';
+import { compareServers } from '../rows/compare-servers.ts';
+import type { ServerLogin } from '../sql/login.ts';
+import type { WorkerContext } from '../workers/worker-side.ts';
+
+export interface VerifyInput {
+  readonly source: ServerLogin;
+  readonly targets: readonly { readonly member: string; readonly login: ServerLogin }[];
+  readonly load: number;
+  readonly only: readonly Named[] | undefined;
+}
+
+export interface VerifyProgress extends Pick<TableProgress, 'percent' | 'secondsLeft'> {
+  readonly member: string;
+}
+
+/** A statement holds a metadata lock, for which DDL would wait, and clients behind that DDL. */
+const MAX_STATEMENT_MS = 5_000;
+const ERROR_LENGTH = 200;
+
+export async function main(
+  { source, targets, load, only }: VerifyInput,
+  { signal, send }: WorkerContext,
+): Promise<MemberResult[]> {
+  const results: MemberResult[] = [];
+  const options = { signal, load, only, threads: 1, maxStatementMs: MAX_STATEMENT_MS };
+  for (const { member, login: target } of targets) {
+    const onProgress = ({ percent, secondsLeft }: Omit<VerifyProgress, 'member'>): void =>
+      send({ member, percent, secondsLeft } satisfies VerifyProgress);
+    onProgress({ percent: 0, secondsLeft: null });
+    try {
+      const comparison = await compareServers({ source, target }, { ...options, onProgress });
+      // The report is read often, and a GTID set can be long.
+      results.push({ member, comparison: { ...comparison, gtids: null } });
+    } catch (error) {
+      signal.throwIfAborted();
+      results.push({ member, error: (error as Error).message.slice(0, ERROR_LENGTH) });
+    }
+  }
+  return results;
+}

@@ -1,0 +1,51 @@
+/** The row comparison between the primary, or the lead of a standby, and the other members. */
+import { type Static, Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { comparisonSchema } from './comparison.ts';
+import { amount, amountOrNull, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+/** A comparison stops when its request has not been repeated for this long. */
+export const VERIFY_LEASE_MS = 300_000;
+
+const verifyRequest = Type.Object({
+  id: Type.String({ minLength: 1, maxLength: 63 }),
+  loadPercent: Type.Integer({ minimum: 1, maximum: 100 }),
+});
+
+/** It has either a comparison or an error. */
+const memberResult = Type.Object({
+  member: text,
+  comparison: Type.Optional(comparisonSchema),
+  error: Type.Optional(text),
+});
+
+const verifyRun = Type.Object({
+  id: text,
+  finishedAtMs: amount,
+  /** The tables that had gained a primary key. Absent: everything was compared. */
+  only: Type.Optional(Type.Array(text)),
+  members: Type.Array(memberResult),
+});
+
+export const verifyReportSchema = Type.Object({
+  running: Type.Optional(
+    Type.Object({
+      id: text,
+      /** The member that is being compared, and the progress with it. */
+      member: text,
+      percent: amount,
+      secondsLeft: amountOrNull,
+      requestedAgoMs: amount,
+    }),
+  ),
+  /** The latest comparisons that this agent has finished, oldest first. */
+  finished: Type.Array(verifyRun),
+});
+
+export type VerifyRequest = Static<typeof verifyRequest>;
+export type MemberResult = Static<typeof memberResult>;
+export type VerifyRun = Static<typeof verifyRun>;
+export type VerifyReport = Static<typeof verifyReportSchema>;
+
+export const parseVerifyRequest = makeParser(verifyRequest, refusing('VerifyRequest'));

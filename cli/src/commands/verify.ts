@@ -1,0 +1,58 @@
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
+import { Command, InvalidArgumentError } from 'commander';
+import type { Context } from '../context.ts';
+import { durationOption } from '../duration-option.ts';
+import { NotDoneError } from '../exit-codes.ts';
+import type { KubeAccess } from '../kube/connect.ts';
+import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { newRequestId, operate } from '../kube/operation.ts';
+import { withAccess } from '../kube/with-access.ts';
+
+interface Options extends KubeOptions {
+  readonly load: number;
+  readonly timeout: number;
+}
+
+export function verifyCommand(context: Context): Command {
+  return withKubeOptions(
+    new Command('verify')
+      .description('Compare the rows and definitions of the replicas with those of the primary')
+      .argument('<name>', 'name of the cluster')
+      .option(
+        '--load <percent>',
+        'share of time in which the comparison runs a query; more is faster',
+        percent,
+        DEFAULT_VERIFY_LOAD_PERCENT,
+      )
+      .addOption(
+        durationOption(
+          '--timeout <duration>',
+          'how long to wait; the comparison continues after the timeout',
+          86_400_000,
+        ),
+      ),
+  ).action(async (name: string, { load, ...options }: Options) => {
+    await withAccess(context, options, async (access) => {
+      const request = { operation: 'verify', id: newRequestId(), loadPercent: load } as const;
+      const call = { name, request, waitMs: options.timeout };
+      const { message } = await operate(access, context.terminal, call).catch((error: unknown) => {
+        throw error instanceof NotDoneError ? new NotDoneError(toPaste(error, access)) : error;
+      });
+      context.terminal.out(`${name}: ${message}\n`);
+    });
+  });
+}
+
+function percent(text: string): number {
+  const value = /^\d+%?$/.test(text) ? Number.parseInt(text, 10) : 0;
+  if (value < 1 || value > 100) throw new InvalidArgumentError('It must be between 1 and 100.');
+  return value;
+}
+
+/** Puts each rebuild command on a line of its own, as this user has to type it. */
+function toPaste({ message }: Error, { command, place }: KubeAccess): string {
+  return message.replaceAll(
+    /;? kubectl radondb (rebuild [a-z\d-]+ [a-z\d-]+) -n [a-z\d-]+/g,
+    (_, rebuild) => `\n  ${command} ${rebuild}${place}`,
+  );
+}

@@ -1,0 +1,103 @@
+/**
+ * Compares the rows of the other members with those of the primary. Whoever is the primary is asked
+ * until its report names the ID, so after a change of primary the comparison starts again.
+ */
+import type { OperationStatus } from '@radondb/api';
+import { VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol/verify';
+import { describeDifferences, describeGaps, withRun } from '../verify/results.ts';
+import { again, commonRefusal, suspended } from './checks.ts';
+import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
+import { ended, saying } from './record.ts';
+
+type Request = RequestOf<'verify'>;
+
+const ANSWER_MS = 5_000;
+const RENEW_AFTER_MS = VERIFY_LEASE_MS / 5;
+
+export const verify: Operation<Request> = {
+  action: 'Verify',
+  conflictsWith: () => false,
+  validate: (_request, input) => commonRefusal(null, input) ?? refusal(input),
+  start: (_request, { view }) => ({ message: `Comparing the members with ${view.log?.primary}.` }),
+  poll,
+  call: { changesPrimary: false, recipient, send },
+};
+
+/** The primary, or the lead of a standby. */
+function sourceOf({ view }: OperationsInput) {
+  return (view.open && view.members.get(view.log?.primary ?? '')) || null;
+}
+
+function refusal(input: OperationsInput): string | null {
+  const source = sourceOf(input);
+  if (source === null)
+    return `Cannot compare the members: the cluster has no available primary. See the condition Available, wait, ${again}.`;
+  if (input.members.length === 1) return `${source.member} is the only member.`;
+  return source.verify === undefined ? tooOld(source.member) : null;
+}
+
+function tooOld(member: string): string {
+  return `The agent of ${member} is an earlier version that cannot compare rows: restart the members first (kubectl radondb restart), ${again}.`;
+}
+
+function recipient({ id }: OperationStatus, _isNew: boolean, input: OperationsInput) {
+  const source = sourceOf(input);
+  if (source?.verify === undefined || input.isPaused || !input.isValid) return null;
+  const { running } = source.verify;
+  return running?.id === id && running.requestedAgoMs < RENEW_AFTER_MS ? null : source.member;
+}
+
+async function send(
+  record: OperationStatus,
+  { id, loadPercent }: Request,
+  { members, target, signal }: CallContext,
+): Promise<OperationStatus> {
+  if (target === null) return record;
+  // The next reconcile repeats a call that has failed.
+  await members
+    .verify(target, { id, loadPercent }, { signal, timeoutMs: ANSWER_MS })
+    .catch(() => signal.throwIfAborted());
+  return record;
+}
+
+function poll(record: OperationStatus, request: Request | null, input: OperationsInput) {
+  for (const [member, report] of input.view.members) {
+    const run = report?.verify?.finished.find(({ id }) => id === record.id);
+    if (run !== undefined) return result(record, run, member, input);
+  }
+  const waiting = suspended(record, input);
+  if (waiting !== null) return waiting;
+  if (request === null)
+    return ended(record, 'Failed', 'The request was replaced or withdrawn.', input);
+  const source = sourceOf(input);
+  if (source === null) return saying(record, 'Waiting for a primary.');
+  if (source.verify === undefined) return ended(record, 'Failed', tooOld(source.member), input);
+  const { running } = source.verify;
+  if (running?.id !== record.id || running.member === '') return record;
+  // Each new message is a write of the status.
+  const percent = Math.floor(running.percent / 5) * 5;
+  const progress = `Comparing ${running.member} with ${source.member}: ${percent} %`;
+  if (record.message.startsWith(progress)) return record;
+  const minutes = Math.round((running.secondsLeft ?? 0) / 60);
+  return saying(
+    record,
+    minutes < 2 ? `${progress}.` : `${progress}, about ${minutes} minutes left.`,
+  );
+}
+
+function result(record: OperationStatus, run: VerifyRun, source: string, input: OperationsInput) {
+  const { differences, notCompared } = withRun(undefined, run, source);
+  const { name, namespace } = input.cluster.metadata;
+  const place = { name, namespace, primary: input.view.log?.primary };
+  const problems = [
+    ...(notCompared.length > 0 ? [describeGaps(notCompared)] : []),
+    ...(differences.length > 0 ? [describeDifferences(differences, place)] : []),
+  ];
+  if (problems.length > 0) return ended(record, 'Failed', problems.join(' '), input);
+  const comparison = run.members[0]?.comparison;
+  if (comparison === undefined)
+    return ended(record, 'Refused', 'Delayed readers cannot be compared.', input);
+  const members = run.members.map(({ member }) => member).join(', ');
+  const size = `tables: ${comparison.tables}, rows: ${comparison.rows}`;
+  return ended(record, 'Done', `No difference between ${source} and ${members} (${size}).`, input);
+}

@@ -1,0 +1,97 @@
+/** Merges the members' comparisons into `status.verify`, and puts them into words. Pure. */
+import type { VerifyRun } from '@radondb/api/agent-protocol/verify';
+import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1/verify';
+
+const MAX_PER_MEMBER = 20;
+const MAX_NAMED = 5;
+
+/** @param source the member that ran the comparison */
+export function withRun(
+  before: VerifyStatus | undefined,
+  run: VerifyRun,
+  source: string,
+): VerifyStatus {
+  const updatedAt = new Date(run.finishedAtMs).toISOString();
+  const comparedAt = run.only === undefined ? updatedAt : before?.comparedAt;
+  const found = run.members.flatMap(({ member, comparison }) =>
+    (comparison?.differences ?? []).map(({ name: object, detail }) => ({
+      member,
+      source,
+      object,
+      detail,
+      foundAt: updatedAt,
+    })),
+  );
+  const kept = (before?.differences ?? []).filter((it) => !wasCompared(it, run, source));
+  const all = [...found, ...kept];
+  const differences = [...new Set(all.map(({ member }) => member))]
+    .sort()
+    .flatMap((name) => all.filter(({ member }) => member === name).slice(0, MAX_PER_MEMBER));
+  const earlier = run.only === undefined ? [] : (before?.notCompared ?? []);
+  const notCompared = [...new Set([...gapsOf(run), ...earlier])].slice(0, MAX_PER_MEMBER);
+  return { updatedAt, ...(comparedAt && { comparedAt }), differences, notCompared };
+}
+
+/** A member that has become the source is covered by its comparison with every other member. */
+function wasCompared(
+  { member, object }: VerifyDifference,
+  run: VerifyRun,
+  source: string,
+): boolean {
+  const results = run.members.filter((it) => member === source || it.member === member);
+  return (
+    results.length > 0 &&
+    (run.only?.includes(object) ?? true) &&
+    results.every(
+      ({ comparison }) =>
+        comparison !== undefined &&
+        comparison.skippedCount === comparison.skipped.length &&
+        comparison.skipped.every(({ name }) => name !== object),
+    )
+  );
+}
+
+function gapsOf({ members, only }: VerifyRun): string[] {
+  const scope = only === undefined ? '' : `${firstOf(only, ', ')} on `;
+  return members.flatMap(({ member, comparison, error }) =>
+    comparison === undefined
+      ? [`${scope}${member} (${error})`]
+      : comparison.skipped.map(({ name, cause }) => `${name} on ${member} (${cause})`),
+  );
+}
+
+export interface Place {
+  readonly name: string;
+  readonly namespace?: string | undefined;
+  readonly primary: string | null | undefined;
+}
+
+/** Which members differ in which objects, and the commands that rebuild them. */
+export function describeDifferences(
+  differences: readonly VerifyDifference[],
+  place: Place,
+): string {
+  const members = [...new Set(differences.map(({ member }) => member))];
+  const facts = members.map((name) => {
+    const own = differences.filter(({ member }) => member === name);
+    const objects = own.map(({ object, detail }) => `${object} (${detail})`);
+    return `${name} differs from ${own[0]?.source} in ${firstOf(objects, ', ')}.`;
+  });
+  const where = place.namespace === undefined ? '' : ` -n ${place.namespace}`;
+  const commands = members
+    .filter((member) => member !== place.primary)
+    .map((member) => `kubectl radondb rebuild ${place.name} ${member}${where}`);
+  const advice = members.includes(place.primary ?? '')
+    ? `${place.primary} is now the primary, so compare again before you rebuild any member.`
+    : `Nothing was changed. If ${place.primary ?? 'the primary'} has the right rows, run: ${commands.join('; ')}`;
+  return `${facts.join(' ')} ${advice}`;
+}
+
+export function describeGaps(notCompared: readonly string[]): string {
+  return `Not compared: ${firstOf(notCompared, '; ')}.`;
+}
+
+function firstOf(items: readonly string[], separator: string): string {
+  const more = items.length > MAX_NAMED ? ' and more' : '';
+  return `${items.slice(0, MAX_NAMED).join(separator)}${more}`;
+}

@@ -1,0 +1,11 @@
+# Row comparisons between members. The runbook is docs/runbook/verify.md.
+groups:
+  - name: radondb-verify
+    rules:
+      - alert: RadonDBMembersDiffer
+        expr: max by (namespace, cluster) (radondb_verify_differing_members) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "Members of {{ $labels.namespace }}/{{ $labels.cluster }} have different rows"
+          description: "A failover would change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them."
