@@ -5,7 +5,7 @@ import { storedStatus } from '../status/part.ts';
 import type { StorageState } from './state.ts';
 
 const ENDED_RESTORE = /^(Confirmed|Undone|Failed)$/;
-const HARMLESS_OPERATIONS: readonly string[] = ['maintenance', 'rotate-ca'];
+const HARMLESS_OPERATIONS: readonly string[] = ['verify', 'maintenance', 'rotate-ca'];
 /** A clone has no binary logs, so the old volumes may hold the only ones that these still need. */
 const NEED_BINLOGS: readonly string[] = ['Archiving', 'StandbyCurrent'];
 
