@@ -1,5 +1,6 @@
 /** Wires the parts of one member together and runs them until it is told to stop. */
 
+import { Verifier } from './verify/verifier.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Finding } from '@radondb/api';
@@ -94,6 +95,7 @@ export class Agent {
   readonly #peerWatch: PeerWatch;
   readonly #supervisor: Supervisor;
   readonly #taskHost: TaskHost;
+  readonly #verifier: Verifier;
   readonly #monitor: Monitor;
   readonly #tlsReloader: TlsReloader;
   readonly #loops: readonly Task[];
@@ -152,7 +154,9 @@ export class Agent {
     const metrics = createAgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
+    this.#verifier = new Verifier({ ...parts, view });
     this.#taskHost = new TaskHost({
+      verifier: this.#verifier,
       config,
       clock,
       log,
@@ -170,7 +174,7 @@ export class Agent {
       settings: parts.settings,
       findings: () => this.#findings(),
       tasks: () => this.#supervisor.statuses(),
-      reported: () => ({ ...this.#taskHost.reported(), tls: this.#tlsReloader.report }),
+      reported: () => ({ ...this.#taskHost.reported(), verify: this.#verifier.report(), tls: this.#tlsReloader.report }),
       proxies: () => this.#proxies,
       link: () => this.#link.report(),
     });
@@ -194,6 +198,7 @@ export class Agent {
       member: this.#member,
       monitor: this.#monitor,
       peerWatch: this.#peerWatch,
+      verifier: this.#verifier,
     });
     const api = createAgentApi(handlers, { routes: this.#routes, log });
     const listeners = [

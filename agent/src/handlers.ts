@@ -1,5 +1,6 @@
 /** What the agent does for each endpoint of its API. */
 
+import type { Verifier } from './verify/verifier.ts';
 import type {
   AccountsAnswer,
   AccountsRequest,
@@ -31,6 +32,7 @@ export interface HandlerParts {
   readonly member: Member;
   readonly monitor: Monitor;
   readonly peerWatch: PeerWatch;
+  readonly verifier: Verifier;
   readonly settings: Settings | undefined;
 }
 
@@ -70,6 +72,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       context.memory.migration.settings = request;
       context.memory.migration.changed.ring();
     },
+    verify: async (request) => parts.verifier.request(request),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
     checkPassword: (request, { signal }) =>

@@ -1,3 +1,4 @@
+import { verifyCommand } from './commands/verify.ts';
 import { messageOf } from '@radondb/box';
 import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
@@ -50,6 +51,7 @@ const COMMANDS = [
   restartCommand,
   upgradeCommand,
   maintenanceCommand,
+  verifyCommand,
   rebuildCommand,
   restoreCommand,
   recoverCommand,

@@ -48,7 +48,9 @@ describe('tables without a primary key', { skip }, () => {
     let findings = [];
     const stop = new AbortController();
     const sql = new Sessions({ ...primary.config.listen.admin, ...sandbox.credentials.agent });
-    const context = { sql, clock: { monotonicMs: () => 0 }, setFindings: (it) => (findings = it) };
+    const gained = [];
+    const verifier = { compareGainedKeys: (tables) => gained.push(...tables) };
+    const context = { verifier, sql, clock: { monotonicMs: () => 0 }, setFindings: (it) => (findings = it) };
     const running = assert.rejects(primaryKeys.run(stop.signal, context));
     t.after(async () => {
       stop.abort();
@@ -74,5 +76,7 @@ describe('tables without a primary key', { skip }, () => {
     assert.equal((await query(rows)).length, 2);
     assert.deepEqual(await replica.server.sql.rows('test', rows), await query(rows));
     await eventually('the finding is gone', async () => findings.length === 0, 60_000);
+    await eventually('the table is to be compared', async () => gained.length > 0);
+    assert.deepEqual(gained, [{ schema: 'shop', name: 'tag' }]);
   });
 });

@@ -3,7 +3,7 @@
  * outside the binary log, so it also works on a read-only standby and after a restore.
  */
 import { createHmac } from 'node:crypto';
-import { appendFile, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { quote, quoteAccount } from '../mysqld/quote.ts';
 
@@ -13,7 +13,6 @@ export interface ExporterAccount {
 }
 
 const HOST = '127.0.0.1';
-const INIT_FILE = '--init-file=';
 
 /** The password is derived, so it needs no Secret of its own and reveals nothing of the agent's. */
 export function exporterAccount(agentPassword: string): ExporterAccount {
@@ -33,33 +32,13 @@ export async function writeExporterOptions(
   await writeFile(file, options, { mode: 0o600 });
 }
 
-/**
- * Adds the creation of the account to a start of mysqld, which reads only one init file.
- * @param folder where to write the init file, unless `args` already name one
- * @returns the arguments to use instead
- */
-export async function withExporterAccount(
-  args: readonly string[],
-  account: ExporterAccount | undefined,
-  folder: string,
-): Promise<readonly string[]> {
-  if (account === undefined) return args;
-  const named = args.findLast((arg) => arg.startsWith(INIT_FILE))?.slice(INIT_FILE.length);
-  const file = named ?? join(folder, 'exporter.sql');
+export function exporterAccountStatements(account: ExporterAccount): readonly string[] {
   const name = quoteAccount(account.user, HOST);
-  const statements = [
-    'SET SESSION sql_log_bin=0',
+  return [
     `DROP USER IF EXISTS ${name}`,
     `CREATE USER ${name} IDENTIFIED BY ${quote(account.password)} WITH MAX_USER_CONNECTIONS 3 PASSWORD EXPIRE NEVER`,
     // REFERENCES makes tables visible in information_schema without allowing access to their rows.
     `GRANT PROCESS, REPLICATION CLIENT, REFERENCES ON *.* TO ${name}`,
     `GRANT SELECT ON performance_schema.* TO ${name}`,
   ];
-  try {
-    await appendFile(file, `\n${statements.join(';\n')};\n`, { mode: 0o600 });
-  } catch {
-    // A full disk must not keep mysqld from starting. An existing account stays as it is.
-    return args;
-  }
-  return named === undefined ? [...args, `${INIT_FILE}${file}`] : args;
 }

@@ -5,7 +5,7 @@ import { readLogIndex } from '../binlog/index.ts';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { logArgs, repairLogTables } from '../logs/before-start.ts';
-import { withExporterAccount } from '../metrics/exporter-account.ts';
+import { withLocalAccounts } from './local-accounts.ts';
 import type {
   DiskContent,
   Loader,
@@ -194,9 +194,9 @@ class MysqldServerAdapter implements MysqldServer {
       const { configFile } = this.#config.mysqld;
       const timeZones = await prepareTimeZones(this.#layout, configFile, this.#log);
       const closed = startArgs(this.#config, this.#layout.data, 'closed', timeZones.args);
-      const args = await withExporterAccount(
+      const args = await withLocalAccounts(
         [...closed, ...logArgs(this.#config.logs)],
-        this.#credentials.exporter,
+        this.#credentials,
         this.#layout.temporary,
       );
       const relayed = await newestRelayed(this.#layout, this.#log);

@@ -46,8 +46,9 @@ function cell({ name, type }: Column, hasMysql57: boolean): string {
   const hashed = (value: string): string => `IFNULL(SHA2(${value}, 256), 'N')`;
   if (type === 'json') return hashed(hasMysql57 ? wholeNumbers(column) : column);
   if (LARGE.test(type)) return hashed(column);
-  // A FLOAT is printed with only 6 digits.
-  if (type === 'float' || type === 'double') return framed(`${column} * 1e0`);
+  // A FLOAT is printed with only 6 digits, and a DOUBLE differently by each series.
+  // A point contains the number's bits.
+  if (type === 'float' || type === 'double') return `IFNULL(HEX(POINT(${column}, 0)), 'N')`;
   if (type === 'bit') return framed(`${column} + 0`);
   // The error value of an ENUM prints like a member that is the empty string.
   if (type === 'enum' || type === 'set') return `${framed(`${column} + 0`)}, ${framed(column)}`;

@@ -1,4 +1,8 @@
-/** Reports tables without a primary key: a replica scans such a table to apply each change. */
+/**
+ * Reports tables without a primary key: a replica scans such a table to apply each change. A table
+ * that gains its key is compared between the members.
+ */
+import { GainedKeys } from '../verify/gained-keys.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import { only, type Session } from '../mysqld/sessions.ts';
@@ -28,7 +32,8 @@ const WITHOUT_KEY = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM informat
 export const primaryKeys: BackgroundTask = {
   name: 'primary-keys',
   runsOn: 'primary',
-  async run(signal, { sql, clock, setFindings }) {
+  async run(signal, { sql, clock, setFindings, verifier }) {
+    const gainedKeys = new GainedKeys();
     const use = { what: 'find tables without a primary key', deadlineMs: QUERY_MS, signal };
     let checked = { ddlCount: '', atMs: Number.NEGATIVE_INFINITY };
     while (!signal.aborted) {
@@ -37,6 +42,7 @@ export const primaryKeys: BackgroundTask = {
         const ddlCount = String(only(await session.rows(DDL_COUNT), use.what)['count']);
         if (ddlCount === checked.ddlCount && beganAtMs < checked.atMs + RECHECK_MS) return;
         setFindings(findingsOf(await tablesWithoutKey(session)));
+        verifier.compareGainedKeys(await gainedKeys.check(session));
         checked = { ddlCount, atMs: beganAtMs };
       });
       const pauseMs = PAUSE_FACTOR * (clock.monotonicMs() - beganAtMs);

@@ -6,7 +6,7 @@ import type { Task, TaskStatus } from '../runtime/supervisor.ts';
 import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task.ts';
 
 export interface TaskHostParts
-  extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view' | 'peers'> {
+  extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view' | 'peers' | 'verifier'> {
   readonly mysqld: SessionTarget;
   readonly registry: Registry;
 }
@@ -62,6 +62,7 @@ export class TaskHost {
         log,
         view,
         peers,
+        verifier: this.#parts.verifier,
         sql,
         setFindings: (findings) => void this.#findings.set(task.name, findings),
         setReport: (fields) => void this.#reports.set(task.name, fields),

@@ -1,5 +1,6 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
+import type { Named } from '../rows/catalog.ts';
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
@@ -59,6 +60,7 @@ export interface TaskContext {
   readonly log: Logger;
   readonly view: MemberView;
   readonly peers: Peers;
+  readonly verifier: { compareGainedKeys(tables: readonly Named[]): void };
   /** The task's own connections to the local mysqld, with `sql_log_bin=0`. */
   readonly sql: Pick<Sessions, 'use'>;
   /** Replaces the task's findings. Each one becomes a condition of the cluster. */

@@ -12,7 +12,7 @@ import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];
 /** Conditions that are worth knowing although the cluster is healthy. */
-const NOTICES = ['MaintenancePending', 'PrimaryPlaced', 'Autoscaling'];
+const NOTICES = ['DataConsistent', 'MaintenancePending', 'PrimaryPlaced', 'Autoscaling'];
 
 /** A cluster as lines of text: its members, and what is not well with it. */
 export function clusterLines(

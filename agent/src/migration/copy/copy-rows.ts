@@ -9,6 +9,7 @@ import { noteGarbage } from '../../sql/memory.ts';
 import { quoteName, textLiteral, toBytes } from '../../sql/names.ts';
 import { CopyError, sourceChanged } from './copy-error.ts';
 import type { SourceTable } from './source-schema.ts';
+import type { WasTruncated } from './truncation.ts';
 
 const RANGE_BYTES = 512 * 1024;
 /** An unknown database, column, table or index, and a table that was rebuilt after the snapshot. */
@@ -23,15 +24,18 @@ export interface CopyLimits {
 export class RowCopy {
   bytes = 0;
   readonly #control: ByteConnection;
+  readonly #wasTruncated: WasTruncated;
   readonly #limits: CopyLimits;
   readonly #rangeBytes: number;
   readonly #maxStatementBytes: number;
   /** When the rate limit allows the next statement. */
   #dueMs = 0;
 
-  /** @param control a session on the source that is not in the snapshot */
-  constructor(control: ByteConnection, limits: CopyLimits, maxAllowedPacket: number) {
+  /** `control` is a session on the source that is not in the snapshot. */
+  constructor(
+{ control, wasTruncated }: { control: ByteConnection; wasTruncated: WasTruncated }, limits: CopyLimits, maxAllowedPacket: number) {
     this.#control = control;
+    this.#wasTruncated = wasTruncated;
     this.#limits = limits;
     this.#maxStatementBytes = maxAllowedPacket - 1024;
     const perQuarterSecond = (limits.maxBytesPerSecond ?? Number.POSITIVE_INFINITY) / 4;
@@ -104,7 +108,8 @@ export class RowCopy {
     const createdAt = await this.#control.value(
       `SELECT CREATE_TIME FROM information_schema.TABLES WHERE TABLE_SCHEMA = ${textLiteral(table.schema)} AND TABLE_NAME = ${textLiteral(table.name)}`,
     );
-    if (withoutCounter(create) !== withoutCounter(table.create) || createdAt !== table.createdAt)
+    const isSame = withoutCounter(create) === withoutCounter(table.create);
+    if (!isSame || createdAt !== table.createdAt || (await this.#wasTruncated(table)))
       throw sourceChanged(`The table ${displayName(table)}`);
   }
 }

@@ -23,6 +23,7 @@ import {
   openLoader,
   withDefiners,
 } from './target.ts';
+import { watchTruncation } from './truncation.ts';
 
 export interface CopyOptions extends CopyLimits {
   /** Each has a session on both servers. Default: 4. */
@@ -74,7 +75,7 @@ async function copy(logins: Logins, options: CopyOptions): Promise<CopyResult> {
   );
   const readers = sessions.map(({ reader }) => reader);
   const snapshot = await takeSnapshot(logins.source, control, readers, options);
-  const { schema, definers, gtids } = snapshot;
+  const { schema, definers, gtids, wasTruncated } = snapshot;
   onProgress({ ...new TableWalk(schema.tables).progress(), phase: 'definitions', bytes: 0 });
   await createTables(target, schema, snapshot.corrections);
   // Everything is created before the rows, so that a definition that fails does so at once.
@@ -86,7 +87,7 @@ async function copy(logins: Logins, options: CopyOptions): Promise<CopyResult> {
   for (const { schema: database, name } of triggers)
     await target.rows(`DROP TRIGGER ${quoteName(database, name)}`);
   const maxAllowedPacket = Number(await target.value('SELECT @@max_allowed_packet'));
-  const rows = new RowCopy(control, options, maxAllowedPacket);
+  const rows = new RowCopy({ control, wasTruncated }, options, maxAllowedPacket);
   const walk = new TableWalk(schema.tables);
   await walk.run(
     sessions.map(({ reader, loader }) => rows.thread(reader, loader)),
@@ -116,11 +117,12 @@ async function takeSnapshot(
     const definers = await readDefiners(control);
     const onWait = (waitingFor: string): void => onProgress({ ...waiting, waitingFor });
     const request = { login, control, readers, tables, signal, timeoutMs, onWait };
+    const wasTruncated = await watchTruncation(control, before.series);
     const gtids = await openSnapshot(request);
     await Promise.all(readers.map((reader) => reader.run('SAVEPOINT unlocked')));
     const schema = await readSourceSchema(control);
     if (fingerprint(schema) !== fingerprint(before)) throw sourceChanged('A definition');
-    return { schema, corrections, definers, gtids };
+    return { schema, corrections, definers, gtids, wasTruncated };
   } catch (error) {
     throw error instanceof SqlError && isDropped(error.errno) ? sourceChanged('A table') : error;
   }

@@ -1,0 +1,115 @@
+/** `radondb verify` on a real cluster under concurrent writes. */
+import assert from 'node:assert/strict';
+import { after, before, describe, it } from 'node:test';
+import mysql from 'mysql2/promise';
+import { adminOf } from '../../support/agent-login.ts';
+import { kubectlOf } from '../../support/demo-kubectl.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { LEDGER, startWriters } from '../../support/transfer-writers.ts';
+
+const found = await findRealMysqld();
+
+describe('the row comparison between members', { skip: 'reason' in found && found.reason }, () => {
+  let demo: DemoCluster;
+  let connect: () => Promise<mysql.Connection>;
+  before(async () => {
+    demo = new DemoCluster();
+    await demo.ok('up', '--detach', '--timeout', '180s');
+    const { host, port, user, password, database } = JSON.parse(
+      await demo.ok('credentials', 'demo', '--format', 'json'),
+    );
+    connect = async () =>
+      (await mysql.createConnection({ host, port, user, password, database })).on('error', () => {});
+    await demo.sql(LEDGER.join(';'));
+    await demo.whole();
+  });
+  after(async () => await demo?.close());
+
+  const consistent = async () =>
+    (await demo.status()).conditions.find(({ type }) => type === 'DataConsistent');
+  const becomes = (reason) =>
+    demo.eventually(reason, async () => (await consistent())?.reason === reason, 90_000);
+  const underWrites = async (work) => {
+    const writers = await startWriters({ connect }, 4);
+    const result = await work().finally(() => writers.stop());
+    assert.ok(writers.state.commits > 0);
+    return result;
+  };
+
+  it('finds no difference while clients write', async () => {
+    const out = await underWrites(() => demo.ok('verify', 'demo', '--load', '50'));
+    assert.match(out, /No difference between demo-\d and demo-\d, demo-\d \(tables: 3, rows: \d+\)/);
+    await becomes('RowsEqual');
+  });
+
+  it('finds one wrong row, and prints the rebuild command instead of running it', async () => {
+    const { primary: wrong } = await demo.status();
+    const { local } = await demo.member(wrong);
+    const admin = await adminOf(demo, wrong, local.mysqlAddress);
+    await admin.query('SET sql_log_bin = 0');
+    await admin.query('UPDATE ledger.account SET flag = 7 WHERE id = 150');
+    admin.destroy();
+    await demo.ok('switchover', 'demo');
+    await demo.whole();
+    const { code, err } = await underWrites(() => demo.run('verify', 'demo', '--load', '50'));
+    assert.equal(code, 1, err);
+    assert.match(err, new RegExp(`${wrong} differs from demo-\\d in ledger.account \\(at least 1 row`));
+    assert.deepEqual(err.match(/^ {2}.*radondb rebuild demo \S+/gm)?.map((it) => it.split(' ').at(-1)), [wrong]);
+    await becomes('RowsDiffer');
+    assert.match((await demo.run('status', 'demo')).out, /differs from/);
+    assert.equal((await demo.member(wrong)).local.mysqldPid, local.mysqldPid);
+    await demo.ok('rebuild', 'demo', wrong);
+    await becomes('RowsEqual');
+  });
+
+  it('does not hold up a failover, and starts again on the new primary', async () => {
+    await demo.sql(`CREATE TABLE ledger.large (id SERIAL PRIMARY KEY, v CHAR(200));
+      INSERT INTO ledger.large (v) SELECT SHA2(a.id, 512) FROM ledger.account a, ledger.account b WHERE b.id < 40`);
+    await demo.whole();
+    const { primary } = await demo.status();
+    const { local } = await demo.member(primary);
+    const admin = await adminOf(demo, primary, local.mysqlAddress);
+    const verifying = demo.run('verify', 'demo', '--load', '10');
+    await demo.eventually('the comparison runs', async () => {
+      const [sessions] = await admin.query('SHOW PROCESSLIST');
+      return sessions.some(({ User }) => User === 'radondb_verify');
+    });
+    admin.destroy();
+    process.kill(local.mysqldPid, 'SIGKILL');
+    await demo.eventually('a new primary', async () => ![primary, undefined].includes((await demo.status()).primary));
+    // The former primary may or may not be back when its turn comes.
+    const { out, err } = await verifying;
+    assert.match(out + err, new RegExp(`No difference between (?!${primary})|Not compared: ${primary} `));
+    assert.doesNotMatch(err, /differs/);
+    await demo.whole();
+  });
+
+  it('runs on the schedule of the spec', async () => {
+    const kubectl = await kubectlOf(demo);
+    const patch = (verify) => kubectl('patch', 'myc', 'demo', '--type=merge', '-p', JSON.stringify({ spec: { verify } }));
+    await patch({ schedule: '@hourly', loadPercent: 100 });
+    await demo.eventually('a scheduled comparison is done', async () =>
+      (await demo.status()).operations.some(({ id, state }) => id.startsWith('schedule/') && state === 'Done'),
+    );
+    await patch(null);
+  });
+
+  it('compares a table at once that has gained its primary key', async (t) => {
+    const [a, b] = [await connect(), await connect()];
+    t.after(() => Promise.all([a.end(), b.end()]));
+    await a.query('CREATE TABLE tag (v VARCHAR(9))');
+    await a.query('BEGIN');
+    await a.query("INSERT INTO tag VALUES ('first')");
+    await b.query("INSERT INTO tag VALUES ('second')");
+    await a.query('COMMIT');
+    await a.query('ALTER TABLE tag ADD id INT AUTO_INCREMENT PRIMARY KEY');
+    await a.query('DELETE FROM tag WHERE id = 1');
+    await becomes('RowsDiffer');
+    const { differences } = (await demo.status()).verify;
+    assert.deepEqual(
+      differences.map(({ member, object }) => `${member} ${object}`),
+      (await demo.replicas()).map((member) => `${member} app.tag`),
+    );
+  });
+});
