@@ -1,5 +1,5 @@
 /** Why no volume may be replaced now, although the members may be healthy. Pure. */
-import { needsAttention } from '@radondb/api/status/polarity';
+import type { Kept } from '../kept.ts';
 import type { RolloutStep } from '../rollout.ts';
 import { storedStatus } from '../status/part.ts';
 import type { StorageState } from './state.ts';
@@ -11,11 +11,12 @@ const NEED_BINLOGS: readonly string[] = ['Archiving', 'StandbyCurrent'];
 
 export function replacementObstacle(
   { observation, view, log }: StorageState,
-  rollout: RolloutStep,
+  { rollout, kept }: { readonly rollout: RolloutStep; readonly kept: Kept },
 ): string | null {
   const { operations = [], conditions = [] } = storedStatus(observation);
   const reports = [...view.members.values()].filter((report) => report !== null);
   if (rollout.kind !== 'done') return 'members are being restarted';
+  if (kept.migrates === true) return 'the migration has not cut over yet';
   const running = operations.find(
     ({ state, operation }) => state === 'Running' && !HARMLESS_OPERATIONS.includes(operation),
   );
@@ -26,7 +27,7 @@ export function replacementObstacle(
   if (holder !== undefined) return `${holder.member} holds the undo copy of a restore`;
   const fenced = reports.find(({ fencedByHand }) => fencedByHand === true);
   if (fenced !== undefined) return `${fenced.member} is fenced`;
-  const behind = conditions.find((it) => NEED_BINLOGS.includes(it.type) && needsAttention(it));
+  const behind = conditions.find((it) => NEED_BINLOGS.includes(it.type) && it.status !== 'True');
   if (behind !== undefined)
     return `the binary logs may still be needed (see the condition ${behind.type})`;
   if (view.members.get(log?.primary ?? '')?.volume?.dataBytes === undefined)

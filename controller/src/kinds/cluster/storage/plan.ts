@@ -54,7 +54,7 @@ export function planStorage(input: StorageInput): StoragePlan {
   const step = nextReplacementStep({
     ...state,
     refusal: fit.refusal,
-    obstacle: replacementObstacle(state, input.rollout),
+    obstacle: replacementObstacle(state, input),
     isWindowOpen,
     rankOf: (member) => rankOf(model, member),
   });
