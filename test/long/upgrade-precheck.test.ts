@@ -11,7 +11,7 @@ import { openTables } from '@radondb/agent/upgrade/open-tables';
 import { precheck } from '@radondb/agent/upgrade/precheck';
 import { KNOWN_VARIABLES, NEW_IN_9 } from '@radondb/api/my-cnf/known-variables';
 import { serverOfSeries } from '../support/mysql-series.ts';
-import { NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+import { NEVER, openMysqldSandbox, type SandboxMember } from '../support/mysqld-sandbox.ts';
 
 const [older, newer] = [await serverOfSeries('8.4'), await serverOfSeries('9.7')];
 
@@ -38,7 +38,7 @@ const BROKEN = [
 
 describe('an upgrade from MySQL 8.4 to 9.7', { skip: older.skip || newer.skip }, () => {
   const sandboxes = [];
-  let member;
+  let member: SandboxMember;
 
   async function use(server, work) {
     const sessions = new Sessions({

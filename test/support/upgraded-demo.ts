@@ -9,7 +9,7 @@ import { parse } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import { serverOfSeries } from './mysql-series.ts';
 import { DemoCluster } from './radondb-command.ts';
-import { steadyWriter } from './steady-writer.ts';
+import { type SteadyWriter, steadyWriter } from './steady-writer.ts';
 
 /** For the `skip` option of a test. */
 export const withoutBothSeries =
@@ -19,7 +19,7 @@ const OURS = '/apis/radondb.com/v1/namespaces/default';
 
 export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = {}) {
   const demo = new DemoCluster(env);
-  let writer;
+  let writer: SteadyWriter;
   t.after(async () => {
     await writer?.stop();
     await demo.close();
@@ -49,7 +49,7 @@ export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = 
       const { metadata, status } = await get('mysqlclusters/demo');
       const members = status.members.map((it) => `${it.state} ${it.version ?? it.why}`);
       const now = `${status.upgrade?.phase}: ${status.upgrade?.message} [${members.join(', ')}]`;
-      if (now !== said) console.log(`${Math.round(process.uptime())} s ${now}`);
+      if (now !== said) process.stdout.write(`${Math.round(process.uptime())} s ${now}\n`);
       said = now;
       if (status.observedGeneration === metadata.generation && holds(status)) return status;
       assert.ok(Date.now() < deadline, `waited in vain for ${what}: ${JSON.stringify(status)}`);

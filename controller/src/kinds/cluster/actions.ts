@@ -66,6 +66,15 @@ export const EVENT_REASONS = Object.freeze({
   migrationProgress: 'MigrationProgress',
   /** A migration cannot continue: the note says why and what to do. */
   migrationBlocked: 'MigrationBlocked',
+  /** An upgrade of MySQL has entered a phase that needs no action. */
+  upgrading: 'Upgrading',
+  /** The precheck or the backup keeps an upgrade from starting. */
+  upgradeBlocked: 'UpgradeBlocked',
+  /** An upgrade has stopped after at least one member got the new image. */
+  upgradeFailed: 'UpgradeFailed',
+  upgradeCompleted: 'UpgradeCompleted',
+  /** An upgrade was rolled back, or withdrawn before it started. */
+  upgradeRolledBack: 'UpgradeRolledBack',
   /** Another primary was elected. */
   failover: 'Failover',
   /** A change waits for the maintenance window, or has stopped waiting. */

@@ -281,7 +281,8 @@ async function switchover(
   const target = targetOf(observation, from);
   if (target === null) return;
   try {
-    const order = { to: goal?.to ?? null, timeoutMs: SWITCHOVER_MS };
+    // Without a goal it is the last step of a rollout, which an upgrade has allowed.
+    const order = { to: goal?.to ?? null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: !goal };
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();

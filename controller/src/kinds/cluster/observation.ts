@@ -15,6 +15,7 @@ export interface NodeVerdict {
   readonly is: 'gone' | 'unknown';
   readonly why: string;
 }
+import type { UpgradeObservation } from './upgrade/types.ts';
 
 export interface Observation {
   readonly nowMs: number;
@@ -35,6 +36,8 @@ export interface Observation {
   readonly nodes?: ReadonlyMap<string, NodeVerdict>;
   /** The in-place Restores of this cluster. */
   readonly restores?: readonly Restore[];
+  /** Only while `status.upgrade` is set. */
+  readonly upgrade?: UpgradeObservation;
   /** Only while `spec.bootstrap.restore` has not been carried out. */
   readonly bootstrapSource?: ResolvedSource | SourceError;
   /** Only while `spec.bootstrap.migrate` has not cut over. It contains a password. */

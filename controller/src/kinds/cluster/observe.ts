@@ -34,6 +34,8 @@ import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
+import { mysqlImagesFor } from './upgrade/default-image.ts';
+import { observeUpgrade } from './upgrade/observe.ts';
 import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeServerSource } from './tls/observe.ts';
@@ -45,7 +47,7 @@ export type ReadObject = (resource: Resource, name: ObjectName) => KubeObject | 
 
 export interface ObserveDeps {
   readonly read: ReadObject;
-  readonly members: Pick<MemberClient, 'status'>;
+  readonly members: Pick<MemberClient, 'status'> & Partial<Pick<MemberClient, 'upgradeCheck'>>;
   readonly operator: OperatorSettings;
   readonly client?: Pick<KubeReader, 'get' | 'list'>;
   readonly restoresOf?: (cluster: KubeObject) => readonly Restore[];
@@ -62,10 +64,11 @@ export async function observe(
   const nowMs = deps.now();
   const objects = objectsOf(deps.read, cluster);
   const agentImage = agentImageFor(cluster.metadata.name, objects, deps.operator.agentImage);
+  const mysqlImages = mysqlImagesFor({ cluster, objects }, deps.operator.mysqlImages);
   const seen: Observation = {
     ...{ nowMs, now: new Date(nowMs).toISOString(), cluster, objects },
     reports: new Map(),
-    operator: { ...deps.operator, agentImage },
+    operator: { ...deps.operator, agentImage, mysqlImages },
     restores: deps.restoresOf?.(cluster) ?? [],
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeMigration(deps.client, cluster, signal)),
@@ -89,7 +92,9 @@ export async function observe(
       }),
   );
   signal.throwIfAborted();
-  return { ...seen, reports: new Map(reports) };
+  const answered = { ...seen, reports: new Map(reports) };
+  const asking = { ...deps, targetOf: (member: string) => targetOf(seen, member) };
+  return { ...answered, ...(await observeUpgrade(asking, answered, signal)) };
 }
 
 /** How a member is reached; null: its pod has no address, or the certificates are not there. */

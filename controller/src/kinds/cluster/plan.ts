@@ -24,7 +24,7 @@ import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
 import { planBootstrap } from './plan-bootstrap.ts';
 import { planObjects } from './plan-objects.ts';
-import { isCurrent, planRollout, viewOf } from './plan-rollout.ts';
+import { isCurrent, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
 import { planSites } from './plan-sites.ts';
 import { planVoters } from './plan-voters.ts';
@@ -34,6 +34,9 @@ import { modelOf } from './resources/model-of.ts';
 import { fencedForRestore } from './restores.ts';
 import { selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
+import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
+import { planGuardedRollout } from './upgrade/rollout.ts';
+import { upgradePart } from './upgrade/status.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
 import { podsToRemount } from './storage/expansion.ts';
@@ -67,9 +70,12 @@ export function pauseAmong(clusters: number, plannedMs: number, random: number):
 
 export function planMysqlCluster(observation: Observation): Plan {
   const { cluster: stored, problems } = readSpec(observation);
-  const cluster = stored && withAutoscaledReaders(observation, stored);
-  const kept = keptDecisions(observation, cluster?.spec ?? null);
-  const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, kept))];
+  const wanted = stored && withAutoscaledReaders(observation, stored);
+  const kept = keptDecisions(observation, wanted?.spec ?? null);
+  const upgrade = planUpgrade(observation, wanted, kept);
+  const { cluster } = upgrade;
+  const given = kept && { ...kept, version: upgrade.floor };
+  const all = [...problems, ...(cluster === null ? [] : keptProblems(observation, cluster, given))];
   const isPaused = cluster?.spec.paused === true;
   const inForce = specInForce(cluster, all);
   const { voters, members } = namesOf(kept);
@@ -77,10 +83,10 @@ export function planMysqlCluster(observation: Observation): Plan {
   const work: Work =
     inForce === null || kept === null
       ? { actions: [], rollout: null, pods: [], unset: [] }
-      : planWork(observation, inForce, kept, tls);
+      : planWork(observation, inForce, kept, { tls, upgrade });
   const automatic = work.automatic ?? keepAutomatic(observation);
   const { pending } = automatic;
-  const parts = [...automatic.parts, work.storage?.part ?? keepStorage(observation)];
+  const parts = [...automatic.parts, work.storage?.part ?? keepStorage(observation), upgradePart(observation, upgrade, inForce !== null)];
   const { claims = [], checkAgainMs = STEADY_MS } = work.storage ?? {};
   const decided = parts.flatMap((part) => part.events);
   const events = [...changes(observation, all), ...decided].map(
@@ -128,6 +134,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const isBusy =
     steps.length + decided.length > 0 ||
     operations.isBusy ||
+    effectsOf(upgrade).isBusy ||
     tls.behind.length > tls.outdated.length ||
     (work.rollout !== null && work.rollout.kind !== 'done');
   const isReady = status.conditions?.some(
@@ -183,7 +190,7 @@ function planWork(
   observation: Observation,
   cluster: CompleteMysqlCluster,
   kept: Kept,
-  tls: TlsPlan,
+  { tls, upgrade }: { readonly tls: TlsPlan; readonly upgrade: UpgradePlan },
 ): Work {
   const { members } = namesOf(kept);
   const pods = podFacts(observation, members);
@@ -191,6 +198,7 @@ function planWork(
   if (secrets.digests === null) return { actions: secrets.actions, rollout: null, pods, unset: [] };
   const { digests } = secrets;
   const gate = maintenanceGate(observation, cluster.spec);
+  const upgrading = effectsOf(upgrade);
   const { primary } = cluster.spec;
   const roles = primary && selectRoles(observation, primary, namesOf(kept).voters);
   const fit = judgeFit(observation, cluster.spec, namesOf(kept).voters);
@@ -208,10 +216,10 @@ function planWork(
   const read = pods
     .map((pod) => withWhatItRead(observation, pod, restartRevision))
     .map((pod) => (tls.outdated.includes(pod.name) ? { ...pod, revision: '' } : pod));
-  const gated = gateRestarts({ observation, gate, kept, model, objects, pods: read });
+  const gated = gateRestarts({ observation, gate: upgrading.ignoresWindow ? { ...gate, isOpen: true } : gate, kept, model, objects, pods: read });
   const started = gated.pods.map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
   const due = started.filter((pod) => !isCurrent(pod, objects));
-  const next = planRollout({ observation, kept, objects, pods: started, model });
+  const next = planGuardedRollout({ observation, kept, objects, pods: started, model }, upgrade);
   const rollout = withinBudget(observation, next, due);
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
@@ -226,7 +234,8 @@ function planWork(
     ha: haSettings(model),
   };
   const settings = unset.map((member): Action => ({ do: 'configure', member, request }));
-  const isUpgrading = pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
+  // An upgrade of MySQL has updated the agents first.
+  const isUpgrading = upgrade.status?.members === undefined && pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
   const isWindowOpen = gate.isOpen;
   const storage = planStorage({ observation, cluster, kept, model, fit, rollout, isWindowOpen });
   const voters = planVoters(observation, cluster, kept, isUpgrading, storage.voters);
@@ -244,8 +253,8 @@ function planWork(
     roles,
     restarts: gated,
     rollout,
-    leaving: [...due.map(({ name }) => name), ...storage.leaving],
-    pending: storage.pending,
+    leaving: [...due.map(({ name }) => name), ...storage.leaving, ...upgrading.notPromotable],
+    pending: [...storage.pending, ...upgrading.pending],
   });
   const moves = [...restarts, ...automatic.actions, ...storage.actions];
   return {

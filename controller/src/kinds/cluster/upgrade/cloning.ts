@@ -1,0 +1,41 @@
+/**
+ * U5: a clone works only within one series, and all pods share a template. So the template gets the
+ * series that a member needs until that member has been restarted with it. Pure.
+ */
+import { seriesDiffer } from '@radondb/api/series';
+import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
+import { readConfig } from '../kept.ts';
+import { openPrimary } from '../open-primary.ts';
+import type { UpgradeContext } from './context.ts';
+import { seriesOfMember } from './facts.ts';
+
+export function planCloning(context: UpgradeContext): Pick<UpgradeStatus, 'cloning' | 'cloned'> {
+  const { observation, status, members } = context;
+  const { cloning, cloned } = status;
+  const unchanged = cloned && { cloned };
+  if (cloning === undefined) return { ...unchanged, ...nextCloning(context) };
+  const { member, version } = cloning;
+  const report = observation.reports.get(member) ?? null;
+  const isRestarted = seriesOfMember(report) === version;
+  if (isRestarted && report?.restartRevision === readConfig(observation)?.restartRevision)
+    return version === status.from ? { cloned: [...new Set([...(cloned ?? []), member])] } : { ...unchanged };
+  const isStillNeeded =
+    members.includes(member) &&
+    (report === null || isRestarted || report.needsSeries === version) &&
+    !seriesDiffer(seriesOfMember(openPrimary(observation)), version);
+  return { ...unchanged, ...(isStillNeeded && { cloning }) };
+}
+
+function nextCloning(context: UpgradeContext): Pick<UpgradeStatus, 'cloning'> {
+  const { observation, status, members, view } = context;
+  for (const member of members) {
+    const { needsSeries: version, findings = [] } = observation.reports.get(member) ?? {};
+    if (version === undefined || ![status.from, status.to].includes(version)) continue;
+    // If the upgrade itself is the cause, another clone would only repeat the failure.
+    const hasFailed =
+      status.cloned?.includes(member) === true ||
+      findings.some(({ reason }) => reason === 'MysqldDoesNotStart');
+    if (version === status.to || !hasFailed || !view.open) return { cloning: { member, version } };
+  }
+  return {};
+}

@@ -1,0 +1,79 @@
+/** What an observation says about MySQL series and images. Pure. */
+import {
+  isReaderName,
+  type MemberReport,
+  readersSetName,
+  statefulSetName,
+} from '@radondb/api';
+import { newestSeries, seriesOf } from '@radondb/api/series';
+import type { Kept } from '../kept.ts';
+import { type Observation, objectKey, recordOf } from '../observation.ts';
+import { openPrimary } from '../open-primary.ts';
+import { MYSQL_CONTAINER, REVISION_ANNOTATION } from '../resources/pod-template.ts';
+import { storedStatus } from '../status/part.ts';
+
+type Objects = Pick<Observation, 'objects' | 'cluster'>;
+
+/** Reasons of a waiting container that do not pass by themselves. */
+const CANNOT_START = /^(ErrImage|ImagePull|InvalidImageName|CrashLoop|(Create|Run)Container)/;
+
+/** An older agent tells its series only while its mysqld runs. */
+export function seriesOfMember(report: MemberReport | null | undefined): string | undefined {
+  return report?.series ?? seriesOf(report?.mysql?.version);
+}
+
+/** `status.mysqlVersion`. It never falls, and is undefined until a primary has opened. */
+export function reachedSeries(observation: Observation, kept: Kept | null): string | undefined {
+  const { mysqlVersion, epoch } = storedStatus(observation);
+  const logged = [...observation.reports.values()].map((report) => report?.log.series);
+  const seen = newestSeries([mysqlVersion, ...logged, seriesOfMember(openPrimary(observation))]);
+  const hasRun = epoch !== undefined && kept?.bootstrap === false && kept.isRestoring !== true;
+  return seen ?? (hasRun && observation.reports.size === 0 ? (kept.version ?? undefined) : undefined);
+}
+
+export function podImage({ objects }: Objects, member: string): string | undefined {
+  return imageIn(objects.get(objectKey('Pod', member)));
+}
+
+/** The image in the voters' pod template. */
+export function templateImage(seen: Objects): string | undefined {
+  return imageIn(templateOf(seen, statefulSetName(seen.cluster.metadata.name)));
+}
+
+/**
+ * Whether the member's pod was made from a template that has this image now. The pod's own image is
+ * not compared, because an admission webhook may have rewritten it.
+ */
+export function isMadeWith(seen: Objects, member: string, image: string): boolean {
+  const { name } = seen.cluster.metadata;
+  const set = isReaderName(name, member) ? readersSetName(name) : statefulSetName(name);
+  const template = templateOf(seen, set);
+  const pod = seen.objects.get(objectKey('Pod', member));
+  return pod !== undefined && imageIn(template) === image && revisionIn(pod) === revisionIn(template);
+}
+
+/** The kubelet's reason, if the member's container cannot start. */
+export function whyNoContainer({ objects }: Objects, member: string): string | null {
+  const statuses = recordOf(objects.get(objectKey('Pod', member))?.['status'])['containerStatuses'];
+  const { reason, message } = recordOf(recordOf(mysqlAmong(statuses)['state'])['waiting']);
+  if (typeof reason !== 'string' || !CANNOT_START.test(reason)) return null;
+  return typeof message === 'string' ? `${reason}: ${message}` : reason;
+}
+
+function templateOf({ objects }: Objects, set: string): unknown {
+  return recordOf(objects.get(objectKey('StatefulSet', set))?.['spec'])['template'];
+}
+
+function imageIn(pod: unknown): string | undefined {
+  const { image } = mysqlAmong(recordOf(recordOf(pod)['spec'])['containers']);
+  return typeof image === 'string' ? image : undefined;
+}
+
+function revisionIn(pod: unknown): unknown {
+  return recordOf(recordOf(recordOf(pod)['metadata'])['annotations'])[REVISION_ANNOTATION];
+}
+
+function mysqlAmong(containers: unknown): Readonly<Record<string, unknown>> {
+  const all = (Array.isArray(containers) ? containers : []).map(recordOf);
+  return all.find(({ name }) => name === MYSQL_CONTAINER) ?? {};
+}

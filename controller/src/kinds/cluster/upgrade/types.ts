@@ -1,0 +1,20 @@
+import type { UpgradeCheck } from '@radondb/api/agent-protocol/upgrade';
+import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
+import type { KubeObject } from '../../../runtime/kube-object.ts';
+
+export interface UpgradeObservation {
+  /** The finished checks by member. A member whose check is still running is absent. */
+  readonly checks: ReadonlyMap<string, UpgradeCheck | Error>;
+  /** The Backup that `status.upgrade.backup` names, once it exists. */
+  readonly backup?: KubeObject;
+}
+
+/** What an upgrade does now. */
+export interface Step extends Pick<UpgradeStatus, 'phase' | 'message' | 'findings' | 'backup'> {
+  /** The series in the pod template. */
+  readonly template: string;
+  /** The members that the rolling restart may restart. Absent: all. */
+  readonly restartable?: readonly string[];
+  /** Members that need a restart although their pod is current. */
+  readonly outdated?: readonly string[];
+}
