@@ -1,6 +1,7 @@
 /** `kubectl radondb …` on a real kube-apiserver, each command by somebody who may do exactly what docs/reference/cli.md says that it needs. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -284,6 +285,20 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       '-p',
       JSON.stringify(patch),
     ]);
+    for (const args of [
+      ['mysql', 'demo', '--', '-e', 'select 1'],
+      ['dump', 'demo'],
+    ]) {
+      const refused = await radondb(args);
+      assert.match(refused.stderr, /certificate/, 'the sandbox has a certificate of another CA');
+    }
+    const tls = JSON.parse(await admin(['get', 'secret/demo-tls', '-n', NAMESPACE, '-o', 'json']));
+    const { caFile, certFile, keyFile } = member.config.tls;
+    const files = { 'ca.crt': caFile, 'demo-0.crt': certFile, 'demo-0.key': keyFile };
+    for (const [key, file] of Object.entries(files)) await writeFile(file, atob(tls.data[key]));
+    const { user, password: agentPassword } = sandbox.credentials.agent;
+    await (await member.client(user, agentPassword)).query('ALTER INSTANCE RELOAD TLS');
+    kubelet.forwarded.length = 0;
     const { primary } = (await cluster()).status;
     const answer = await ok([
       'mysql',
@@ -425,7 +440,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     let values = 0;
     for (const { metadata, data } of items as Json[])
       for (const [key, value] of Object.entries<string>(data ?? {})) {
-        if (/\.crt$|^(username|host|replicas-host|port|database)$/.test(key)) continue;
+        if (/(\.crt|host|revision)$|^(username|port|database|earlier-pods)$/.test(key)) continue;
         const text = Buffer.from(value, 'base64').toString();
         if (text === '') continue;
         values += 1;

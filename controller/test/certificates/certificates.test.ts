@@ -30,14 +30,14 @@ async function next(secrets: CertificateSecrets, ms: number, isSettled = true) {
 }
 
 /** OpenSSL tries only the first CA of a name, and in strict mode requires key identifiers. */
-function trusts(bundle: string, certificate: string, atMs: number): boolean {
+function trusts(bundle: string, certificate: string, atMs: number, isStrict = true): boolean {
   const folder = mkdtempSync(join(tmpdir(), 'radondb-bundle-'));
   const file = join(folder, 'ca.crt');
   writeFileSync(file, bundle);
   const time = String(Math.floor(atMs / 1_000));
   const args = [
     'verify',
-    '-x509_strict',
+    ...(isStrict ? ['-x509_strict'] : []),
     '-purpose',
     'sslserver',
     '-attime',
@@ -146,6 +146,31 @@ suite('certificates of a cluster', () => {
       'operator.key',
       'pod-revision',
     ]);
+  });
+
+  test('a CA without key identifiers is kept, and is trusted beside its successor', async () => {
+    const request =
+      'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -keyout -';
+    const without = ['subject', 'authority'].flatMap((it) => [
+      '-addext',
+      `${it}KeyIdentifier=none`,
+    ]);
+    const args = [...request.split(' '), '-subj', '/CN=shop\\/demo', ...without];
+    const [key, ca] = String(spawnSync('openssl', args).stdout).split(/(?=-----BEGIN CERT)/);
+    const ms = Date.now() + 1_000;
+    let { secrets } = await next({ authority: { 'ca.key': key, 'ca.crt': ca }, members: {} }, ms);
+    assert.equal(secrets.authority['ca.crt'], ca);
+    assert.ok(!trusts(ca, secrets.members['demo-0.crt'], ms), 'it is not strictly valid');
+    const now = { ms, isSettled: true, rotation: { id: 'one', overlapMs: 0 } };
+    for (const step of ['add-next', 'promote-next', 'drop-old']) {
+      const before = secrets.members;
+      const decision = planCertificates(CLUSTER, secrets, now);
+      assert.equal(decision.authority, step);
+      secrets = await renewCertificates(CLUSTER, secrets, decision, ms);
+      assert.ok(trusts(before['ca.crt'], secrets.members['demo-0.crt'], ms, false), step);
+      assert.ok(trusts(secrets.members['ca.crt'], before['demo-0.crt'], ms, false), step);
+    }
+    assert.ok(trusts(secrets.members['ca.crt'], secrets.members['demo-0.crt'], ms));
   });
 
   test('a controller that ends between the two Secrets is made up for', async () => {
