@@ -91,11 +91,18 @@ data:
     if replaced ~= nil and replaced.reason == "ReplacingVolumes" then
       return {status = "Progressing", message = replaced.message}
     end
+    local upgrading = condition("Upgrading")
+    if upgrading ~= nil and upgrading.reason == "Held" and ready.status == "True" then
+      return {status = "Suspended", message = upgrading.message}
+    end
     if ready.status == "True" then
       -- Any other status would hold up the later sync waves until the window opens.
       local maintenance = condition("MaintenancePending")
       if maintenance ~= nil and maintenance.status == "True" then
         return {status = "Healthy", message = maintenance.message}
+      end
+      if upgrading ~= nil then
+        return {status = "Progressing", message = upgrading.message}
       end
       return {status = "Healthy", message = ready.message}
     end

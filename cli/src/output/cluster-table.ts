@@ -113,6 +113,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
       (type === 'Stalled' && status === 'True' && !isAboutSites(view.cluster, reason)) ||
       (['DiskSpace', 'Archiving', 'BinlogRetention'].includes(type) && status === 'False') ||
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
+      (type === 'Upgrading' && reason !== 'Blocked' && reason !== 'Failed') ||
       (type === 'Available' && reason === 'NoCandidate'),
   );
   const notices = (view.cluster.status?.conditions ?? [])

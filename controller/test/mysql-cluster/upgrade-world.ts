@@ -49,7 +49,12 @@ export class UpgradeWorld extends World {
     const mysql = report.mysql && { ...report.mysql, version: `${series}.1` };
     if (initContainers[0].image.endsWith(':released')) return { ...report, mysql };
     const fails = { state: 'failed', mysql: null };
-    const finding = { type: 'MysqldStarts', status: 'False', reason: 'MysqldDoesNotStart', message: 'No.' };
+    const finding = {
+      type: 'MysqldStarts',
+      status: 'False',
+      reason: 'MysqldDoesNotStart',
+      message: 'No.',
+    };
     return {
       ...report,
       mysql,

@@ -12,7 +12,8 @@ const OLD = { mysql: { version: '8.4', image: 'mysql:8.4' } };
 const REPLICAS = ['delete Pod demo-2', 'delete Pod demo-1'];
 const VOTERS = [...REPLICAS, 'switchover from demo-0', 'delete Pod demo-0'];
 
-const templateImage = (world) => world.get(STATEFUL_SETS, 'demo').spec.template.spec.containers[0].image;
+const templateImage = (world) =>
+  world.get(STATEFUL_SETS, 'demo').spec.template.spec.containers[0].image;
 const lastEvent = (world) => world.events.findLast(({ action }) => action === 'Upgrade').reason;
 
 test('readers, replicas, one switchover and the former primary, also if the controller dies', async () => {
@@ -31,7 +32,9 @@ test('readers, replicas, one switchover and the former primary, also if the cont
 });
 
 test('a finding keeps the old image and settings until it is fixed', async () => {
-  const world = await anOldCluster({ mysql: { ...OLD.mysql, config: { mysql_native_password: 'ON' } } });
+  const world = await anOldCluster({
+    mysql: { ...OLD.mysql, config: { mysql_native_password: 'ON' } },
+  });
   world.found['8.4'] = [FINDING];
   world.upgrade({ mysql: { config: { mysql_native_password: null, server_memory: '1G' } } });
   const status = await world.run();
@@ -53,7 +56,10 @@ test('a blocked upgrade is withdrawn without a restart', async () => {
   await world.run(3);
   world.spec(OLD);
   const status = await world.run(3);
-  assert.deepEqual([status.upgrade, condition(status, 'Stalled')], [undefined, 'False Progressing']);
+  assert.deepEqual(
+    [status.upgrade, condition(status, 'Stalled')],
+    [undefined, 'False Progressing'],
+  );
   assert.deepEqual(restarts(world), []);
 });
 
@@ -176,9 +182,17 @@ test('the first restart waits for a verified backup', async () => {
 });
 
 test('the active site waits until the standby runs the new series', async () => {
-  const sites = { self: 'east', peer: { name: 'west', address: 'w:1' }, active: 'east', term: 1, secretName: 'link' };
+  const sites = {
+    self: 'east',
+    peer: { name: 'west', address: 'w:1' },
+    active: 'east',
+    term: 1,
+    secretName: 'link',
+  };
   const world = await anOldCluster({ sites });
-  const peer = (series) => ({ link: { problem: null, lag: null, peer: { role: 'standby', term: 1, series } } });
+  const peer = (series) => ({
+    link: { problem: null, lag: null, peer: { role: 'standby', term: 1, series } },
+  });
   world.extra = peer('8.4');
   world.upgrade();
   assert.deepEqual([(await world.run()).upgrade.phase, restarts(world)], ['WaitingForStandby', []]);

@@ -172,6 +172,18 @@ export function describeShape(target: () => KubectlTarget): void {
       assert.match(stderr, /spec\.replicas.*less than or equal to 7/);
     });
 
+    it('a version that is set back only while the status still has the older series', async () => {
+      const setVersion = (version: string) =>
+        apply('MysqlCluster', 'upgraded', { mysql: { version } });
+      await setVersion('9.7');
+      await patchStatus('myc', 'upgraded', { mysqlVersion: '8.4' });
+      await setVersion('8.4');
+      await setVersion('9.7');
+      await patchStatus('myc', 'upgraded', { mysqlVersion: '9.7' });
+      await assert.rejects(setVersion('8.4'), /cannot be downgraded/);
+      await run(target(), ['delete', 'myc', 'upgraded', ...IN]);
+    });
+
     it('status apart from the spec: neither writes the other', async () => {
       const { generation } = JSON.parse(
         await run(target(), ['get', 'myd', 'shop', ...IN, '-o', 'jsonpath={.metadata}']),

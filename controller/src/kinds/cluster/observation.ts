@@ -15,6 +15,7 @@ export interface NodeVerdict {
   readonly is: 'gone' | 'unknown';
   readonly why: string;
 }
+
 import type { UpgradeObservation } from './upgrade/types.ts';
 
 export interface Observation {

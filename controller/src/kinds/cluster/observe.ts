@@ -34,11 +34,11 @@ import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
 import { authoritySecretName } from './resources/secrets.ts';
 import { claimName } from './resources/volume-claim.ts';
-import { mysqlImagesFor } from './upgrade/default-image.ts';
-import { observeUpgrade } from './upgrade/observe.ts';
 import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeServerSource } from './tls/observe.ts';
+import { mysqlImagesFor } from './upgrade/default-image.ts';
+import { observeUpgrade } from './upgrade/observe.ts';
 
 /** A stopped agent (SIGSTOP) takes the connection and never answers. Milliseconds. */
 const ANSWER_WITHIN_MS = 1_500;

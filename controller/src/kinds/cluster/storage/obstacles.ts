@@ -13,9 +13,10 @@ export function replacementObstacle(
   { observation, view, log }: StorageState,
   { rollout, kept }: { readonly rollout: RolloutStep; readonly kept: Kept },
 ): string | null {
-  const { operations = [], conditions = [] } = storedStatus(observation);
+  const { operations = [], conditions = [], upgrade } = storedStatus(observation);
   const reports = [...view.members.values()].filter((report) => report !== null);
   if (rollout.kind !== 'done') return 'members are being restarted';
+  if (upgrade?.members !== undefined) return 'MySQL is being upgraded';
   if (kept.migrates === true) return 'the migration has not cut over yet';
   const running = operations.find(
     ({ state, operation }) => state === 'Running' && !HARMLESS_OPERATIONS.includes(operation),

@@ -18,7 +18,9 @@ export function planCloning(context: UpgradeContext): Pick<UpgradeStatus, 'cloni
   const report = observation.reports.get(member) ?? null;
   const isRestarted = seriesOfMember(report) === version;
   if (isRestarted && report?.restartRevision === readConfig(observation)?.restartRevision)
-    return version === status.from ? { cloned: [...new Set([...(cloned ?? []), member])] } : { ...unchanged };
+    return version === status.from
+      ? { cloned: [...new Set([...(cloned ?? []), member])] }
+      : { ...unchanged };
   const isStillNeeded =
     members.includes(member) &&
     (report === null || isRestarted || report.needsSeries === version) &&

@@ -1,10 +1,5 @@
 /** What an observation says about MySQL series and images. Pure. */
-import {
-  isReaderName,
-  type MemberReport,
-  readersSetName,
-  statefulSetName,
-} from '@radondb/api';
+import { isReaderName, type MemberReport, readersSetName, statefulSetName } from '@radondb/api';
 import { newestSeries, seriesOf } from '@radondb/api/series';
 import type { Kept } from '../kept.ts';
 import { type Observation, objectKey, recordOf } from '../observation.ts';
@@ -28,7 +23,9 @@ export function reachedSeries(observation: Observation, kept: Kept | null): stri
   const logged = [...observation.reports.values()].map((report) => report?.log.series);
   const seen = newestSeries([mysqlVersion, ...logged, seriesOfMember(openPrimary(observation))]);
   const hasRun = epoch !== undefined && kept?.bootstrap === false && kept.isRestoring !== true;
-  return seen ?? (hasRun && observation.reports.size === 0 ? (kept.version ?? undefined) : undefined);
+  return (
+    seen ?? (hasRun && observation.reports.size === 0 ? (kept.version ?? undefined) : undefined)
+  );
 }
 
 export function podImage({ objects }: Objects, member: string): string | undefined {
@@ -49,7 +46,9 @@ export function isMadeWith(seen: Objects, member: string, image: string): boolea
   const set = isReaderName(name, member) ? readersSetName(name) : statefulSetName(name);
   const template = templateOf(seen, set);
   const pod = seen.objects.get(objectKey('Pod', member));
-  return pod !== undefined && imageIn(template) === image && revisionIn(pod) === revisionIn(template);
+  return (
+    pod !== undefined && imageIn(template) === image && revisionIn(pod) === revisionIn(template)
+  );
 }
 
 /** The kubelet's reason, if the member's container cannot start. */

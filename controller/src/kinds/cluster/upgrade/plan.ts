@@ -41,7 +41,9 @@ export function planUpgrade(
   const mysqlVersion = reachedSeries(observation, kept);
   const stored = storedStatus(observation).upgrade;
   const applied = kept?.version ?? null;
-  const floor = isNewerSeries(applied ?? undefined, mysqlVersion) ? (mysqlVersion ?? null) : applied;
+  const floor = isNewerSeries(applied ?? undefined, mysqlVersion)
+    ? (mysqlVersion ?? null)
+    : applied;
   const idle = { cluster: asked, floor, mysqlVersion, status: stored };
   if (asked === null || kept === null) return idle;
   const before = stored ?? begin(observation, asked.spec.mysql, { applied, mysqlVersion });
@@ -86,7 +88,8 @@ export function effectsOf({ status, mysqlVersion }: UpgradePlan) {
     /** For `status.maintenance.pending`. */
     pending: isUnderWay || isIn('WaitingForWindow') ? [`upgrade to MySQL ${status?.to}`] : [],
     /** Their promotion would make the upgrade irreversible. */
-    notPromotable: mysqlVersion === status?.from ? (status?.members ?? []).map((it) => it.name) : [],
+    notPromotable:
+      mysqlVersion === status?.from ? (status?.members ?? []).map((it) => it.name) : [],
   };
 }
 

@@ -56,7 +56,8 @@ function forOlderAgents(context: UpgradeContext): Waiting | null {
   const older = membersLacking('upgrade-v1', answering, (name) => reports.get(name));
   if (older.length === 0) return null;
   const outdated = older.filter(
-    (name) => installerImageOf(objects.get(objectKey('Pod', name))?.['spec']) !== operator.agentImage,
+    (name) =>
+      installerImageOf(objects.get(objectKey('Pod', name))?.['spec']) !== operator.agentImage,
   );
   if (outdated.length > 0) {
     const message = `Restarting the members on MySQL ${status.from} first, to update their agents.`;

@@ -22,7 +22,8 @@ export function restartedMembers({ observation, status, members, view }: Upgrade
       return [{ name, verified: known?.verified === true || passes }];
     }
     if (series === undefined && known !== undefined) return [known];
-    const isNew = status.toImage !== status.fromImage && isMadeWith(observation, name, status.toImage);
+    const isNew =
+      status.toImage !== status.fromImage && isMadeWith(observation, name, status.toImage);
     return isNew ? [{ name, verified: false }] : [];
   });
 }
@@ -69,10 +70,7 @@ export function rollForward(context: UpgradeContext): Step | null {
   return { ...step, message, restartable: [...restarted, ...ready] };
 }
 
-function beforePrimary(
-  context: UpgradeContext,
-  primary: string,
-): Omit<Step, 'template'> {
+function beforePrimary(context: UpgradeContext, primary: string): Omit<Step, 'template'> {
   const { spec, status, members, isIrreversible } = context;
   const message = `Upgrading the primary, ${primary}.`;
   if (isIrreversible) return { phase: 'Finishing', message, restartable: members };
@@ -100,7 +98,8 @@ function failureOf(context: UpgradeContext, member: string): Failure | null {
   const { observation, status, isIrreversible } = context;
   const report = observation.reports.get(member) ?? null;
   const container = whyNoContainer(observation, member);
-  if (container !== null) return { why: `The container of ${member} does not start (${container}).` };
+  if (container !== null)
+    return { why: `The container of ${member} does not start (${container}).` };
   if (report === null) return null;
   const series = seriesOfMember(report);
   if (seriesDiffer(series, status.to))

@@ -19,8 +19,11 @@ export function planGuardedRollout(options: RolloutOptions, upgrade: UpgradePlan
   if (options.model.running === 0) return planRollout(options);
   if (status?.cloning !== undefined) return restartForClone(options, status.cloning.member);
   const why = `the upgrade to MySQL ${status?.to} is in the phase ${status?.phase}`;
-  const limit = status === undefined ? untilImageWorks(options) : restartable && { restartable, why };
-  const pods = options.pods.map((it) => (outdated.includes(it.name) ? { ...it, revision: '' } : it));
+  const limit =
+    status === undefined ? untilImageWorks(options) : restartable && { restartable, why };
+  const pods = options.pods.map((it) =>
+    outdated.includes(it.name) ? { ...it, revision: '' } : it,
+  );
   if (!limit) return planRollout({ ...options, pods });
   const held = pods.filter((it) => !limit.restartable.includes(it.name) && !isCurrent(it, objects));
   // The rollout leaves alone a pod that seems to be current.
@@ -43,7 +46,13 @@ function restartForClone(options: RolloutOptions, member: string): RolloutStep {
  * Readers and voters are restarted independently, so a bad image would stop one of each. No working
  * member gets another image until the first member that got it is ready.
  */
-function untilImageWorks({ observation, kept, objects, pods, model }: RolloutOptions): Limit | null {
+function untilImageWorks({
+  observation,
+  kept,
+  objects,
+  pods,
+  model,
+}: RolloutOptions): Limit | null {
   const view = viewOf(observation, kept);
   const readers = view.log?.readers?.map(({ name }) => name) ?? [];
   if (readers.length === 0 || !view.open) return null;

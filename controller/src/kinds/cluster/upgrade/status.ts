@@ -15,13 +15,19 @@ const STALLED_BY: Readonly<Record<string, 'UpgradeBlocked' | 'UpgradeFailed'>> =
 };
 
 /** @param isActive false while the cluster is paused or its spec is invalid: nothing advances */
-export function upgradePart(observation: Observation, plan: UpgradePlan, isActive: boolean): StatusPart {
+export function upgradePart(
+  observation: Observation,
+  plan: UpgradePlan,
+  isActive: boolean,
+): StatusPart {
   const { mysqlVersion } = plan;
   const upgrade = isActive ? plan.status : storedStatus(observation).upgrade;
   const hasFailedMember = [...observation.reports.values()].some((it) => it?.state === 'failed');
   return {
     fields: { ...(mysqlVersion !== undefined && { mysqlVersion }), ...(upgrade && { upgrade }) },
-    conditions: conditionsOf(upgrade, hasFailedMember).filter(({ type }) => isActive || type === 'Upgrading'),
+    conditions: conditionsOf(upgrade, hasFailedMember).filter(
+      ({ type }) => isActive || type === 'Upgrading',
+    ),
     events: isActive ? eventsOf(observation, plan) : [],
   };
 }

@@ -71,3 +71,11 @@ tests:
       status: Progressing
       message: "Replacing the volumes one at a time: demo-1 is leaving the voters."
     inputPath: testdata/replacing_volumes.yaml
+  - healthStatus:
+      status: Suspended
+      message: "Upgrade from MySQL 8.4 to 9.7: Only the primary, demo-0, still runs MySQL 8.4."
+    inputPath: testdata/upgrade_held.yaml
+  - healthStatus:
+      status: Progressing
+      message: "Upgrade from MySQL 8.4 to 9.7: Waiting for the Backup demo-upgrade-20261127-150000."
+    inputPath: testdata/upgrade_backing_up.yaml
