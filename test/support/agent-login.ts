@@ -3,12 +3,15 @@ import { join } from 'node:path';
 import mysql, { type Connection } from 'mysql2/promise';
 import type { DemoCluster } from './radondb-command.ts';
 
-/** A connection to a member of a local cluster with the account of its agent. */
-export async function adminOf(demo: DemoCluster, name: string, address: string): Promise<Connection> {
+export function agentPassword(demo: DemoCluster, name: string): string {
   const pod = join(demo.data, 'node/pods/default', name);
   const [uid = ''] = readdirSync(pod);
-  const password = readFileSync(join(pod, uid, 'internal/agent'), 'utf8').trim();
+  return readFileSync(join(pod, uid, 'internal/agent'), 'utf8').trim();
+}
+
+/** A connection to a member of a local cluster with the account of its agent. */
+export async function adminOf(demo: DemoCluster, name: string, address: string): Promise<Connection> {
   const [host = '', port = ''] = address.split(':');
-  const login = { host, port: Number(port), user: 'radondb_agent', password };
+  const login = { host, port: Number(port), user: 'radondb_agent', password: agentPassword(demo, name) };
   return (await mysql.createConnection(login)).on('error', () => {});
 }

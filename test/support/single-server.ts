@@ -42,6 +42,7 @@ export async function openSingleServer(installation: MysqlInstallation, myCnf: s
     directory: sandbox.directory,
     data,
     member,
+    credentials: sandbox.credentials,
     login,
     clientFile: files.clientFile,
     start,

@@ -1,0 +1,7 @@
+/** Runs one copy in a process of its own, as the agent's worker does. */
+import { copySource } from '@radondb/agent/migration/copy/copy-source';
+
+const logins = JSON.parse(process.env['LOGINS'] ?? '');
+const result = await copySource(logins, { signal: new AbortController().signal });
+const { user, system } = process.cpuUsage();
+process.stdout.write(JSON.stringify({ ...result, cpuSeconds: (user + system) / 1e6 }));
