@@ -80,6 +80,8 @@ export const EVENT_REASONS = Object.freeze({
   /** A change waits for the maintenance window, or has stopped waiting. */
   maintenanceDeferred: 'MaintenanceDeferred',
   maintenanceStarted: 'MaintenanceStarted',
+  /** A row comparison has found a difference. */
+  membersDiffer: 'MembersDiffer',
   /** A non-promotable voter is the primary. */
   nonPromotablePrimary: 'NonPromotablePrimary',
   /** The steps of reader autoscaling. */

@@ -1,0 +1,69 @@
+/** `status.verify`, the condition DataConsistent and its event. Pure. */
+import type { MysqlClusterStatus } from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status/view';
+import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1/verify';
+import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import type { Observation } from '../observation.ts';
+import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { describeDifferences, describeGaps, type Place, withRun } from './results.ts';
+
+const TYPE = 'DataConsistent';
+const REASONS = Object.freeze({
+  equal: 'RowsEqual',
+  different: 'RowsDiffer',
+  incomplete: 'ComparisonIncomplete',
+});
+
+/** @param members those that the cluster has; empty while that is unknown or it hibernates */
+export function verifyStatus(observation: Observation, members: readonly string[]): StatusPart {
+  const stored = storedStatus(observation);
+  const sinceMs = Date.parse(stored.verify?.updatedAt ?? '') || 0;
+  const runs = [...observation.reports]
+    .flatMap(([source, report]) => (report?.verify?.finished ?? []).map((run) => ({ source, run })))
+    .filter(({ run }) => run.finishedAtMs > sinceMs)
+    .sort((a, b) => a.run.finishedAtMs - b.run.finishedAtMs);
+  const merged = runs.reduce((status, { run, source }) => withRun(status, run, source), stored.verify);
+  if (merged === undefined) return NO_PART;
+  const differences = merged.differences.filter(
+    (it) => (members.length === 0 || members.includes(it.member)) && !wasRebuilt(it, stored),
+  );
+  const verify = { ...merged, differences };
+  const { name, namespace } = observation.cluster.metadata;
+  const conditions = conditionsOf(verify, { name, namespace, primary: stored.primary });
+  const isNews = differences.some(({ foundAt }) => Date.parse(foundAt) > sinceMs);
+  const events = conditions
+    .filter(() => isNews)
+    .map(
+      ({ message: note }): PlannedEvent => ({
+        type: 'Warning',
+        reason: EVENT_REASONS.membersDiffer,
+        action: 'Verify',
+        note,
+      }),
+    );
+  return { fields: { verify }, conditions, events };
+}
+
+/** A clone of a primary other than the one that it differed from may still differ. */
+function wasRebuilt({ member, source, foundAt }: VerifyDifference, status: MysqlClusterStatus) {
+  const rebuilds = (status.operations ?? []).filter(
+    (it) => it.operation === 'rebuild' && it.state === 'Done' && it.member === member,
+  );
+  const isSince = rebuilds.some(({ finishedAt = '' }) => Date.parse(finishedAt) > Date.parse(foundAt));
+  return isSince && (status.primary ?? source) === source;
+}
+
+function conditionsOf(verify: VerifyStatus, place: Place): readonly ConditionDraft[] {
+  const { differences, notCompared, comparedAt } = verify;
+  if (differences.length > 0) {
+    const message = describeDifferences(differences, place);
+    return [{ type: TYPE, status: 'False', reason: REASONS.different, message }];
+  }
+  if (notCompared.length > 0) {
+    const message = describeGaps(notCompared);
+    return [{ type: TYPE, status: 'Unknown', reason: REASONS.incomplete, message }];
+  }
+  if (comparedAt === undefined) return [];
+  const message = `No difference is known. All tables were last compared at ${comparedAt}.`;
+  return [{ type: TYPE, status: 'True', reason: REASONS.equal, message }];
+}
