@@ -8,7 +8,7 @@ import { connectKube } from '../../cli/src/kube/connect.ts';
 import { MIGRATOR, query } from './migration-source.ts';
 import { DemoCluster } from './radondb-command.ts';
 
-const WAIT_MS = 150_000;
+const WAIT_MS = 240_000;
 const ROWS = `SELECT COUNT(*) AS n, SUM(CRC32(CONCAT(id, price + 0e0, HEX(name), details))) AS sum
   FROM shop.items`;
 

@@ -24,6 +24,8 @@ export const SHOP = `CREATE DATABASE shop;
   INSERT INTO shop.items SELECT n, n / 7, REPEAT('é', 100), JSON_OBJECT('n', n) FROM (SELECT
     a.d + b.d * 10 + c.d * 100 + e.d * 1000 AS n
     FROM shop.digits a, shop.digits b, shop.digits c, shop.digits e) numbers;
+  CREATE TABLE shop.steady (n INT PRIMARY KEY);
+  CREATE TRIGGER shop.pace BEFORE INSERT ON shop.steady FOR EACH ROW SET @slept = SLEEP(0.02);
   CREATE VIEW shop.cheap AS SELECT id FROM shop.items WHERE price < 1;
   CREATE USER shop IDENTIFIED BY '${SHOP_USER.password}';
   GRANT ALL ON shop.* TO shop`;

@@ -39,7 +39,7 @@ it('migrates a running server and loses no write', { skip }, async (t) => {
   assert.match(checked, /The source can be migrated/);
 
   const migrate = { host, port, credentialsSecret: 'source', tls: 'VerifyIdentity' };
-  await demo.begin(clusterOf('demo', { bootstrap: { migrate } }));
+  await demo.begin(clusterOf('demo', { replicas: 1, bootstrap: { migrate } }));
   await demo.blocked('SourceSecretInvalid');
   await demo.sourceSecret(source.caFile);
   await demo.secret('reports', { password: 'declared-password' });
