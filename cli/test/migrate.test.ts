@@ -5,7 +5,11 @@ import { checkLines } from '../src/migrate/check.ts';
 import { migrationLines } from '../src/migrate/lines.ts';
 
 test('convert --migrate makes a second cluster that follows the leader of the old one', () => {
-  const old = { apiVersion: 'mysql.radondb.com/v1alpha1', kind: 'MysqlCluster', metadata: { name: 'shop' } };
+  const old = {
+    apiVersion: 'mysql.radondb.com/v1alpha1',
+    kind: 'MysqlCluster',
+    metadata: { name: 'shop' },
+  };
   const spec = { mysqlOpts: { user: 'web', database: 'orders' } };
   const [{ objects, notes }] = convert([{ ...old, spec }], { migrate: true });
   const [cluster, ...others] = objects;
@@ -13,7 +17,10 @@ test('convert --migrate makes a second cluster that follows the leader of the ol
   assert.deepEqual(cluster.spec.bootstrap, {
     migrate: { host: 'shop-leader', credentialsSecret: 'shop-migration', tls: 'Required' },
   });
-  assert.deepEqual(others.map((it) => it.spec.clusterRef.name), ['shop-new', 'shop-new']);
+  assert.deepEqual(
+    others.map((it) => it.spec.clusterRef.name),
+    ['shop-new', 'shop-new'],
+  );
   assert.doesNotMatch(JSON.stringify(notes), /is not accepted/);
 });
 

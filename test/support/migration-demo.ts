@@ -1,10 +1,11 @@
 /** The steps that the tests of migrations into a local cluster share. */
 import assert from 'node:assert/strict';
-import { cp, readFile, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
 import { connectKube } from '../../cli/src/kube/connect.ts';
+import { saveLogs } from '../chaos/save-logs.ts';
 import { MIGRATOR, query } from './migration-source.ts';
 import { DemoCluster } from './radondb-command.ts';
 
@@ -69,6 +70,7 @@ export class MigrationDemo extends DemoCluster {
   /** Waits for a status of the cluster, and returns it. */
   async until(what: string, holds: (status) => unknown, name = 'demo') {
     const endMs = performance.now() + WAIT_MS;
+    console.log(`${Math.round(process.uptime())} s: waiting for ${what}`);
     for (;;) {
       const { metadata, status } = await this.get(MYSQL_CLUSTERS, name);
       if (status?.observedGeneration === metadata.generation && holds(status)) return status;
@@ -124,12 +126,7 @@ export class MigrationDemo extends DemoCluster {
   /** Set RADONDB_KEEP_LOGS to a folder to keep the logs. */
   override async close(): Promise<void> {
     const kept = process.env['RADONDB_KEEP_LOGS'];
-    const filter = (path: string): boolean =>
-      !/^(mysql|source)(\.new.*)?$|^raft$|\.sock/.test(basename(path));
-    if (kept)
-      await cp(this.folder, join(kept, basename(this.folder)), { recursive: true, filter }).catch(
-        () => {},
-      );
+    if (kept) await saveLogs(this.folder, join(kept, basename(this.folder)));
     this.#access?.close();
     await this.#starting;
     await super.close();

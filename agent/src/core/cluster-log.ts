@@ -350,7 +350,9 @@ function afterMigration(opened: ClusterState): ClusterState {
   const { site, ...state } = opened;
   if (!site?.migrates || site.role !== 'active') return opened;
   const gtids = site.cutOver?.gtids ?? lastOpened(state)?.base ?? '';
-  return { ...state, migrated: { gtids, atMs: site.sinceMs, verified: site.verified } };
+  // The entry of the cutover contains password hashes, which no snapshot needs to keep.
+  const { site: _change, ...revoke } = state.revoke as RevokeEntry;
+  return { ...state, revoke, migrated: { gtids, atMs: site.sinceMs, verified: site.verified } };
 }
 
 function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {

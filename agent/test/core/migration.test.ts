@@ -70,7 +70,11 @@ test('the log cuts over only after equal rows, and then forgets the site and the
     apply({ kind: 'site', site: { kind: 'verified', epoch, verified: verifiedAs(equal) } });
   const final = `${UUID}:1-9`;
   const cutOver = () =>
-    apply({ kind: 'revoke', epoch: 2, site: { kind: 'cut-over', gtids: final, accountStatements: ['HASH'] } });
+    apply({
+      kind: 'revoke',
+      epoch: 2,
+      site: { kind: 'cut-over', gtids: final, accountStatements: ['HASH'] },
+    });
   apply({ kind: 'found', clusterId: 'c', voters: ['a'], site: MIGRATING });
   apply({ kind: 'revoke', epoch: 1 });
   open(1, '');

@@ -14,7 +14,11 @@ test('the cutover repeats only the accounts that have changed or could not be im
     if (user !== undefined) imported.set(`'${user}'@'%'`, digest);
   };
   const [same, early] = [account('same', 'SAME'), account('early', 'GRANT ON newer')];
-  await importAccounts({ execute }, [same, early, account('gone'), account('changed', 'OLD')], 'shop');
+  await importAccounts(
+    { execute },
+    [same, early, account('gone'), account('changed', 'OLD')],
+    'shop',
+  );
   const now = [same, early, account('changed', 'NEW'), account('added', 'ADDED')];
   assert.deepEqual(
     cutOverStatements(imported, now, 'shop').filter((sql) => !/ATTRIBUTE|radondb\./.test(sql)),
@@ -30,7 +34,13 @@ test("only an object of the cluster's namespace takes over a migrated schema", (
     known: { charset: true, collationCharset: null },
   };
   const plan = (name: string) =>
-    planSchema({ schema: 'orders', owner: { name, uid: 'u' }, charset: null, collation: null }, observed);
-  assert.deepEqual(plan('shop/orders').statements.map((it) => it.do), ['claimSchema']);
+    planSchema(
+      { schema: 'orders', owner: { name, uid: 'u' }, charset: null, collation: null },
+      observed,
+    );
+  assert.deepEqual(
+    plan('shop/orders').statements.map((it) => it.do),
+    ['claimSchema'],
+  );
   assert.equal(plan('other/orders').problems[0].code, 'CONFLICT');
 });

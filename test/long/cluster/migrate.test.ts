@@ -40,9 +40,13 @@ async function migration(series, name: string, body): Promise<void> {
 const waitsFor = (demo, why: RegExp) =>
   demo.until(String(why), ({ migration }) => why.test(migration.message));
 
+function killLead({ members, migration }, what: 'agentPid' | 'mysqldPid'): void {
+  process.kill(members.find(({ name }) => name === migration.lead).local[what], 'SIGKILL');
+}
+
 await migration('5.7', 'a wrong password, a wrong cell and a managed source', async (it) => {
   const { demo, source, begin, finish } = it;
-  await begin('Disabled', { replicas: 1, migration: { maxCopyMiBPerSecond: 1 } });
+  await begin('Disabled', { replicas: 1 });
   await demo.sourceSecret(undefined, 'wrong');
   assert.match((await demo.blocked('SourceCheckFailed')).migration.message, /Access denied/);
   await demo.sourceSecret();
@@ -65,14 +69,10 @@ await migration('5.7', 'a wrong password, a wrong cell and a managed source', as
   await finish({ acceptReadOnly: true });
 });
 
-await migration('8.0', 'the lead and the source crash, and accounts change', async (it) => {
+await migration('8.0', 'the lead crashes, and accounts change', async (it) => {
   const { demo, source, begin, finish } = it;
-  await begin('Required', { replicas: 3, migration: { maxCopyMiBPerSecond: 1 } });
+  await begin('Required', { replicas: 3 });
   await demo.sourceSecret();
-  const killLead = ({ members, migration }, what: 'agentPid' | 'mysqldPid') =>
-    process.kill(members.find(({ name }) => name === migration.lead).local[what], 'SIGKILL');
-  killLead(await demo.until('the copy', (it) => it.migration?.phase === 'Copying'), 'agentPid');
-
   const first = await demo.ready();
   await source.sql(
     "CREATE USER old IDENTIFIED WITH mysql_native_password BY 'x'; GRANT SUPER ON *.* TO old",
@@ -82,11 +82,6 @@ await migration('8.0', 'the lead and the source crash, and accounts change', asy
   await source.sql(
     'CREATE USER older; GRANT SUPER ON *.* TO older; ALTER TABLE shop.digits COMMENT "d"',
   );
-  await demo.ready();
-
-  await source.kill();
-  await demo.blocked('SourceUnreachable');
-  await source.start();
   const { conditions, migration } = await demo.ready();
   assert.deepEqual(migration.verification, first.migration.verification);
   assert.ok(!conditions.some(({ type }) => type === 'FenceHolds'));
@@ -122,6 +117,7 @@ await migration('8.4', 'a filtered binlog, a running applier and a prepared XA',
   await demo.ready();
 
   await source.kill();
+  await demo.blocked('SourceUnreachable');
   await source.start('--binlog-ignore-db=other');
   await demo.blocked('SourceBinlogIncomplete');
   await source.kill();
@@ -140,10 +136,12 @@ await migration('8.4', 'a filtered binlog, a running applier and a prepared XA',
   await finish();
 });
 
-await migration('8.4', 'purged binlogs and lost transactions block the cutover', async (it) => {
+await migration('8.4', 'a killed copy, purged binlogs and lost transactions', async (it) => {
   const { demo, source, begin } = it;
-  await begin('VerifyCA', { replicas: 1, migration: { cutOver: true } });
+  await begin('VerifyCA', { replicas: 1, migration: { cutOver: true, maxCopyMiBPerSecond: 1 } });
   await demo.sourceSecret(source.caFile);
+  const hasBegun = ({ migration }) => migration !== undefined && migration.phase !== 'Starting';
+  killLead(await demo.until('the copy', hasBegun), 'agentPid');
   await waitsFor(demo, /the source still accepts writes/);
 
   await source.kill();

@@ -10,6 +10,7 @@ import {
   validateMysqlCluster,
   withoutRefusedLater,
 } from '@radondb/api';
+import { isMigrating } from '@radondb/api/status/migration';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
 import { withinBudget } from './disruption-budget.ts';
@@ -34,9 +35,6 @@ import { modelOf } from './resources/model-of.ts';
 import { fencedForRestore } from './restores.ts';
 import { selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
-import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
-import { planGuardedRollout } from './upgrade/rollout.ts';
-import { upgradePart } from './upgrade/status.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
 import { podsToRemount } from './storage/expansion.ts';
@@ -44,11 +42,13 @@ import { judgeFit } from './storage/fit.ts';
 import { keepStorage, planStorage, type StoragePlan } from './storage/plan.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
+import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
+import { planGuardedRollout } from './upgrade/rollout.ts';
+import { upgradePart } from './upgrade/status.ts';
 
 /** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
 const SOON_MS = 1_000;
 const AT_ONCE_MS = 20;
-const CUTTING_OVER_MS = 100;
 /** How old the members' part of the status may be. Milliseconds. */
 const STEADY_MS = 10_000;
 /** No Kubernetes event announces a change of the link or of the lag. Milliseconds. */
@@ -86,7 +86,11 @@ export function planMysqlCluster(observation: Observation): Plan {
       : planWork(observation, inForce, kept, { tls, upgrade });
   const automatic = work.automatic ?? keepAutomatic(observation);
   const { pending } = automatic;
-  const parts = [...automatic.parts, work.storage?.part ?? keepStorage(observation), upgradePart(observation, upgrade, inForce !== null)];
+  const parts = [
+    ...automatic.parts,
+    work.storage?.part ?? keepStorage(observation),
+    upgradePart(observation, upgrade, inForce !== null),
+  ];
   const { claims = [], checkAgainMs = STEADY_MS } = work.storage ?? {};
   const decided = parts.flatMap((part) => part.events);
   const events = [...changes(observation, all), ...decided].map(
@@ -106,7 +110,7 @@ export function planMysqlCluster(observation: Observation): Plan {
   const bootstrap = planBootstrap(observation, cluster, kept);
   // Only members that run the current spec restore.
   const restoring = work.rollout?.kind === 'done' ? bootstrap.actions : [];
-  const migration = planMigration(observation, all.length > 0 || isPaused ? null : cluster);
+  const migration = planMigration(observation, inForce);
   const status = computeClusterStatus({
     migration: migration.status,
     restore: bootstrap.status,
@@ -140,11 +144,8 @@ export function planMysqlCluster(observation: Observation): Plan {
   const isReady = status.conditions?.some(
     ({ type, status: is }) => type === 'Ready' && is === 'True',
   );
-  const steadyMs = Math.min(
-    checkAgainMs,
-    status.sites === undefined && !kept?.migrates ? STEADY_MS : SITES_MS,
-  );
-  const soonMs = migration.isUrgent ? CUTTING_OVER_MS : SOON_MS;
+  const steadyMs = Math.min(checkAgainMs, steadyPauseOf(status));
+  const { soonMs = SOON_MS } = migration;
   return {
     actions,
     status,
@@ -167,6 +168,10 @@ function specInForce(
   problems: readonly FieldProblem[],
 ): CompleteMysqlCluster | null {
   return problems.length > 0 || cluster?.spec.paused === true ? null : cluster;
+}
+
+function steadyPauseOf(status: Plan['status']): number {
+  return status.sites === undefined && !isMigrating({ status }) ? STEADY_MS : SITES_MS;
 }
 
 function leavesPrimaryAlone(action: Action): boolean {
@@ -216,7 +221,14 @@ function planWork(
   const read = pods
     .map((pod) => withWhatItRead(observation, pod, restartRevision))
     .map((pod) => (tls.outdated.includes(pod.name) ? { ...pod, revision: '' } : pod));
-  const gated = gateRestarts({ observation, gate: upgrading.ignoresWindow ? { ...gate, isOpen: true } : gate, kept, model, objects, pods: read });
+  const gated = gateRestarts({
+    observation,
+    gate: upgrading.ignoresWindow ? { ...gate, isOpen: true } : gate,
+    kept,
+    model,
+    objects,
+    pods: read,
+  });
   const started = gated.pods.map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
   const due = started.filter((pod) => !isCurrent(pod, objects));
   const next = planGuardedRollout({ observation, kept, objects, pods: started, model }, upgrade);
@@ -235,7 +247,9 @@ function planWork(
   };
   const settings = unset.map((member): Action => ({ do: 'configure', member, request }));
   // An upgrade of MySQL has updated the agents first.
-  const isUpgrading = upgrade.status?.members === undefined && pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
+  const isUpgrading =
+    upgrade.status?.members === undefined &&
+    pods.some((pod) => !isReaderName(model.name, pod.name) && !stays(pod));
   const isWindowOpen = gate.isOpen;
   const storage = planStorage({ observation, cluster, kept, model, fit, rollout, isWindowOpen });
   const voters = planVoters(observation, cluster, kept, isUpgrading, storage.voters);

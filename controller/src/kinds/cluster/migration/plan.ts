@@ -11,9 +11,11 @@ import { openPrimary } from '../open-primary.ts';
 export interface MigrationPlan {
   readonly status: MigrationStatus | undefined;
   readonly actions: readonly Action[];
-  /** The cutover is expected within moments. */
-  readonly isUrgent: boolean;
+  /** Set while the cutover is expected within moments: when to look again. */
+  readonly soonMs?: number;
 }
+
+const CUTTING_OVER_MS = 100;
 
 const AGENT_TOO_OLD: MigrationProblem = {
   reason: 'AgentTooOld',
@@ -33,21 +35,20 @@ export function planMigration(
 ): MigrationPlan {
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.migration;
   const status = isMigrationOver(before) ? before : statusOf(observation, before);
-  if (status === undefined || cluster === null) return { status, actions: [], isUrgent: false };
+  if (status === undefined || cluster === null) return { status, actions: [] };
   const events = eventsOf(before, status);
   const { migration: settings, reports } = observation;
   if (settings === undefined || 'reason' in settings || isMigrationOver(status))
-    return { status, actions: events, isUrgent: false };
+    return { status, actions: events };
   const members = [...reports]
     .filter(([, report]) => report?.migration && report.migration.revision !== settings.revision)
     .map(([name]) => name);
   const waits = [...reports.values()].some((it) => it?.migration?.activity?.waitingFor);
+  const isDue = settings.cutOver && status.phase === 'Following' && !waits && !status.reason;
   return {
     status,
     actions: members.length === 0 ? events : [{ do: 'set-migration', members }, ...events],
-    isUrgent:
-      status.phase === 'CuttingOver' ||
-      (settings.cutOver && status.phase === 'Following' && !waits && status.reason === undefined),
+    ...((status.phase === 'CuttingOver' || isDue) && { soonMs: CUTTING_OVER_MS }),
   };
 }
 
