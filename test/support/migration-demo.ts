@@ -70,7 +70,7 @@ export class MigrationDemo extends DemoCluster {
   /** Waits for a status of the cluster, and returns it. */
   async until(what: string, holds: (status) => unknown, name = 'demo') {
     const endMs = performance.now() + WAIT_MS;
-    console.log(`${Math.round(process.uptime())} s: waiting for ${what}`);
+    process.stdout.write(`${Math.round(process.uptime())} s: waiting for ${what}\n`);
     for (;;) {
       const { metadata, status } = await this.get(MYSQL_CLUSTERS, name);
       if (status?.observedGeneration === metadata.generation && holds(status)) return status;

@@ -5,17 +5,17 @@ import { count } from '../transfer/progress.ts';
 
 export function migrationLines(name: string, status: MigrationStatus): readonly string[] {
   const { phase, reason, message, lead, progress, verification, warnings = [] } = status;
-  const { lagSeconds, lagTransactions = 0 } = status;
+  const { lagSeconds, lagTransactions } = status;
   const tables = (progress?.tables ?? []).map(({ name: table, rowsDone, rowsTotal }) => [
     oneLine(table),
     ...[rowsDone, rowsTotal].map((rows) => rows.toLocaleString('en-US')),
   ]);
-  const lag = `lag: ${lagSeconds} s, ${count(lagTransactions, 'transaction')}`;
+  const lag = `lag: ${count(lagTransactions ?? 0, 'transaction')}, ${lagSeconds ?? '?'} s`;
   const lines = [
     `${name}  ${phase}${reason === undefined ? '' : `, blocked (${reason})`}`,
     message,
     ...(lead === undefined ? [] : [`lead: ${lead}`]),
-    ...(lagSeconds === undefined ? [] : [lag]),
+    ...(lagTransactions === undefined ? [] : [lag]),
     ...(tables.length === 0 ? [] : renderTable(['TABLE', 'ROWS', 'OF ABOUT'], tables)),
     ...(verification === undefined ? [] : verificationLines(verification)),
     ...warnings.map((warning) => `warning: ${warning}`),

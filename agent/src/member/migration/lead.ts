@@ -5,9 +5,9 @@ import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-pro
 import { messageOf } from '../../backup/errors.ts';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
-import { LagMeter } from '../../links/lag.ts';
 import { addressOf } from '../../migration/channel.ts';
 import { problemOfChannel, problemOfHistory } from '../../migration/problems.ts';
+import { SourceLag } from '../../migration/source-lag.ts';
 import { SourceReader } from '../../migration/source-reader.ts';
 import { Bell } from '../../runtime/turn.ts';
 import type { ServerLogin } from '../../sql/login.ts';
@@ -57,7 +57,7 @@ class Lead {
   readonly #context: MemberContext;
   readonly #member: Pick<Member, 'inTurn'>;
   readonly #epoch: number;
-  readonly #lag = new LagMeter();
+  readonly #lag = new SourceLag();
   #reader: SourceReader | null = null;
   /** What the channel was created for, and what its receiver was last started with. */
   #channel: unknown = null;
@@ -116,7 +116,7 @@ class Lead {
     const seen = await server.sql.observe();
     const sample = 'reason' in source ? null : { executed: source.executed, atMs };
     const lag = sample && this.#lag.measure(sample, seen.executed, clock.monotonicMs());
-    activity.lagSeconds = lag === null ? undefined : Math.floor(lag.seconds ?? 0);
+    activity.lagSeconds = lag?.seconds;
     activity.lagTransactions = lag?.transactions;
     if ('reason' in source) return source;
     const held = unionGtids(executed, retrieved);
@@ -180,7 +180,8 @@ class Lead {
 
   #startVerifying(settings: MigrationSettings, source: SourceFacts, signal: AbortSignal): void {
     const { clock, memory } = this.#context;
-    const isClose = (memory.migration.activity.lagSeconds ?? 0) <= VERIFY_WITHIN_SECONDS;
+    const { lagSeconds } = memory.migration.activity;
+    const isClose = lagSeconds !== undefined && lagSeconds <= VERIFY_WITHIN_SECONDS;
     const isDue = clock.monotonicMs() >= (this.#failure?.untilMs ?? 0);
     if (this.#verifying !== null || !isClose || !isDue) return;
     const request = { epoch: this.#epoch, settings, sourceStartedAt: source.startedAt };

@@ -120,19 +120,11 @@ export function planMysqlCluster(observation: Observation): Plan {
     unset: work.unset,
     parts: [...parts, tlsStatus(observation, inForce, tls)],
   });
-  const { records, order } = operations;
-  const asked: readonly Action[] =
-    records === null
-      ? []
-      : [
-          { do: 'store-operations', records },
-          ...operations.events.map((it): Action => ({ do: 'event', event: it })),
-        ];
-  const calls: readonly Action[] = order === null ? [] : [{ do: 'order-operation', order }];
-  const changesPrimary = order?.changesPrimary === true;
+  const changesPrimary = operations.order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
   const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
-  const steps = [...migration.actions, ...tls.actions, ...others, ...asked, ...calls, ...restoring];
+  const asked = operationActions(operations);
+  const steps = [...migration.actions, ...tls.actions, ...others, ...asked, ...restoring];
   // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
   const actions = [...steps, ...events, ...tls.publications, ...claims];
   const isBusy =
@@ -168,6 +160,18 @@ function specInForce(
   problems: readonly FieldProblem[],
 ): CompleteMysqlCluster | null {
   return problems.length > 0 || cluster?.spec.paused === true ? null : cluster;
+}
+
+function operationActions(operations: ReturnType<typeof planOperations>): readonly Action[] {
+  const { records, events, order } = operations;
+  const stored: readonly Action[] =
+    records === null
+      ? []
+      : [
+          { do: 'store-operations', records },
+          ...events.map((it): Action => ({ do: 'event', event: it })),
+        ];
+  return order === null ? stored : [...stored, { do: 'order-operation', order }];
 }
 
 function steadyPauseOf(status: Plan['status']): number {

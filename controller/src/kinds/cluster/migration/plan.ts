@@ -124,8 +124,9 @@ function latestReport({ reports, cluster }: Observation): MemberReport | undefin
 
 function describe(
   { stage, verification }: MigrationReport,
-  { progress, waitingFor, isVerifying, lagTransactions }: MigrationReport['activity'] = {},
+  activity: MigrationReport['activity'] = {},
 ): Pick<MigrationStatus, 'phase' | 'message'> {
+  const { progress, waitingFor, isVerifying, lagTransactions } = activity;
   const done = progress === undefined ? '' : `: ${describeMigrationProgress(progress)}`;
   if (stage === 'copying') {
     const waiting = waitingFor === undefined ? '' : ` Waiting: ${waitingFor}.`;
@@ -137,6 +138,7 @@ function describe(
   const say = (message: string) => ({ phase: 'Following', message }) as const;
   if (lagTransactions === undefined) return say('Connecting to the source.');
   if (waitingFor !== undefined) return say(`The cutover is waiting: ${waitingFor}.`);
+  if (activity.lagSeconds === undefined) return say('Catching up with the source.');
   return verification?.equal === true
     ? say('Replicating from the source. The rows are verified, and the cluster can cut over.')
     : say('Catching up with the source. The rows are compared next.');
