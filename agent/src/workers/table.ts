@@ -6,7 +6,6 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['backup-job', () => import('../backup/job/main.ts')],
   ['init-sql', () => import('../init-sql/worker.ts')],
   ['migration', () => import('../migration/worker.ts')],
-  ['migration', () => import('../migration/worker.ts')],
   ['query-logs', () => import('../logs/query-logs-worker.ts')],
   ['restore', () => import('../restore/worker.ts')],
   ['site-catch-up', () => import('../links/archive-worker.ts')],
