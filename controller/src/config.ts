@@ -45,7 +45,11 @@ export function readSettings(argv: readonly string[], env: NodeJS.ProcessEnv): S
     if (value === '') problems.push(`${name} is not set: give it ${what}`);
     return value;
   };
+  const clusterDomain = env['RADONDB_CLUSTER_DOMAIN'];
+  if (clusterDomain && !/^[a-z0-9]([-a-z0-9.]{0,120}[a-z0-9])?$/.test(clusterDomain))
+    problems.push(`RADONDB_CLUSTER_DOMAIN must be a domain like cluster.local, not ${clusterDomain}`);
   const operator: OperatorSettings = {
+    ...(clusterDomain && { clusterDomain }),
     agentImage: need('RADONDB_AGENT_IMAGE', 'the image that the agent is installed from'),
     namespace: need('RADONDB_NAMESPACE', 'the namespace that the controller runs in'),
     mysqlImages: { ...DEFAULT_MYSQL_IMAGES, ...readImages(env['RADONDB_MYSQL_IMAGES'], problems) },

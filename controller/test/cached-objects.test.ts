@@ -90,6 +90,7 @@ suite('what is kept of objects', () => {
   for (const [resource, ...path] of needed) {
     test(`has ${resource.kind} ${path.join('.')}: without it the plan is another`, async () => {
       const world = new World();
+      world.spec({ networkPolicy: {} });
       await converge(world);
       world.nowMs += 60_000;
       const part = without(resource, ...path);

@@ -79,6 +79,7 @@ describe("an author's access", { skip: await whyNoControlPlane() }, () => {
       'from.identitySecret',
       (identitySecret) => ({
         clusterRef: { name: 'demo' },
+        clusterId: 'timeline',
         from: { cluster: { name: 'demo' }, identitySecret },
       }),
     ],

@@ -30,15 +30,17 @@ test('a member clones by name and replicates by IPv6 address', { skip }, async (
   await primary.server.sql.configureSource(0);
   await primary.server.sql.allowWrites();
 
+  // The first adapter still binds its replication connection to 127.0.0.1.
+  const server = replica.again();
   const source = { ...primary.source, host: '::1' };
   const options = { signal: NEVER, beforeSwap: async () => {}, onProgress: () => {} };
-  await assert.rejects(replica.server.clone(source, options), /3869/);
-  await replica.server.clone({ ...source, dnsName: 'primary.test' }, options);
-  await replica.server.start(NEVER);
-  await replica.server.sql.follow(source, { acknowledge: true });
+  await assert.rejects(server.clone(source, options), /3869/);
+  await server.clone({ ...source, dnsName: 'primary.test' }, options);
+  await server.start(NEVER);
+  await server.sql.follow(source, { acknowledge: true });
   await primary.server.sql.configureSource(1);
   const barrier = await primary.server.sql.barrier(1, DEADLINE_MS);
   assert.ok(
-    await replica.server.sql.waitExecuted(barrier, { deadlineMs: DEADLINE_MS, signal: NEVER }),
+    await server.sql.waitExecuted(barrier, { deadlineMs: DEADLINE_MS, signal: NEVER }),
   );
 });

@@ -16,6 +16,9 @@ imagePullSecrets: []
 # Leaves user and group IDs to OpenShift, and lets the controller change the owners of Secrets and claims.
 openshift: false
 
+# The DNS domain in the members' certificates. Empty is cluster.local.
+clusterDomain: ""
+
 controller:
   replicas: 2
   # Empty is info.

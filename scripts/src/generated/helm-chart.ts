@@ -15,6 +15,11 @@ const OPENSHIFT_RULE = `{{- if .Values.openshift }}
   - {apiGroups: [""], resources: [secrets, persistentvolumeclaims], verbs: [delete]}
   {{- end }}`;
 
+const CLUSTER_DOMAIN = `{{- with .Values.clusterDomain }}
+            - name: RADONDB_CLUSTER_DOMAIN
+              value: {{ quote . }}
+            {{- end }}`;
+
 /** A word that no manifest has → the text of the template in its place. */
 type Places = Map<string, string>;
 
@@ -104,6 +109,7 @@ function editDeployment(document: Document, places: Places): void {
       'item',
     ),
   );
+  if (name === 'controller') environment.add(place(places, CLUSTER_DOMAIN, 'item'));
   if (name === 'webhook') editWebhookNetwork(document, places);
   editIds(document, places);
 }

@@ -8,8 +8,9 @@ import type { Scenario } from '../scenario.ts';
 import { IMAGES, VERSION } from './operator.ts';
 
 const SECONDS = 60;
+/** Its name sorts after `mysql`, because `MemberPod.containerId` is that of the first container. */
 const SIDECAR = {
-  name: 'idle',
+  name: 'sidecar',
   image: `${IMAGES[1]}:${VERSION}`,
   command: [
     '/radondb/node',
