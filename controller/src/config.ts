@@ -47,7 +47,9 @@ export function readSettings(argv: readonly string[], env: NodeJS.ProcessEnv): S
   };
   const clusterDomain = env['RADONDB_CLUSTER_DOMAIN'];
   if (clusterDomain && !/^[a-z0-9]([-a-z0-9.]{0,120}[a-z0-9])?$/.test(clusterDomain))
-    problems.push(`RADONDB_CLUSTER_DOMAIN must be a domain like cluster.local, not ${clusterDomain}`);
+    problems.push(
+      `RADONDB_CLUSTER_DOMAIN must be a domain like cluster.local, not ${clusterDomain}`,
+    );
   const operator: OperatorSettings = {
     ...(clusterDomain && { clusterDomain }),
     agentImage: need('RADONDB_AGENT_IMAGE', 'the image that the agent is installed from'),

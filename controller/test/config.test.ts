@@ -19,6 +19,17 @@ suite('settings of the controller', () => {
     assert.deepEqual(settings.listen, { host: '0.0.0.0', port: 8080 });
   });
 
+  test('it follows the IP family and the domain of the Kubernetes cluster', () => {
+    const env = {
+      ...ENV,
+      KUBERNETES_SERVICE_HOST: 'fd00::1',
+      RADONDB_CLUSTER_DOMAIN: 'k8s.example',
+    };
+    const { listen, operator } = readSettings([], env);
+    assert.deepEqual([listen.host, operator.clusterDomain], ['::', 'k8s.example']);
+    assert.throws(() => readSettings([], { ...ENV, RADONDB_CLUSTER_DOMAIN: 'a b' }), /a domain/);
+  });
+
   test('elsewhere a kubeconfig; images and port are given', () => {
     const settings = readSettings(['--kubeconfig', '/k', '--context', 'c', '--port', '0'], {
       ...ENV,

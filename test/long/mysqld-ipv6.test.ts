@@ -40,7 +40,5 @@ test('a member clones by name and replicates by IPv6 address', { skip }, async (
   await server.sql.follow(source, { acknowledge: true });
   await primary.server.sql.configureSource(1);
   const barrier = await primary.server.sql.barrier(1, DEADLINE_MS);
-  assert.ok(
-    await server.sql.waitExecuted(barrier, { deadlineMs: DEADLINE_MS, signal: NEVER }),
-  );
+  assert.ok(await server.sql.waitExecuted(barrier, { deadlineMs: DEADLINE_MS, signal: NEVER }));
 });

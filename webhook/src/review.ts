@@ -4,7 +4,13 @@
  * for a dry run.
  */
 
-import type { FieldProblem, FieldWarning } from '@radondb/api';
+import {
+  checkLocal,
+  type FieldProblem,
+  type FieldWarning,
+  MYSQL_CLUSTER_KIND,
+  type MysqlCluster,
+} from '@radondb/api';
 import { type NeededPermission, neededPermissions } from './review/access.ts';
 import {
   type AdmissionRequest,
@@ -74,6 +80,13 @@ export function reviewDefault(
   const pins = rules.pins(request.object, oldObject, settings);
   const { problems } = findings(rules, { ...request, object: withPins(request.object, pins) });
   if (problems.length > 0) return refuse(request, invalidStatus(request.address, problems));
+  if (settings.isLocal === true && rules.kind === MYSQL_CLUSTER_KIND) {
+    // Through the API, a local cluster can hibernate.
+    const unable = checkLocal(request.object as MysqlCluster).filter(
+      ({ field }) => field !== 'spec.replicas',
+    );
+    if (unable.length > 0) return refuse(request, invalidStatus(request.address, unable));
+  }
   const patch = defaultPatch(request.object, pins);
   if (patch.length === 0) return allow(request);
   const text = Buffer.from(JSON.stringify(patch)).toString('base64');

@@ -2,6 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accessProblems } from '../src/look-up/authorize.ts';
 import { describePermission, neededPermissions } from '../src/review/access.ts';
+import { parseAdmissionReview } from '../src/review/admission-review.ts';
+import { reviewDefault } from '../src/review.ts';
+import { aReview } from './builders.ts';
 
 const needed = (kind, spec, oldSpec) =>
   neededPermissions({
@@ -73,4 +76,20 @@ test('a permission that cannot be checked is refused, and many references take o
   const problems = await accessProblems(author, many, () => Promise.reject(new Error('refused')));
   assert.equal(problems.length, 3);
   assert.match(problems[0].message, /cannot check your permission to get secrets\/a .*\(refused\)/);
+});
+
+test('the webhook of a local cluster refuses a sidecar, which it could not run', () => {
+  const spec = { pod: { sidecars: [{ name: 'a', image: 'a:1' }] } };
+  const object = {
+    apiVersion: 'radondb.com/v1',
+    kind: 'MysqlCluster',
+    metadata: { name: 'demo' },
+    spec,
+  };
+  const request = parseAdmissionReview(aReview({ object }));
+  assert.equal(reviewDefault(request).allowed, true);
+  assert.match(
+    reviewDefault(request, { images: {}, isLocal: true }).status.message,
+    /needs containers/,
+  );
 });

@@ -68,7 +68,7 @@ async function startOurs(
       key: await readFile(tls.keyFile, 'utf8'),
     }),
     listen: { host: LOOPBACK, port: 0 },
-    settings: { images: MYSQL_IMAGES },
+    settings: { isLocal: true, images: MYSQL_IMAGES },
     log: logger,
   });
   const url = `https://${LOOPBACK}:${webhook.port}`;

@@ -71,7 +71,7 @@ export function backupJob(input: JobInput): ObjectToWrite {
       template: {
         metadata: {
           labels: { ...OUTSIDE_MESH.labels, ...cluster?.spec.backup?.job?.labels, ...labels },
-          annotations: { ...OUTSIDE_MESH.annotations, ...cluster?.spec.pod.annotations },
+          annotations: { ...cluster?.spec.pod.annotations, ...OUTSIDE_MESH.annotations },
         },
         spec: withPullSettings(podSpec(input), cluster?.spec.pod),
       },

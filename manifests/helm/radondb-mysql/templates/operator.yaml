@@ -228,6 +228,10 @@ spec:
             - name: RADONDB_LOG_LEVEL
               value: {{ . }}
             {{- end }}
+            {{- with .Values.clusterDomain }}
+            - name: RADONDB_CLUSTER_DOMAIN
+              value: {{ quote . }}
+            {{- end }}
           ports:
             - name: health
               containerPort: 8080

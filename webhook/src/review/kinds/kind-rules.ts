@@ -27,6 +27,8 @@ export interface KindRules {
 export interface ReviewSettings {
   /** Image of the servers by series of MySQL. A series without one gets none pinned. */
   readonly images: Readonly<Record<string, string>>;
+  /** Pods are processes of one machine, so no other container can be run. */
+  readonly isLocal?: boolean;
 }
 
 export const NO_SETTINGS: ReviewSettings = Object.freeze({ images: Object.freeze({}) });
