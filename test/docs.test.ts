@@ -72,7 +72,8 @@ for (const [page, names] of [
   const path = `docs/reference/${page}.md`;
   test(`${path} documents every name in the source`, () => {
     assert.ok(names.length > 0);
-    const text = read(path);
+    const more = page === 'conditions' ? read('docs/reference/migration-checks.md') : '';
+    const text = read(path) + more;
     const missing = names.filter((name) => !new RegExp(`\`${name}[\`= ]`).test(text));
     assert.deepEqual(missing, []);
   });

@@ -16,7 +16,7 @@ export interface AccountTarget {
  */
 export async function readAccounts(
   login: ServerLogin,
-  { reservedUsers = [] }: AccountTarget & { readonly series?: string },
+  { reservedUsers = [] }: AccountTarget,
   signal?: AbortSignal,
 ): Promise<AccountPlan> {
   return await withSessions(signal, async (sessions) => {

@@ -1,5 +1,6 @@
 /** From what was seen to what is done next. Pure: the same observation gives the same plan, and a plan that was carried out gives an empty one. */
 
+import { verifyStatus } from './verify/status.ts';
 import {
   applyDefaults,
   type CompleteMysqlCluster,
@@ -86,7 +87,8 @@ export function planMysqlCluster(observation: Observation): Plan {
       : planWork(observation, inForce, kept, { tls, upgrade });
   const automatic = work.automatic ?? keepAutomatic(observation);
   const { pending } = automatic;
-  const parts = [
+  const compared = verifyStatus(observation, members);
+  const parts = [compared, 
     ...automatic.parts,
     work.storage?.part ?? keepStorage(observation),
     upgradePart(observation, upgrade, inForce !== null),
