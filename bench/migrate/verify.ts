@@ -19,9 +19,8 @@ const demo = new DemoCluster();
 async function whileComparing(input, sample: () => Promise<number>): Promise<number> {
   const stop = new AbortController();
   const hasRows = Promise.withResolvers<void>();
-  let messages = 0;
-  // The second message follows the definitions.
-  const onMessage = () => (++messages === 2 ? hasRows.resolve() : undefined);
+  // By then, the pause that pays for reading the definitions is over.
+  const onMessage = ({ percent }) => (percent >= 8 ? hasRows.resolve() : undefined);
   const worker = startWorker('verify', input, { signal: stop.signal, onMessage });
   const ended = worker.done.then((results) => {
     throw new Error(`The comparison ended before the sample: ${JSON.stringify(results)}`);

@@ -1,5 +1,6 @@
 /** Runs the row comparisons of a primary, or of the lead of a standby, and keeps their results. */
 import { readFile } from 'node:fs/promises';
+import { setTimeout as delay } from 'node:timers/promises';
 import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import {
   type MemberResult,
@@ -40,6 +41,7 @@ interface Job extends VerifyRequest {
 }
 
 const WATCH_MS = 250;
+const EPOCH_ENDS_MS = 5_000;
 const RUNS_KEPT = 3;
 const MAX_GAINED_KEYS = 100;
 
@@ -118,8 +120,10 @@ export class Verifier {
     const results = await this.#compare(job, members).catch((error: Error) =>
       members.map((member) => ({ member, error: error.message })),
     );
+    // A change of primary ends the sessions before it ends the epoch, and is no fault of a member.
+    if (results.some(({ error }) => error !== undefined))
+      await delay(EPOCH_ENDS_MS, undefined, { signal: job.stop.signal }).catch(() => {});
     clearInterval(watch);
-    // The fence ends the sessions in a change of primary. That says nothing about the members.
     if (job.stop.signal.aborted || this.#epoch() !== epoch) return;
     const only = job.only?.map(({ schema, name }) => printable(`${schema}.${name}`));
     const run = {

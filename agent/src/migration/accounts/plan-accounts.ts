@@ -29,7 +29,7 @@ const PROVIDER =
   /^(rds\w*admin|rdswriteforwarduser|cloudsql(?!super)\w+|azure_superuser|debian-sys-maint)$/;
 const ADDRESS = new RegExp(HOST_PATTERN);
 /** The form of a caching_sha2_password hash, which no password produces. */
-const NO_PASSWORD = Buffer.from(`$A$005$${'NoPasswordMatchesThis'.padEnd(63, '0')}`).toString(
+const NO_PASSWORD = Buffer.from(`$A$005$${'noPasswordMatchesThis'.padEnd(63, '0')}`).toString(
   'hex',
 );
 
