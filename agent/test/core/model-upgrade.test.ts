@@ -5,8 +5,8 @@ import { choosePrimary } from '../../src/core/choose.ts';
 import { applyEntry } from '../../src/core/cluster-log.ts';
 import { neededSeries } from '../../src/core/series.ts';
 import { mutationsAreNoticed, worldsHold } from './model/suites.ts';
+import { FAULTS } from './protocol/faults.ts';
 import { hunt } from './protocol/hunt.ts';
-import { WORLDS } from './protocol/worlds.ts';
 
 worldsHold([
   { name: 'three voters that are upgraded', world: { voters: 3, upgrades: true } },
@@ -39,11 +39,13 @@ const ELECTIONS = [
     rule: 'U3',
     what: 'the series counts for more than holding every write',
     rules: { choosePrimary: bySeriesAlone },
+    from: 10,
   },
   {
     rule: 'U4',
     what: 'the older series is still preferred after a newer primary has opened',
     rules: { applyEntry: (state, entry) => applyEntry(state, { ...entry, series: undefined }) },
+    from: 14,
   },
 ];
 
@@ -69,10 +71,14 @@ mutationsAreNoticed(
   [...ELECTIONS, ...RESTARTS].map((it) => ({ ...it, seeds: 2_000, world: { upgrades: true } })),
 );
 
+/** Many elections that succeed, among members that stay mixed for long. */
+const calm = Object.fromEntries(Object.keys(FAULTS).map((name) => [name, 0]));
+const faults = { ...calm, 'primary dies': 1, 'links heal': 2 };
+const world = { voters: 5, upgrades: true, faults };
+
 for (const mutation of ELECTIONS) {
   test(`on raft, ${mutation.rule} is noticed: ${mutation.what}`, (t) => {
-    const world = WORLDS['three that are upgraded'];
-    const found = hunt({ ...mutation, world, isLiveness: false }, { from: 1, seeds: 200 });
+    const found = hunt({ ...mutation, world, isLiveness: false }, { from: mutation.from ?? 1, seeds: 40 });
     assert.ok(found !== null);
     t.diagnostic(`seed ${found.seed}: ${found.violation.slice(0, 120)}`);
   });

@@ -96,3 +96,22 @@ describe('BackupRecent and the metrics', () => {
       );
   });
 });
+
+describe('an upgrade of MySQL', () => {
+  it('gets a Backup from the old image before it, and an automatic one after it', async () => {
+    await using world = await BackupWorld.start();
+    const images = { fromImage: 'mysql:8.4', toImage: 'mysql:9.7' };
+    const upgrade = { phase: 'BackingUp', from: '8.4', to: '9.7', backup: 'before', ...images };
+    await world.setCluster({ ...UP, PendingRestart: 'True' }, { mysqlVersion: '8.4', upgrade });
+    assert.equal(await automatic(world), 'before');
+    assert.equal(world.job('before').pod.containers[0].image, 'mysql:8.4');
+    const { backup } = world.successOf('before');
+    await world.finish('before', { backup: { ...backup, mysqlVersion: '8.4.2' } });
+    await world.finish('before');
+    await world.setCluster(UP, { mysqlVersion: '9.7', upgrade: null });
+    const after = await automatic(world);
+    assert.equal(world.job(after).pod.containers[0].image, 'mysql:9.7');
+    await complete(world, after);
+    assert.equal(await automatic(world), undefined);
+  });
+});
