@@ -38,8 +38,11 @@ export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = 
   async function query(sql: string, address = {}) {
     const { host, port, user, password, database } = { ...login, ...address };
     const connection = await mysql.createConnection({ host, port, user, password, database });
-    const [rows] = await connection.query(sql).finally(() => connection.end());
-    return rows;
+    try {
+      return (await connection.query(sql))[0];
+    } finally {
+      await connection.end();
+    }
   }
 
   let said = '';
