@@ -26,7 +26,9 @@ const TABLE_LOCK = /^(UN)?LOCK\s+TABLES?\b/i;
 
 /** @throws InputError if the file is not text or not complete SQL */
 export function parseScript(file: Uint8Array): readonly Statement[] {
-  const text = decode(file);
+  const decoded = decode(file);
+  // With carriage returns alone, the first comment would hide the whole script.
+  const text = decoded.includes('\n') ? decoded : decoded.replaceAll('\r', '\n');
   try {
     return split(text);
   } catch (error) {
@@ -59,6 +61,7 @@ function split(script: string): readonly Statement[] {
     statements.push({ text, head, line: piece.line, after: digest.copy().digest('hex') });
     digest.update(`${text}\0`);
   }
+  if (statements.length === 0) throw new InputError('The script has no statements.');
   // An empty last statement gives the end of the script a position and a digest, too.
   const line = statements.at(-1)?.line ?? 1;
   return [...statements, { text: 'DO 0', head: 'DO 0', line, after: digest.digest('hex') }];

@@ -15,6 +15,7 @@ test('a script reads the same however an editor has saved it', () => {
   for (const file of [
     `\ufeff${SCRIPT}`,
     SCRIPT.replaceAll('\n', '\r\n'),
+    SCRIPT.replaceAll('\n', '\r'),
     `${SCRIPT};\n\n`,
     `${SCRIPT};;\x1a`,
     utf16,
@@ -24,6 +25,7 @@ test('a script reads the same however an editor has saved it', () => {
 });
 
 test('nothing of an unreadable script runs', () => {
+  assert.throws(() => parse(''), /no statements/);
   assert.throws(() => parse(Buffer.from(SCRIPT, 'latin1')), /not UTF-8/);
   assert.throws(() => parse("DO 1;\nDO 'open"), { line: 2, message: /quote is not closed/ });
   assert.throws(() => parse('DO 1;\nsource other.sql'), { line: 2, message: /mysql client/ });
