@@ -156,3 +156,18 @@ test('without a label on the pod, the zone is read from the node once', async ()
   }
   assert.deepEqual(asked, ['metadata.name=forbidden', 'metadata.name=in-b']);
 });
+
+for (const start of ['demo-1', 'demo-2']) {
+  test(`an override restarts all members and ends on the preferred voter, from ${start}`, async () => {
+    const primary = { ...prefer('demo-2').primary, nonPromotable: { members: ['demo-0'] } };
+    const world = await withSpec({ primary, maintenance: CLOSED });
+    failOver(world, start);
+    world.spec({ mysql: { config: { table_open_cache: 999, max_connections: 77 } } });
+    await pass(world, 3);
+    ask(world, 'maintenance', 'now');
+    await pass(world, 10);
+    assert.equal(restarts(world).filter((it) => it.startsWith('delete')).length, 3);
+    assert.equal(world.primary, 'demo-2');
+    assert.equal(operations(world)[0]?.state, 'Done');
+  });
+}

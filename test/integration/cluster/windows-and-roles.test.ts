@@ -85,7 +85,9 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
 
   it('runs the pending restart on request, ends on the preferred voter, and loses no write', async () => {
     const { epoch = 0 } = await demo.status();
-    assert.match(await demo.ok('maintenance', 'run', 'demo'), /pending maintenance has finished/);
+    // With its own timeout, a command that is too slow says what it was waiting for.
+    const out = await demo.ok('maintenance', 'run', 'demo', '--timeout', '150s');
+    assert.match(out, /pending maintenance has finished/);
     assert.equal(await demo.sql('select @@table_open_cache'), '999');
     assert.equal((await demo.status()).primary, 'demo-2');
     assert.ok(

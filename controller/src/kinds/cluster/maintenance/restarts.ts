@@ -67,6 +67,7 @@ function isUrgent(observation: Observation, secrets: ClusterModel['secrets']): b
 /** The member is out of service or is a replica that has rejected its settings. */
 function needsRepair({ reports }: Observation, pod: PodFacts): boolean {
   const report = reports.get(pod.name);
-  if (!pod.isRunning || pod.isTerminating || pod.isExporterDown === true) return true;
+  const isSidecarDown = pod.isExporterDown === true || pod.downSidecar !== undefined;
+  if (!pod.isRunning || pod.isTerminating || isSidecarDown) return true;
   return report?.state === 'failed' || (report?.role === 'replica' && rejectionOf(report) !== null);
 }
