@@ -13,9 +13,8 @@ import { build, type Client, DRIVERS } from './clients.ts';
 import { startService } from './service.ts';
 
 const SWITCHOVERS = 10;
-const SERVICE_DELAY_MS = 1_500;
-const IS_WRITABLE = 'SELECT NOT @@read_only AS writable';
-const FAILOVER_MS = 20_000;
+const SERVICE_DELAY_MS = 2_000;
+const FREEZE_MS = 25_000;
 
 interface Watched extends Client {
   readonly driver: string;
@@ -98,33 +97,32 @@ async function measure(title: string, times: number, event: () => Promise<void>)
   }
 }
 
-/** Moves the Service to whichever member is writable, with the delay that Kubernetes has. */
-async function watchMember(address: string, login: object): Promise<void> {
-  const uri = `mysql://${address}`;
-  let wasWritable = false;
-  while (!stop.signal.aborted) {
-    const connection = await mysql.createConnection({ uri, ...login }).catch(() => null);
-    const answer = await connection?.query<RowDataPacket[]>(IS_WRITABLE).catch(() => null);
-    connection?.destroy();
-    const isWritable = answer?.[0][0]?.['writable'] === 1;
-    if (isWritable && !wasWritable) setTimeout(() => service.moveTo(address), SERVICE_DELAY_MS);
-    wasWritable = isWritable;
-    await sleep(200);
-  }
+async function followPrimary(from: string | undefined): Promise<void> {
+  let address: string | undefined;
+  await demo.eventually('another primary', async () => {
+    address = (await currentPrimary())?.mysqlAddress;
+    return address !== undefined && address !== from;
+  });
+  service.moveTo(address ?? '');
 }
 
 async function switchOver(): Promise<void> {
   await demo.ok('switchover', 'demo');
-  await sleep(7_000);
+  await Promise.all([sleep(SERVICE_DELAY_MS), currentPrimary()]).then(([, primary]) =>
+    service.moveTo(primary?.mysqlAddress ?? ''),
+  );
+  await sleep(5_000);
 }
 
 async function failOver(signal: 'SIGKILL' | 'SIGSTOP'): Promise<void> {
   const primary = await currentPrimary();
   const pids = [primary?.mysqldPid, primary?.agentPid].filter((pid) => pid !== undefined);
+  const over = sleep(FREEZE_MS);
   for (const pid of pids) process.kill(pid, signal);
   if (signal === 'SIGSTOP')
     stop.signal.addEventListener('abort', () => pids.map((pid) => process.kill(pid, 'SIGKILL')));
-  await sleep(FAILOVER_MS);
+  await followPrimary(primary?.mysqlAddress);
+  await over;
 }
 
 function defineClients(application: Pick<Client, 'port' | 'user' | 'password'>): void {
@@ -174,8 +172,7 @@ try {
   );
   defineClients({ port, user, password });
   await createAccounts(port);
-  for (const { local } of (await demo.status()).members ?? [])
-    void watchMember(local?.mysqlAddress ?? '', { user, password });
+  await followPrimary(undefined);
   const caFile = join(demo.data, 'clusters/demo/ca.crt');
   const trustStore = join(demo.folder, 'ca.p12');
   const store = ['-keystore', trustStore, '-storepass', 'changeit'];
