@@ -1,5 +1,6 @@
 /** Which permissions the author of a change needs, because the operator would act for them. Pure. */
 import { REFERENCES, type ReferencedKind, referencesIn, valuesAt } from '@radondb/api/references';
+import { certManagerName } from '@radondb/api/tls';
 import { type AdmissionRequest, fieldOf } from './admission-review.ts';
 import { sameJson } from './same-json.ts';
 
@@ -40,16 +41,17 @@ export function neededPermissions(request: AdmissionRequest): readonly NeededPer
     )
     .map(({ kind: referenced, name, field }) => ({ ...PERMISSIONS[referenced], name, field }));
   const restored = isRedirected === true ? borrowed(request, spec) : [];
-  return [...named, ...restored, ...issued(spec, oldSpec)];
+  return [...named, ...restored, ...issued(request.address.name, spec, oldSpec)];
 }
 
-/** The operator would request a certificate for names of the author's choice. */
-function issued(spec: unknown, oldSpec: unknown): readonly NeededPermission[] {
+/** The operator would request a certificate for names of the author's choice, and copy its key. */
+function issued(cluster: string, spec: unknown, oldSpec: unknown): readonly NeededPermission[] {
   const [issuer] = valuesAt(spec, 'tls.certManager');
   const isSame = (path: string): boolean => sameJson(valuesAt(spec, path), valuesAt(oldSpec, path));
   if (issuer === undefined || (isSame('tls.certManager') && isSame('tls.extraNames'))) return [];
   return [
     { verb: 'create', group: 'cert-manager.io', resource: 'certificates', field: issuer.field },
+    { ...PERMISSIONS.Secret, name: certManagerName(cluster), field: issuer.field },
   ];
 }
 
