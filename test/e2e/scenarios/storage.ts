@@ -1,9 +1,11 @@
 /** Volumes that are lost, replaced and filled. Together, the scenarios end on the default class. */
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import mysql2 from 'mysql2/promise';
 import { untilTrue } from '../../nodes/cluster.ts';
+import { applyTo } from '../../nodes/control-plane.ts';
 import { ok } from '../../nodes/operator.ts';
 import { type Resizer, TMPFS, withTmpfsVolumes } from '../../nodes/tmpfs-volumes.ts';
 import { processesOf } from '../pod-processes.ts';
@@ -214,9 +216,14 @@ async function replaceLostNode(stage: Stage): Promise<void> {
   await whole();
   await node.losePower();
   await node.boot();
+  // A rebooted kubelet that finds no Node backs off for two minutes before it is Ready.
+  const metadata = { name: replica.node, labels: { 'kubernetes.io/hostname': replica.node } };
+  const registration = { apiVersion: 'v1', kind: 'Node', metadata };
+  await applyTo(stage.nodes.kubectl, join(node.folder, 'node.json'), [registration]);
   await node.join();
-  await mysql.kubectl(['wait', '--for=create', `node/${replica.node}`]);
-  await mysql.kubectl(['wait', '--for=condition=Ready', `node/${replica.node}`]);
+  const ready = 'jsonpath={.status.conditions[?(@.type=="Ready")].status}';
+  const get = ['get', 'node', replica.node, '-o', ready];
+  await untilTrue('the node is Ready', signal, async () => (await mysql.kubectl(get)) === 'True');
   const moved = (await mysql.pods()).find(({ name }) => name === replica.name);
   assert.notEqual(moved?.node, replica.node);
   say(`${replica.node} has booted and registered, and runs no member`);
