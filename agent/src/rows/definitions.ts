@@ -110,7 +110,9 @@ function canonicalPart(part: string, text: string, isSameSeries: boolean): strin
   if (part === 'sql_mode') return withoutObsoleteModes(text);
   if (part !== 'body') return text;
   // The copy names the collation that was the default in MySQL 5.7.
-  const body = text.replaceAll(' COLLATE utf8mb4_general_ci', '').trim();
+  const named = text.replaceAll(' COLLATE utf8mb4_general_ci', '').trim();
+  // A program that was created by a multi-statement query keeps its semicolon, and its copy does not.
+  const body = named.replace(/\s*;$/, '');
   return isSameSeries ? body : asciiOnly(body);
 }
 
