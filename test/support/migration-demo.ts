@@ -9,7 +9,8 @@ import { saveLogs } from '../chaos/save-logs.ts';
 import { MIGRATOR, query } from './migration-source.ts';
 import { DemoCluster } from './radondb-command.ts';
 
-const WAIT_MS = 240_000;
+const WAIT_MS = 120_000;
+const FINAL = /RowsDiffer|CopyFailed|ApplyFailed/;
 const ROWS = `SELECT COUNT(*) AS n, SUM(CRC32(CONCAT(id, price + 0e0, HEX(name), details))) AS sum
   FROM shop.items`;
 
@@ -19,6 +20,11 @@ export const clusterOf = (name: string, spec: object) => ({
   metadata: { name, namespace: 'default' },
   spec,
 });
+
+export function addressOf({ mysqlAddress }: { mysqlAddress: string }) {
+  const [host, port] = mysqlAddress.split(':');
+  return { host, port: Number(port) };
+}
 
 export class MigrationDemo extends DemoCluster {
   #access;
@@ -85,7 +91,20 @@ export class MigrationDemo extends DemoCluster {
 
   ready(name = 'demo') {
     const isReady = ({ type, status }) => type === 'Ready' && status === 'True';
-    return this.until('Ready', ({ conditions }) => conditions?.some(isReady), name);
+    const holds = ({ conditions, migration }) => {
+      assert.doesNotMatch(migration?.reason ?? '', FINAL, JSON.stringify(migration));
+      return conditions?.some(isReady);
+    };
+    return this.until('Ready', holds, name);
+  }
+
+  /** With their processes and addresses, which the API does not have. */
+  async members(name = 'demo') {
+    return JSON.parse(await this.ok('status', name, '-o', 'json')).status.members;
+  }
+
+  async kill(member: string, what: 'agentPid' | 'mysqldPid'): Promise<void> {
+    process.kill((await this.member(member)).local[what], 'SIGKILL');
   }
 
   /** The application account at the write endpoint. */
@@ -100,8 +119,9 @@ export class MigrationDemo extends DemoCluster {
     const login = await this.login();
     const expected = await source.sql(ROWS);
     assert.ok(acknowledged.length > 0, 'the writer has written nothing');
-    for (const { name, local } of (await this.ready()).members) {
-      const member = { ...login, host: local.mysqlAddress.split(':')[0], port: local.mysqlPort };
+    await this.ready();
+    for (const { name, local } of await this.members()) {
+      const member = { ...login, ...addressOf(local) };
       assert.deepEqual(await query(member, ROWS), expected, name);
       const found = new Set((await query(member, 'SELECT n FROM shop.steady')).map(({ n }) => n));
       assert.deepEqual(

@@ -1,4 +1,5 @@
 /** What a cluster of the API looks like from this machine: endpoints on the loopback, and what its members say, every moment. */
+
 import { readFile } from 'node:fs/promises';
 import { createPeerClient, type PeerClient } from '@radondb/agent/http/peer-client';
 import type { PeerEndpoint } from '@radondb/agent/http/peer-request';
@@ -12,6 +13,7 @@ import {
 } from '@radondb/api';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { readerCount } from '@radondb/api/reader-count';
+import { isMigrating } from '@radondb/api/status/migration';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';
@@ -187,6 +189,7 @@ export class LocalCluster {
       ...(quorumLoss && { quorumLoss }),
       ...(stored?.maintenance && { maintenance: stored.maintenance }),
       ...(stored?.verify && { verify: stored.verify }),
+      ...(stored?.migration && { migration: stored.migration }),
       ...(stored?.placement && { placement: stored.placement }),
       ...(stored?.autoscale && { autoscale: stored.autoscale }),
       ...(stored?.recoverable && { recoverable: stored.recoverable }),
@@ -271,6 +274,11 @@ function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) 
       ({ type, status, reason }) =>
         type === 'ConfigApplied' && (status === 'True' || reason === 'WaitingForWindow'),
     );
+  // Only the controller judges a migration. Its Ready can be from before a restart, however.
+  const isReady = (list: Status['conditions']): boolean =>
+    list?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+  const isStale = isReady(stored?.conditions) && !isReady(seen.conditions);
+  if (stored?.conditions && isMigrating({ status: stored }) && !isStale) return stored.conditions;
   const own = (seen.conditions ?? []).map((it) =>
     it.type === 'Ready' && it.status === 'True' && isCurrent !== true ? { ...it, ...PENDING } : it,
   );

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { it } from 'node:test';
 import { SECRETS } from '@radondb/controller/runtime/resources';
-import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
+import { addressOf, clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
 import { MIGRATOR, query, SHOP, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
@@ -40,10 +40,6 @@ async function migration(series, name: string, body): Promise<void> {
 const waitsFor = (demo, why: RegExp) =>
   demo.until(String(why), ({ migration }) => why.test(migration.message));
 
-function killLead({ members, migration }, what: 'agentPid' | 'mysqldPid'): void {
-  process.kill(members.find(({ name }) => name === migration.lead).local[what], 'SIGKILL');
-}
-
 await migration('5.7', 'a wrong password, a wrong cell and a managed source', async (it) => {
   const { demo, source, begin, finish } = it;
   await begin('Disabled', { replicas: 1 });
@@ -77,7 +73,7 @@ await migration('8.0', 'the lead crashes, and accounts change', async (it) => {
   await source.sql(
     "CREATE USER old IDENTIFIED WITH mysql_native_password BY 'x'; GRANT SUPER ON *.* TO old",
   );
-  killLead(first, 'mysqldPid');
+  await demo.kill(first.migration.lead, 'mysqldPid');
   await demo.until('another epoch', ({ epoch }) => epoch > first.epoch);
   await source.sql(
     'CREATE USER older; GRANT SUPER ON *.* TO older; ALTER TABLE shop.digits COMMENT "d"',
@@ -91,20 +87,20 @@ await migration('8.0', 'the lead crashes, and accounts change', async (it) => {
 
   // It is an ordinary cluster now: no filter remains, and the fields go without a restart.
   const before = await demo.ready();
+  const pids = async () => (await demo.members()).map(({ local }) => local.agentPid);
+  const running = await pids();
   await demo.patch({ bootstrap: null, migration: null });
-  const pids = ({ members }) => members.map(({ local }) => local.agentPid);
-  assert.deepEqual(pids(await demo.ready()), pids(before));
+  const { conditions: after } = await demo.ready();
+  assert.equal(after.find(({ type }) => type === 'PendingRestart').status, 'False');
+  assert.deepEqual(await pids(), running);
   const login = await demo.login();
   await query(login, 'INSERT INTO shop.digits VALUES (11)');
-  process.kill(
-    before.members.find(({ name }) => name === before.primary).local.mysqldPid,
-    'SIGKILL',
-  );
+  await demo.kill(before.primary, 'mysqldPid');
   await demo.until('a failover', ({ epoch, primary }) => epoch > before.epoch && primary);
   assert.deepEqual(await query(login, 'SELECT MAX(d) AS d FROM shop.digits'), [{ d: 11 }]);
-  const { members } = await demo.ready();
-  for (const { local } of members) {
-    const member = { ...login, host: local.mysqlAddress.split(':')[0], port: local.mysqlPort };
+  await demo.ready();
+  for (const { local } of await demo.members()) {
+    const member = { ...login, ...addressOf(local) };
     const filters = 'SELECT * FROM performance_schema.replication_applier_filters';
     assert.deepEqual(await query(member, filters), []);
   }
@@ -141,7 +137,7 @@ await migration('8.4', 'a killed copy, purged binlogs and lost transactions', as
   await begin('VerifyCA', { replicas: 1, migration: { cutOver: true, maxCopyMiBPerSecond: 1 } });
   await demo.sourceSecret(source.caFile);
   const hasBegun = ({ migration }) => migration !== undefined && migration.phase !== 'Starting';
-  killLead(await demo.until('the copy', hasBegun), 'agentPid');
+  await demo.kill((await demo.until('the copy', hasBegun)).migration.lead, 'agentPid');
   await waitsFor(demo, /the source still accepts writes/);
 
   await source.kill();
@@ -168,7 +164,8 @@ await it('blue/green: a cluster of this operator is the source', { skip }, async
   const migrate = { host: '127.0.0.1', port: 1, credentialsSecret: 'source' };
   const green = clusterOf('demo', { replicas: 1, bootstrap: { migrate } });
   await demo.begin(clusterOf('blue', { replicas: 1 }), green);
-  const [{ local }] = (await demo.ready('blue')).members;
+  await demo.ready('blue');
+  const [{ local }] = await demo.members('blue');
   const password = Buffer.from((await demo.get(SECRETS, 'blue-internal')).data.agent, 'base64');
   const admin = { socketPath: `${local.dataDir}/mysql/mysqld.sock`, user: 'radondb_agent' };
   const blue = { sql: (text) => query({ ...admin, password: String(password) }, text) };
@@ -178,7 +175,7 @@ await it('blue/green: a cluster of this operator is the source', { skip }, async
   );
   const [grant] = /^GRANT [^;]*;/m.exec(guide)!;
   await blue.sql(`CREATE USER migrator IDENTIFIED BY 'password'; ${grant} ${SHOP}`);
-  const address = { host: local.mysqlAddress.split(':')[0], port: local.mysqlPort };
+  const address = addressOf(local);
   writer = await steadyWriter({ ...address, ...SHOP_USER });
   await demo.patch({ bootstrap: { migrate: address } });
   await demo.secret('source', { username: MIGRATOR.user, password: 'password' });
