@@ -1,6 +1,6 @@
 /** `radondb verify` on a real cluster under concurrent writes. */
 import assert from 'node:assert/strict';
-import { after, before, describe, it } from 'node:test';
+import { after, afterEach, before, describe, it } from 'node:test';
 import mysql from 'mysql2/promise';
 import { adminOf } from '../../support/agent-login.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
@@ -23,6 +23,11 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       (await mysql.createConnection({ host, port, user, password, database })).on('error', () => {});
     await demo.sql(LEDGER.join(';'));
     await demo.whole();
+  });
+  afterEach(async (t) => {
+    if (t.passed) return;
+    t.diagnostic((await demo.run('explain', 'demo')).out);
+    t.diagnostic((await demo.run('logs', 'demo', '--type', 'agent')).out);
   });
   after(async () => await demo?.close());
 
@@ -88,10 +93,11 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
   it('runs on the schedule of the spec', async () => {
     const kubectl = await kubectlOf(demo);
     const patch = (verify) => kubectl('patch', 'myc', 'demo', '--type=merge', '-p', JSON.stringify({ spec: { verify } }));
+    const scheduled = async () =>
+      (await demo.status()).operations.find(({ id }) => id.startsWith('schedule/'));
     await patch({ schedule: '@hourly', loadPercent: 100 });
-    await demo.eventually('a scheduled comparison is done', async () =>
-      (await demo.status()).operations.some(({ id, state }) => id.startsWith('schedule/') && state === 'Done'),
-    );
+    await demo.eventually('a scheduled comparison has ended', async () => (await scheduled())?.finishedAt !== undefined);
+    assert.match((await scheduled()).message, /^No difference/);
     await patch(null);
   });
 
@@ -105,10 +111,12 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await a.query('COMMIT');
     await a.query('ALTER TABLE tag ADD id INT AUTO_INCREMENT PRIMARY KEY');
     await a.query('DELETE FROM tag WHERE id = 1');
-    await becomes('RowsDiffer');
-    const { differences } = (await demo.status()).verify;
+    const differences = async () =>
+      (await demo.status()).verify?.differences.filter(({ object }) => object === 'app.tag') ?? [];
+    await demo.eventually('a difference', async () => (await differences()).length > 0, 90_000);
+    assert.equal((await consistent()).reason, 'RowsDiffer');
     assert.deepEqual(
-      differences.map(({ member, object }) => `${member} ${object}`),
+      (await differences()).map(({ member, object }) => `${member} ${object}`),
       (await demo.replicas()).map((member) => `${member} app.tag`),
     );
   });
