@@ -20,8 +20,8 @@ export function cachedPart(resource: Resource): (object: KubeObject) => KubeObje
       return (object) => ({ ...withoutStatus(object), status: observed(object) });
     case resources.POD_DISRUPTION_BUDGETS:
       return (object) => {
-        const { disruptionsAllowed } = recordOf(object['status']);
-        return { ...withoutStatus(object), status: { disruptionsAllowed } };
+        const { disruptionsAllowed, expectedPods } = recordOf(object['status']);
+        return { ...withoutStatus(object), status: { disruptionsAllowed, expectedPods } };
       };
     case resources.PERSISTENT_VOLUME_CLAIMS:
       return (object) => {

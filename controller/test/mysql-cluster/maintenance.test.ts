@@ -121,6 +121,17 @@ test('a new application password takes effect without waiting', async () => {
   assert.equal(statusOf(world).maintenance?.pending, undefined);
 });
 
+test('a budget that no controller has computed, as in a local cluster, holds nothing up', async () => {
+  const world = await aRunningCluster();
+  const conditions = [{ type: 'Ready', status: 'True' }];
+  for (const name of world.running()) world.edit(PODS, name, { status: { conditions } });
+  const status = { disruptionsAllowed: 0, expectedPods: 0 };
+  world.edit(POD_DISRUPTION_BUDGETS, 'demo', { status });
+  world.spec(STATIC);
+  await pass(world, 12);
+  assert.deepEqual(restarts(world), ROLLOUT);
+});
+
 test('a rollout waits while the disruption budget is used up', async () => {
   const world = await aRunningCluster();
   const conditions = [{ type: 'Ready', status: 'True' }];

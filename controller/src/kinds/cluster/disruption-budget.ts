@@ -6,8 +6,8 @@ import type { PodFacts } from './pod-facts.ts';
 import type { RolloutStep } from './rollout.ts';
 
 /**
- * As with an eviction, a pod that is not ready costs nothing. A budget without a status, as in a
- * local cluster, holds nothing up.
+ * As with an eviction, a pod that is not ready costs nothing. A budget whose status nothing has
+ * computed, as in a local cluster, expects no pods and holds nothing up.
  *
  * @param outdated the pods that still have to be restarted
  */
@@ -19,7 +19,8 @@ export function withinBudget(
   const { name } = cluster.metadata;
   if (step.kind !== 'delete' || isReaderName(name, step.pod.name)) return step;
   const budget = objects.get(objectKey(POD_DISRUPTION_BUDGETS.kind, statefulSetName(name)));
-  if (recordOf(budget?.['status'])['disruptionsAllowed'] !== 0) return step;
+  const { disruptionsAllowed, expectedPods } = recordOf(budget?.['status']);
+  if (disruptionsAllowed !== 0 || expectedPods === 0) return step;
   // If the budget is used up by a pod that only this rollout can repair, waiting would never end.
   const voters = outdated.filter((pod) => !isReaderName(name, pod.name));
   if (voters.some((pod) => pod.isReady !== true)) return step;
