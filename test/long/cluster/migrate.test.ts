@@ -44,7 +44,7 @@ await migration('5.7', 'a wrong password, a wrong cell and a managed source', as
   const { demo, source, begin, finish } = it;
   await begin('Disabled', { replicas: 1 });
   await demo.sourceSecret(undefined, 'wrong');
-  assert.match((await demo.blocked('SourceCheckFailed')).migration.message, /Access denied/);
+  assert.match((await demo.blocked('SourceCheckFailed')).migration.message, /error 1045/);
   await demo.sourceSecret();
   const { migration } = await demo.ready();
   assert.match(migration.warnings.join(), /shop/, 'the account with a native password is listed');
