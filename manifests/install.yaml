@@ -762,12 +762,13 @@ spec:
                           description: The average load that each member that serves reads should carry. Set at least one. The one that needs the most readers decides.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU that mysqld uses, such as 1500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -846,12 +847,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -859,12 +861,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -881,12 +884,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -894,12 +898,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -959,12 +964,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -972,12 +978,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -994,12 +1001,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -1007,12 +1015,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -2587,12 +2596,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2600,12 +2610,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2622,12 +2633,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2635,12 +2647,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -3187,12 +3200,13 @@ spec:
                               description: Resources reserved for the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -3200,12 +3214,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -3217,12 +3232,13 @@ spec:
                               description: Maximum resources of the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -3230,12 +3246,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -4883,27 +4900,21 @@ spec:
                                 description: Reserved resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -4913,27 +4924,21 @@ spec:
                                 description: Maximum resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -5034,27 +5039,21 @@ spec:
                           description: Reserved resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -5064,27 +5063,21 @@ spec:
                           description: Maximum resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer

@@ -169,12 +169,13 @@ spec:
                           description: The average load that each member that serves reads should carry. Set at least one. The one that needs the most readers decides.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU that mysqld uses, such as 1500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -253,12 +254,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -266,12 +268,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -288,12 +291,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -301,12 +305,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -366,12 +371,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -379,12 +385,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -401,12 +408,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -414,12 +422,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -1994,12 +2003,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2007,12 +2017,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2029,12 +2040,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2042,12 +2054,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2594,12 +2607,13 @@ spec:
                               description: Resources reserved for the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2607,12 +2621,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2624,12 +2639,13 @@ spec:
                               description: Maximum resources of the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2637,12 +2653,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -4290,27 +4307,21 @@ spec:
                                 description: Reserved resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -4320,27 +4331,21 @@ spec:
                                 description: Maximum resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -4441,27 +4446,21 @@ spec:
                           description: Reserved resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -4471,27 +4470,21 @@ spec:
                           description: Maximum resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer

@@ -51,11 +51,13 @@ export function structuralSchema(schema: JsonSchema, path = ''): JsonSchema {
  */
 function patternInWords(schema: JsonSchema): Record<string, unknown> {
   const { type, pattern, propertyNames, 'x-radondb-message': message } = schema;
+  // Kubernetes 1.30 ignores the maxLength of an int-or-string, so matching a pattern would use 5% of
+  // the CRD's cost budget. Such a field keeps its pattern, and a cheaper rule adds the message.
+  const isAmount = Array.isArray(type);
   const found: CelRule[] = [];
   if (typeof pattern === 'string' && typeof message === 'string') {
-    const matches = matching('self', pattern);
     found.push({
-      rule: type === 'string' ? matches : `type(self) != string || ${matches}`,
+      rule: isAmount ? 'type(self) != string || isQuantity(self)' : matching('self', pattern),
       message,
       reason: 'FieldValueInvalid',
     });
@@ -70,7 +72,7 @@ function patternInWords(schema: JsonSchema): Record<string, unknown> {
   if (found.length === 0) return {};
   const own = schema['x-kubernetes-validations'];
   const all = [...found, ...(Array.isArray(own) ? own : [])];
-  return { pattern: undefined, 'x-kubernetes-validations': all };
+  return { pattern: isAmount ? pattern : undefined, 'x-kubernetes-validations': all };
 }
 
 function matching(text: string, pattern: string): string {

@@ -176,12 +176,19 @@ export const volumeSchema = Type.Object(
   },
 );
 
+/** A message would add a CEL rule, whose cost counts once for each possible sidecar. */
+function amountSchema(description: string): ReturnType<typeof quantitySchema> {
+  const schema = quantitySchema(description);
+  Reflect.deleteProperty(schema, 'x-radondb-message');
+  return schema;
+}
+
 const amounts = (description: string) =>
   Type.Optional(
     Type.Object(
       {
-        cpu: Type.Optional(quantitySchema('CPU cores, such as 100m.')),
-        memory: Type.Optional(quantitySchema('Memory in bytes, such as 128Mi.')),
+        cpu: Type.Optional(amountSchema('CPU cores, such as 100m.')),
+        memory: Type.Optional(amountSchema('Memory in bytes, such as 128Mi.')),
       },
       { ...closed, description },
     ),

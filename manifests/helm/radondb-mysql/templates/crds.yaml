@@ -173,12 +173,13 @@ spec:
                           description: The average load that each member that serves reads should carry. Set at least one. The one that needs the most readers decides.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU that mysqld uses, such as 1500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -257,12 +258,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -270,12 +272,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -292,12 +295,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -305,12 +309,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -370,12 +375,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -383,12 +389,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -405,12 +412,13 @@ spec:
                               fieldPath: .memory
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 2 or 500m.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -418,12 +426,13 @@ spec:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 2Gi. At least 512Mi.
                               x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                - rule: type(self) != string || isQuantity(self)
                                   message: must be an amount like 500m, 2, 512Mi or 20Gi
                                   reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
@@ -1998,12 +2007,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2011,12 +2021,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2033,12 +2044,13 @@ spec:
                                   fieldPath: .memory
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 2 or 500m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2046,12 +2058,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 2Gi. At least 512Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2598,12 +2611,13 @@ spec:
                               description: Resources reserved for the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2611,12 +2625,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2628,12 +2643,13 @@ spec:
                               description: Maximum resources of the sidecar.
                               properties:
                                 cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: CPU cores, such as 100m.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -2641,12 +2657,13 @@ spec:
                                     - type: integer
                                     - type: string
                                 memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                   maxLength: 32
                                   minimum: 0
                                   maximum: 9007199254740991
                                   description: Memory in bytes, such as 128Mi.
                                   x-kubernetes-validations:
-                                    - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
+                                    - rule: type(self) != string || isQuantity(self)
                                       message: must be an amount like 500m, 2, 512Mi or 20Gi
                                       reason: FieldValueInvalid
                                   x-kubernetes-int-or-string: true
@@ -4294,27 +4311,21 @@ spec:
                                 description: Reserved resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -4324,27 +4335,21 @@ spec:
                                 description: Maximum resources.
                                 properties:
                                   cpu:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: CPU cores, such as 100m.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
                                       - type: string
                                   memory:
+                                    pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                                     maxLength: 32
                                     minimum: 0
                                     maximum: 9007199254740991
                                     description: Memory in bytes, such as 128Mi.
-                                    x-kubernetes-validations:
-                                      - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                        message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                        reason: FieldValueInvalid
                                     x-kubernetes-int-or-string: true
                                     anyOf:
                                       - type: integer
@@ -4445,27 +4450,21 @@ spec:
                           description: Reserved resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
@@ -4475,27 +4474,21 @@ spec:
                           description: Maximum resources.
                           properties:
                             cpu:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: CPU cores, such as 100m.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
                                 - type: string
                             memory:
+                              pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
                               maxLength: 32
                               minimum: 0
                               maximum: 9007199254740991
                               description: Memory in bytes, such as 128Mi.
-                              x-kubernetes-validations:
-                                - rule: type(self) != string || self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$")
-                                  message: must be an amount like 500m, 2, 512Mi or 20Gi
-                                  reason: FieldValueInvalid
                               x-kubernetes-int-or-string: true
                               anyOf:
                                 - type: integer
