@@ -2,6 +2,7 @@ import { AUTOMATIC_CASES } from './automatic-cases.ts';
 import { BACKUP_STORE_CASES } from './backup-store-cases.ts';
 import type { RuleCase, Spec } from './case.ts';
 import { SITES_CASES } from './sites-cases.ts';
+import { TLS_CASES } from './tls-cases.ts';
 
 type ClusterCase = Omit<RuleCase, 'kind'>;
 
@@ -32,12 +33,6 @@ const sidecar = (securityContext: Spec): Spec =>
   pod({ sidecars: [{ name: 'shipper', image: 'shipper:1', securityContext }] });
 
 const NEW: readonly ClusterCase[] = [
-  {
-    name: 'two sources of the server certificate',
-    good: { tls: { certManager: { issuerRef: { name: 'company' } } } },
-    bad: { tls: { certManager: { issuerRef: { name: 'company' } }, secretName: 'ours' } },
-    refused: [{ field: 'spec.tls.certManager', message: 'cannot be combined with secretName' }],
-  },
   {
     name: 'a host path',
     good: pod({ volumes: [{ name: 'files', emptyDir: {} }] }),
@@ -490,6 +485,7 @@ export const CLUSTER_CASES: readonly RuleCase[] = [
   ...CHANGES,
   ...BACKUP_STORE_CASES,
   ...SITES_CASES,
+  ...TLS_CASES,
   ...AUTOMATIC_CASES,
 ].map((it) => ({
   ...it,

@@ -6,6 +6,13 @@ const sites = { self: 'east', peer: { name: 'west' }, active: 'east', term: 1, s
 export const MIGRATION_CASES: readonly RuleCase[] = [
   {
     kind: 'MysqlCluster',
+    name: 'a source host with a port',
+    good: { bootstrap: { migrate } },
+    bad: { bootstrap: { migrate: { ...migrate, host: 'mysql.example.com:3306' } } },
+    refused: [{ field: 'spec.bootstrap.migrate.host', message: 'must be a host name' }],
+  },
+  {
+    kind: 'MysqlCluster',
     name: 'a bootstrap with a restore and a migration',
     good: { bootstrap: { migrate } },
     bad: { bootstrap: { migrate, restore: { from: { cluster: { name: 'old' } } } } },
