@@ -126,7 +126,10 @@ function editIds(document: Document, places: Places): void {
   line(document, context, places, lines.map((text) => `        ${text}`).join('\n'));
 }
 
-/** For control planes that cannot reach port 9443 of a pod. */
+/**
+ * For control planes that cannot reach port 9443 of a pod. The defaults stand in the template too,
+ * because `helm upgrade --reuse-values` from an earlier chart has none of these values.
+ */
 function editWebhookNetwork(document: Document, places: Places): void {
   const ports = [
     ['port', 'RADONDB_WEBHOOK_PORT'],
@@ -134,9 +137,10 @@ function editWebhookNetwork(document: Document, places: Places): void {
   ] as const;
   for (const [index, [value, variable]] of ports.entries()) {
     const path = [...CONTAINER, 'ports', index, 'containerPort'];
-    const from = `.Values.webhook.${value}`;
+    const usual = Number(document.getIn(path));
+    const from = `(.Values.webhook.${value} | default ${usual})`;
     const setting = [
-      `{{- if ne (int ${from}) ${Number(document.getIn(path))} }}`,
+      `{{- if ne (int ${from}) ${usual} }}`,
       `- name: ${variable}`,
       `  value: "{{ ${from} }}"`,
       '{{- end }}',
@@ -150,7 +154,7 @@ function editWebhookNetwork(document: Document, places: Places): void {
     ['maxUnavailable', 1],
   ] as const) {
     const path = ['spec', 'strategy', 'rollingUpdate', field];
-    const text = `{{ ternary ${value} ${Number(document.getIn(path))} .Values.webhook.hostNetwork }}`;
+    const text = `{{ ternary ${value} ${Number(document.getIn(path))} (.Values.webhook.hostNetwork | default false) }}`;
     document.setIn(path, place(places, text));
   }
   const hostNetwork = ['{{- if .Values.webhook.hostNetwork }}', 'hostNetwork: true', '{{- end }}'];

@@ -469,8 +469,8 @@ spec:
   strategy:
     type: RollingUpdate
     rollingUpdate:
-      maxUnavailable: {{ ternary 1 0 .Values.webhook.hostNetwork }}
-      maxSurge: {{ ternary 0 1 .Values.webhook.hostNetwork }}
+      maxUnavailable: {{ ternary 1 0 (.Values.webhook.hostNetwork | default false) }}
+      maxSurge: {{ ternary 0 1 (.Values.webhook.hostNetwork | default false) }}
   selector:
     matchLabels:
       app.kubernetes.io/name: radondb-webhook
@@ -518,19 +518,19 @@ spec:
             - name: RADONDB_LOG_LEVEL
               value: {{ . }}
             {{- end }}
-            {{- if ne (int .Values.webhook.port) 9443 }}
+            {{- if ne (int (.Values.webhook.port | default 9443)) 9443 }}
             - name: RADONDB_WEBHOOK_PORT
-              value: "{{ .Values.webhook.port }}"
+              value: "{{ (.Values.webhook.port | default 9443) }}"
             {{- end }}
-            {{- if ne (int .Values.webhook.healthPort) 8080 }}
+            {{- if ne (int (.Values.webhook.healthPort | default 8080)) 8080 }}
             - name: RADONDB_WEBHOOK_HEALTH_PORT
-              value: "{{ .Values.webhook.healthPort }}"
+              value: "{{ (.Values.webhook.healthPort | default 8080) }}"
             {{- end }}
           ports:
             - name: https
-              containerPort: {{ .Values.webhook.port }}
+              containerPort: {{ (.Values.webhook.port | default 9443) }}
             - name: health
-              containerPort: {{ .Values.webhook.healthPort }}
+              containerPort: {{ (.Values.webhook.healthPort | default 8080) }}
           readinessProbe:
             httpGet:
               path: /readyz
