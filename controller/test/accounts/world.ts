@@ -38,7 +38,12 @@ export const DONE: AccountsAnswer = {
 };
 export const START_MS = Date.parse('2026-01-01T00:00:00Z');
 
-type Answer = AccountsAnswer | 'unreachable' | 'late' | { readonly notPrimary: string | null };
+type Answer =
+  | AccountsAnswer
+  | 'unreachable'
+  | 'late'
+  | 'unknown kind'
+  | { readonly notPrimary: string | null };
 
 export class World implements AsyncDisposable {
   nowMs = START_MS;
@@ -168,6 +173,8 @@ export class World implements AsyncDisposable {
           if (answer === 'unreachable')
             throw new MemberError(`${member} does not answer: ECONNREFUSED`, 'UNREACHABLE');
           if (answer === 'late') throw new MemberError(`${member}: not in time`, 'TIMEOUT');
+          if (answer === 'unknown kind')
+            throw new MemberError(`${member}: kind: must be one of ensureAccount`, 'BAD_REQUEST');
           if ('done' in answer) return answer;
           const details = answer.notPrimary === null ? [] : [answer.notPrimary];
           throw new MemberError(

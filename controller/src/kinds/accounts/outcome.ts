@@ -52,11 +52,15 @@ export function retryAfterMs(outcome: Outcome, nowMs: number): number | null {
   return oldPasswordUntilMs === null ? null : Math.max(1_000, oldPasswordUntilMs - nowMs + 1_000);
 }
 
+/** An older agent answers a new kind of request with the list of those that it knows. */
+export function isUnknownToAgent(outcome: Outcome): boolean {
+  return outcome.kind === 'unreachable' && outcome.why.includes('must be one of ensureAccount');
+}
+
 export function describeLock(outcome: Outcome): string {
   const { state, message } = verdictOf(outcome, 'The account is locked.');
   if (state === 'ready') return message;
-  // An older agent lists the kinds of request that it knows.
-  const cause = message.includes('must be one of ensureAccount')
+  const cause = isUnknownToAgent(outcome)
     ? "the cluster's agent is older than the operator. Restart the cluster to update it."
     : message;
   return `The account is not locked yet: ${cause}`;

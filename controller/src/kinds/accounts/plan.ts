@@ -19,7 +19,13 @@ export type DeclaredPlan =
   | { readonly do: 'nothing' }
   /** The finalizer goes; `leaves` says what stays behind in MySQL, null: nothing. */
   | { readonly do: 'let-go'; readonly leaves: string | null }
-  | { readonly do: 'release'; readonly cluster: KubeObject; readonly request: AccountsRequest }
+  /** `fallback` is sent to an agent that is too old for the request. */
+  | {
+      readonly do: 'release';
+      readonly cluster: KubeObject;
+      readonly request: AccountsRequest;
+      readonly fallback?: AccountsRequest;
+    }
   /** Nothing is asked of MySQL. */
   | { readonly do: 'say'; readonly verdict: Verdict }
   /** `refusal`: the request is only a part of what is declared. */

@@ -8,7 +8,7 @@ import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '../.
 import { recordOf } from '../cluster/observation.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
-import { describeLock, type Outcome, retryAfterMs, verdictOf } from './outcome.ts';
+import { describeLock, isUnknownToAgent, type Outcome, retryAfterMs, verdictOf } from './outcome.ts';
 import { type DeclaredPlan, FINALIZER } from './plan.ts';
 import {
   type AccountEventReason,
@@ -102,6 +102,9 @@ class Run {
 
   async #release(plan: Extract<DeclaredPlan, { do: 'release' }>): Promise<ReconcileResult> {
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
+    const { fallback, ...rest } = plan;
+    if (fallback !== undefined && isUnknownToAgent(outcome))
+      return await this.#release({ ...rest, request: fallback });
     if (outcome.kind === 'answer' && outcome.answer.done) {
       const did = outcome.answer.changes.join('; ');
       this.#tell('Normal', E.released, did === '' ? 'Nothing was left of it' : did);

@@ -28,8 +28,10 @@ export function planUser(observation: UserObservation, tenant: TenantGrants | nu
   const { object, user, cluster, password, nowMs } = observation;
   const { namespace = 'default', deletionTimestamp, finalizers } = object.metadata;
   if (deletionTimestamp !== undefined) {
-    const release = cluster?.allows === true ? releaseOf(object) : lockOf(object, true);
-    return planDeletion(object, cluster, release, nowMs);
+    const plan = planDeletion(object, cluster, releaseOf(object), nowMs);
+    if (plan.do !== 'release' || cluster?.allows === true) return plan;
+    // Without the fallback, an agent that cannot lock would leave the account open for ever.
+    return { ...plan, request: lockOf(object, true), fallback: plan.request };
   }
   if (user === null || cluster === null)
     return { do: 'say', verdict: invalidSpec(observation.problems) };
