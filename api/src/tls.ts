@@ -21,7 +21,7 @@ export function caBundleName(cluster: string): string {
 
 /** The name of cert-manager's Certificate, and of the Secret that it writes. */
 export function certManagerName(cluster: string): string {
-  return `${cluster}-server-tls`;
+  return `${cluster}-server-certificate`;
 }
 
 /** The Secret that mysqld's certificate comes from; null if the operator issues it. */

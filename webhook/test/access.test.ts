@@ -58,7 +58,7 @@ test('a cert-manager issuer needs permission to request certificates', () => {
   assert.deepEqual(needed('MysqlCluster', { tls }, { tls }), []);
   assert.deepEqual(
     needed('MysqlCluster', { tls: { ...tls, extraNames: ['a.example'] } }, { tls }),
-    ['create certificates', 'get secrets/demo-server-tls'],
+    ['create certificates', 'get secrets/demo-server-certificate'],
   );
 });
 

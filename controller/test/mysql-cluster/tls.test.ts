@@ -243,10 +243,10 @@ suite("a user's certificate", () => {
   test('is requested from cert-manager, whose answer the condition repeats', async () => {
     const issuerRef = { name: 'company', kind: 'ClusterIssuer' };
     const world = await aCluster({ tls: { certManager: { issuerRef }, extraNames: ['10.0.0.7'] } });
-    const { spec } = world.get(CERTIFICATES, 'demo-server-tls');
+    const { spec } = world.get(CERTIFICATES, 'demo-server-certificate');
     assert.deepEqual([spec.issuerRef, spec.ipAddresses], [issuerRef, ['10.0.0.7']]);
     const conditions = [{ type: 'Ready', status: 'False', message: 'Issuer not found' }];
-    world.edit(CERTIFICATES, 'demo-server-tls', { status: { conditions } });
+    world.edit(CERTIFICATES, 'demo-server-certificate', { status: { conditions } });
     assert.match((await run(world)).message, /Issuer not found/);
     const names = [...spec.dnsNames, ...spec.ipAddresses];
     const issued = await provide(world, { name: spec.secretName, names });
