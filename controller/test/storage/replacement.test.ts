@@ -138,6 +138,20 @@ suite('a smaller size or another class', () => {
     assert.deepEqual(labelSelector.matchExpressions.at(-1).values, ['demo-3']);
   });
 
+  test('keeps the volume of the temporary voter while a declared voter is down', async () => {
+    const world = await large();
+    shrink(world);
+    await world.until(() => world.cluster.status.storage.replacement?.phase === 'Finishing');
+    await world.until(() => !world.raft.includes('demo-3'));
+    world.down.add('demo-2');
+    await world.run(10);
+    assert.match(notice(world).message, /the volume of demo-3 is kept while demo-2/);
+    assert.ok(!deletions(world).includes('demo-3'));
+    world.down.clear();
+    await world.until(isAtRest(world));
+    assert.equal(deletions(world).at(-1), 'demo-3');
+  });
+
   test('never deletes the pod of a voter whose claim the user has deleted', async () => {
     const world = await large();
     world.edit(CLAIMS, 'data-demo-2', { metadata: { deletionTimestamp: 'now' } });
