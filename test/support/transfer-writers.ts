@@ -9,10 +9,11 @@ export const LEDGER = [
   `INSERT INTO ledger.account (id, balance) VALUES ${Array.from({ length: 300 }, (_, id) => `(${id}, 0)`)}`,
 ];
 
-/** `stop` returns the longest time that a transaction took. Deadlocks are retried. */
+/** A writer goes on after a deadlock or a lost connection. `stop` returns the counters. */
 export async function startWriters(server: Pick<BareServer, 'connect'>, count: number) {
   const state = { commits: 0, deadlocks: 0, longestMs: 0, isRunning: true };
-  const write = async (session, writer) => {
+  const write = async (first, writer) => {
+    let session = first;
     for (let turn = 0; state.isRunning; turn += 1) {
       const from = 1 + ((turn * 7 + writer * 31) % 149);
       const startedMs = performance.now();
@@ -34,8 +35,9 @@ export async function startWriters(server: Pick<BareServer, 'connect'>, count: n
         await session.query('COMMIT');
         state.commits += 1;
       } catch (error) {
-        if (error.errno !== 1213) throw error;
-        state.deadlocks += 1;
+        if (error.errno === 1213) state.deadlocks += 1;
+        else if (error.fatal) session = await server.connect();
+        else throw error;
       }
       state.longestMs = Math.max(state.longestMs, performance.now() - startedMs);
     }
