@@ -73,8 +73,8 @@ export type SiteNote =
   | { readonly kind: 'pair'; readonly self: string; readonly peer: string; readonly term: number }
   | { readonly kind: 'raise'; readonly term: number }
   | { readonly kind: 'loss'; readonly loss: SiteLoss }
-  /** It counts only in the epoch in which the rows were compared. */
-  | { readonly kind: 'verified'; readonly epoch: number; readonly verified: Verified };
+  /** It counts only in the epoch in which the rows were compared. Without a result, it drops one. */
+  | { readonly kind: 'verified'; readonly epoch: number; readonly verified?: Verified };
 
 interface WithSite {
   readonly site?: SiteState;

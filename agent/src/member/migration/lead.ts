@@ -16,7 +16,7 @@ import type { Member } from '../member.ts';
 import { SupersededError } from '../superseded-error.ts';
 import { cutOver } from './cut-over.ts';
 import { pointAtSource, receiveFromSource } from './source-channel.ts';
-import { verify } from './verify.ts';
+import { dropVerification, verify } from './verify.ts';
 
 const LOOK_MS = { following: 1_000, cuttingOver: 100, idle: 5_000 };
 const STOP_MS = 5_000;
@@ -123,6 +123,8 @@ class Lead {
     const broken = problemOfHistory(source, held, unionGtids(seen.executed, seen.retrieved));
     if (broken?.reason === 'SourceDiverged' && seen.receiver !== 'OFF')
       await this.#inTurn(() => server.sql.stopReceiver(STOP_MS));
+    if (broken?.reason === 'SourceDiverged' || source.filtersBinlog)
+      await dropVerification(this.#context, this.#epoch, signal);
     if (broken !== null) return broken;
     await this.#replicate(settings.source, seen, signal);
     return problemOfChannel(seen) ?? (await this.#advance({ settings, reader, source }, signal));

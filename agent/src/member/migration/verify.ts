@@ -49,3 +49,17 @@ export async function verify(
     activity.progress = undefined;
   }
 }
+
+/**
+ * For a source that has lost transactions or omitted changes from its binlog. Its GTID set can look
+ * right again later, while this cluster lacks some of its rows.
+ */
+export async function dropVerification(
+  { cluster }: MemberContext,
+  epoch: number,
+  signal: AbortSignal,
+): Promise<void> {
+  if (cluster.state.site?.verified === undefined) return;
+  const site = { kind: 'verified', epoch } as const;
+  await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
+}

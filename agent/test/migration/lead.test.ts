@@ -1,0 +1,73 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EMPTY_GTIDS, parseGtidSet } from '@radondb/api';
+import { applyEntry, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
+import { decodeEntry, encodeEntry } from '../../src/core/entry-codec.ts';
+import { MIGRATING } from '../../src/core/migration.ts';
+import { leadMigration } from '../../src/member/migration/lead.ts';
+import { MigrationMemory } from '../../src/member/migration/memory.ts';
+import { SourceReader } from '../../src/migration/source-reader.ts';
+
+const gtids = (numbers: string) => parseGtidSet(`00000000-0000-4000-8000-000000000001:${numbers}`);
+
+/** One round of a verified lead that has the transactions 1-9. @returns its problem and the log */
+async function lookAt(t, source) {
+  const cluster = {
+    state: EMPTY_CLUSTER,
+    subscribe: () => () => {},
+    async propose(entry) {
+      const result = applyEntry(cluster.state, decodeEntry(encodeEntry(entry)));
+      cluster.state = result.state;
+      return result;
+    },
+  };
+  const verified = { result: { request: '', equal: true }, sourceStartedAt: 100 };
+  for (const entry of [
+    { kind: 'found', clusterId: 'c', voters: ['a'], site: MIGRATING },
+    { kind: 'revoke', epoch: 1, planned: null },
+    { kind: 'elect', epoch: 1, primary: 'a', uuid: 'u', base: '' },
+    { kind: 'open', epoch: 1, barrier: '', steps: [] },
+    { kind: 'site', site: { kind: 'verified', epoch: 1, verified } },
+  ])
+    assert.ok((await cluster.propose(entry)).applied);
+
+  const held = { executed: gtids('1-9'), retrieved: EMPTY_GTIDS, receiver: 'OFF' };
+  const facts = { executed: held.executed, purged: EMPTY_GTIDS, owned: EMPTY_GTIDS, ...source };
+  t.mock.method(SourceReader.prototype, 'facts', async () => facts);
+  const done = new AbortController();
+  const migration = new MigrationMemory();
+  migration.settings = { source: {}, verifyRequest: '' };
+  let reason: string | undefined;
+  t.mock.method(migration.changed, 'wait', async () => {
+    reason = migration.problem?.reason;
+    done.abort();
+  });
+  const context = {
+    cluster,
+    config: { member: 'a' },
+    file: { record: { promise: 1 } },
+    memory: { migration, prepared: { epoch: 1, generation: 1 }, refused: null },
+    server: {
+      state: 'up',
+      generation: 1,
+      sql: { content: async () => held, observe: async () => held },
+    },
+    clock: { monotonicMs: () => 0 },
+    log: { warn() {} },
+  };
+  await leadMigration(context, { inTurn: (work) => work() }, done.signal);
+  return [reason, cluster.state.site.verified !== undefined];
+}
+
+test('a source that has lost transactions, and can reuse their GTIDs, is compared again', async (t) => {
+  assert.deepEqual(await lookAt(t, { executed: gtids('1-7') }), ['SourceDiverged', false]);
+});
+
+test('a source that has filtered its binlog is compared again', async (t) => {
+  assert.deepEqual(await lookAt(t, { filtersBinlog: true }), ['SourceBinlogIncomplete', false]);
+});
+
+test('purged binlogs leave the verification in place', async (t) => {
+  const source = { executed: gtids('1-20'), purged: gtids('1-15') };
+  assert.deepEqual(await lookAt(t, source), ['SourceBinlogPurged', true]);
+});
