@@ -1,4 +1,4 @@
-import { constants, copyFile, mkdir, rm, rmdir, truncate } from 'node:fs/promises';
+import { constants, copyFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
 import { readLogIndex } from '../binlog/index.ts';
@@ -17,16 +17,15 @@ import type {
   RewindOutcome,
 } from '../ports.ts';
 import { linkUser } from '../site-ports.ts';
-import { fetchClone, removeUnfinished } from './clone.ts';
-import { finishSwap, previousFolders, setAside, swapIn } from './data-swap.ts';
+import { fetchClone } from './clone.ts';
+import { createDataFolder, emptyTemporary, takeOverFolders } from './data-folders.ts';
+import { previousFolders, setAside, swapIn } from './data-swap.ts';
 import { readDiskContent } from './disk-content.ts';
-import { exists, removeDurably, renameDurably, syncTree } from './durable-files.ts';
+import { exists, removeDurably, syncTree } from './durable-files.ts';
 import { MysqldStateError, RewindFailedError } from './errors.ts';
 import { saveEvidence } from './evidence.ts';
 import { isClosing } from './foreign-end.ts';
-import { createEmptyServer } from './initialise.ts';
 import { BINLOG_INDEX, type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
-import { killServersOf } from './leftover.ts';
 import { loadData } from './load.ts';
 import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
 import type { MysqldProcess } from './mysqld-process.ts';
@@ -51,7 +50,6 @@ import { prepareTimeZones } from './time-zones.ts';
 
 /** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
 const START_MS = 600_000;
-const KILL_MS = 10_000;
 const ENDS_APART_MS = 3_600_000;
 /** What leaves the files of a server that is down as they are. */
 const READ_ONLY: ReadonlySet<string> = new Set(['look', 'scan', 'save evidence']);
@@ -154,26 +152,8 @@ class MysqldServerAdapter implements MysqldServer {
 
   async #initialise(signal: AbortSignal): Promise<void> {
     await this.#whileDown('initialise', async () => {
-      const { data, initialising, log } = this.#layout;
-      // An empty folder may have been made for a volume; anything in it may be somebody's data.
-      await rmdir(data).catch(() => {});
-      if (await exists(data)) throw new MysqldStateError(`${data} exists already`);
-      await removeUnfinished(this.#layout);
-      try {
-        await createEmptyServer({
-          config: this.#config,
-          credentials: this.#credentials,
-          folder: initialising,
-          logFile: log,
-          signal,
-        });
-        await syncTree(initialising);
-      } catch (error) {
-        await removeUnfinished(this.#layout);
-        throw error;
-      }
-      await renameDurably(initialising, data);
-      this.#log.info({ folder: data }, 'created an empty server');
+      await createDataFolder(this.#layout, this.#config, this.#credentials, signal);
+      this.#log.info({ folder: this.#layout.data }, 'created an empty server');
     });
   }
 
@@ -186,7 +166,7 @@ class MysqldServerAdapter implements MysqldServer {
       if (!(await exists(this.#layout.data)))
         throw new MysqldStateError('there is no data to start');
       const beganMs = performance.now();
-      await this.#emptyTemporary();
+      await emptyTemporary(this.#layout);
       await repairLogTables(this.#layout.data);
       const rewound = await recordOfCut(this.#layout);
       if (rewound?.state === 'failed')
@@ -487,12 +467,7 @@ class MysqldServerAdapter implements MysqldServer {
     const turn = before.then(async () => {
       if (!READ_ONLY.has(what)) this.#scanned = null;
       if (this.#child !== null) throw new MysqldStateError(`cannot ${what}: mysqld runs`);
-      await this.#prepareFolders();
-      const { data, scratch, incoming, initialising } = this.#layout;
-      // One that was to take a clone would answer in place of the member's own: on the same port, with the same password.
-      const pids = await killServersOf([data, scratch, incoming, initialising], KILL_MS);
-      if (pids.length > 0) this.#log.warn({ pids }, 'killed a mysqld that had outlived its agent');
-      await finishSwap(this.#layout);
+      await takeOverFolders(this.#layout, this.#log);
       return await work();
     });
     const settled = turn.then(
@@ -504,19 +479,6 @@ class MysqldServerAdapter implements MysqldServer {
       return await turn;
     } finally {
       if (this.#turn === settled) this.#turn = null;
-    }
-  }
-
-  /** A killed mysqld leaves its files there. */
-  async #emptyTemporary(): Promise<void> {
-    const { temporary } = this.#layout;
-    await rm(temporary, { recursive: true, force: true });
-    await mkdir(temporary, { mode: 0o750 });
-  }
-
-  async #prepareFolders(): Promise<void> {
-    for (const folder of ['agent', 'logs', 'evidence', 'tmp']) {
-      await mkdir(path.join(this.#layout.root, folder), { recursive: true, mode: 0o750 });
     }
   }
 }

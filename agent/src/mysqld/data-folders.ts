@@ -1,0 +1,53 @@
+/** Work on a member's folders while its mysqld is down. */
+import { mkdir, rm, rmdir } from 'node:fs/promises';
+import path from 'node:path';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import type { Logger } from '../ports.ts';
+import { removeUnfinished } from './clone.ts';
+import { finishSwap } from './data-swap.ts';
+import { exists, renameDurably, syncTree } from './durable-files.ts';
+import { MysqldStateError } from './errors.ts';
+import { createEmptyServer } from './initialise.ts';
+import type { MysqldLayout } from './layout.ts';
+import { killServersOf } from './leftover.ts';
+
+const KILL_MS = 10_000;
+
+/** Takes over from an agent that was killed: ends its servers and finishes its exchange of data. */
+export async function takeOverFolders(layout: MysqldLayout, log: Logger): Promise<void> {
+  for (const folder of ['agent', 'logs', 'evidence', 'tmp'])
+    await mkdir(path.join(layout.root, folder), { recursive: true, mode: 0o750 });
+  const { data, scratch, incoming, initialising } = layout;
+  // A leftover clone recipient would answer on the member's port, with the same password.
+  const pids = await killServersOf([data, scratch, incoming, initialising], KILL_MS);
+  if (pids.length > 0) log.warn({ pids }, 'killed a mysqld that had outlived its agent');
+  await finishSwap(layout);
+}
+
+/** The folder gets its name only when it is complete. @throws MysqldStateError if there is data */
+export async function createDataFolder(
+  layout: MysqldLayout,
+  config: AgentConfig,
+  credentials: AgentCredentials,
+  signal: AbortSignal,
+): Promise<void> {
+  const { data, initialising, log } = layout;
+  // An empty folder may have been made for a volume; anything in it may be somebody's data.
+  await rmdir(data).catch(() => {});
+  if (await exists(data)) throw new MysqldStateError(`${data} exists already`);
+  await removeUnfinished(layout);
+  try {
+    await createEmptyServer({ config, credentials, folder: initialising, logFile: log, signal });
+    await syncTree(initialising);
+  } catch (error) {
+    await removeUnfinished(layout);
+    throw error;
+  }
+  await renameDurably(initialising, data);
+}
+
+/** A killed mysqld leaves its temporary files behind. */
+export async function emptyTemporary({ temporary }: MysqldLayout): Promise<void> {
+  await rm(temporary, { recursive: true, force: true });
+  await mkdir(temporary, { mode: 0o750 });
+}
