@@ -5,4 +5,5 @@ await import('../core/model.test.ts');
 await import('../core/model-voters.test.ts');
 await import('../core/model-repair.test.ts');
 await import('../core/model-sites.test.ts');
+await import('../core/model-migration.test.ts');
 await import('../core/protocol.test.ts');
