@@ -14,6 +14,7 @@ import {
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { readerCount } from '@radondb/api/reader-count';
 import { isMigrating } from '@radondb/api/status/migration';
+import { INITIALIZED } from '@radondb/api/v1/init-sql';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';
@@ -279,6 +280,9 @@ function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) 
     list?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
   const isStale = isReady(stored?.conditions) && !isReady(seen.conditions);
   if (stored?.conditions && isMigrating({ status: stored }) && !isStale) return stored.conditions;
+  // Healthy members are not Ready before spec.initSql has run.
+  const script = stored?.conditions?.find(({ type }) => type === INITIALIZED);
+  if (script?.status === 'False' && isReady(seen.conditions)) return stored?.conditions ?? [];
   const own = (seen.conditions ?? []).map((it) =>
     it.type === 'Ready' && it.status === 'True' && isCurrent !== true ? { ...it, ...PENDING } : it,
   );
