@@ -34,6 +34,12 @@ const sidecar = (securityContext: Spec): Spec =>
 
 const NEW: readonly ClusterCase[] = [
   {
+    name: 'a switch-back delay without a unit',
+    good: { primary: { preferred: { zones: ['a'] }, switchBack: { delay: '5m' } } },
+    bad: { primary: { preferred: { zones: ['a'] }, switchBack: { delay: '5' } } },
+    refused: [{ field: 'spec.primary.switchBack.delay', message: 'like 30s, 5m or 1h' }],
+  },
+  {
     name: 'a host path',
     good: pod({ volumes: [{ name: 'files', emptyDir: {} }] }),
     bad: pod({ volumes: [{ name: 'files', hostPath: { path: '/srv' } }] }),
