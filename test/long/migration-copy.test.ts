@@ -136,7 +136,7 @@ for (const series of ['5.7', '8.0', '8.4', '9.7'] as const) {
       ];
       assert.deepEqual(
         findings.map(({ severity, reason }) => `${severity} ${reason}`),
-        [...reasons, ...(source.is57 ? ['NativePasswords'] : []), 'PrivilegesRemoved']
+        [...reasons, ...(source.is57 ? ['EventsWillRun', 'NativePasswords'] : []), 'PrivilegesRemoved']
           .filter((it) => !source.is57 || it !== 'PrivilegesRemoved')
           .map((it) => `warning ${it}`),
         JSON.stringify(findings),

@@ -33,6 +33,10 @@ const TEXTS = {
     'These accounts have grants on schema patterns, which become grants on the schemas that match now',
     'Grant access to later schemas explicitly.',
   ],
+  DefinersReserved: [
+    "These definers have the name of the cluster's application account and cannot come along, so their views, triggers and routines will fail",
+    "Give their objects another definer on the source. The same user with the host '%' exists in the cluster.",
+  ],
   DefinersMissing: [
     'These definers of views or stored programs do not exist on the source, and will not exist in the cluster',
     'Create the accounts on the source, or give their objects another definer.',

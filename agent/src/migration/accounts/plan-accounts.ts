@@ -27,6 +27,8 @@ const PLUGINS = ['caching_sha2_password', 'sha256_password'];
 /** The accounts with which hosting providers and distributions administer a server. */
 const PROVIDER =
   /^(rds\w*admin|rdswriteforwarduser|cloudsql(?!super)\w+|azure_superuser|debian-sys-maint)$/;
+/** Every server has these accounts. */
+const BUILT_IN = /^(root|mysql\.(sys|session|infoschema))$/;
 const ADDRESS = new RegExp(HOST_PATTERN);
 /** The form of a caching_sha2_password hash, which no password produces. */
 const NO_PASSWORD = Buffer.from(`$A$005$${'noPasswordMatchesThis'.padEnd(63, '0')}`).toString(
@@ -71,10 +73,14 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
     const { name } = account;
     const key = accountKey(name);
     const obstacle = obstacleOf(account, reservedUsers);
-    const isOnTarget = key === 'root\0localhost' || reservedUsers.includes(name.user);
+    const isReserved = reservedUsers.includes(name.user);
+    const isOnTarget = isReserved || (BUILT_IN.test(name.user) && name.host === 'localhost');
     const isNeeded = (definers.has(key) || roles.has(key)) && !isOnTarget;
     if (obstacle === null || isNeeded) chosen.set(key, { account, canLogIn: obstacle === null });
     if (obstacle !== null && obstacle !== 'internal') notes.push({ reason: obstacle, name });
+    // Creating it would lock out the clients of the application account that match its host.
+    if (isReserved && definers.has(key) && name.host !== '%' && !hasReservedPrefix(name.user))
+      notes.push({ reason: 'DefinersReserved', name });
     if (obstacle === null && !account.locked && !ADDRESS.test(name.host))
       notes.push({ reason: 'AccountHostNames', name });
   }
@@ -87,12 +93,13 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
 function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: readonly string[]) {
   if (user.startsWith('mysql.') || PROVIDER.test(user)) return 'internal';
   if (user === 'root' && host === 'localhost') return 'internal';
-  const isReserved =
-    ['', 'root', ...reserved].includes(user) ||
-    RESERVED_USER_PREFIXES.some((prefix) => user.toLowerCase().startsWith(prefix));
-  if (isReserved) return 'AccountsReserved';
+  if (['', 'root', ...reserved].includes(user) || hasReservedPrefix(user)) return 'AccountsReserved';
   if (plugin === 'mysql_native_password') return 'NativePasswords';
   return PLUGINS.includes(plugin) ? null : 'AuthenticationPlugins';
+}
+
+function hasReservedPrefix(user: string): boolean {
+  return RESERVED_USER_PREFIXES.some((prefix) => user.toLowerCase().startsWith(prefix));
 }
 
 /** An account that cannot log in exists for its stored programs. A MysqlUser can take it over. */

@@ -8,7 +8,7 @@ import type { AccountTarget } from '../accounts/read-accounts.ts';
 import { readSourceAccounts } from '../accounts/source-accounts.ts';
 import { readSourceSchema } from '../copy/source-schema.ts';
 import { error } from './finding.ts';
-import { checkDefinitions, checkRowSize, checkTables } from './schema-rules.ts';
+import { checkDefinitions, checkEvents, checkRowSize, checkTables } from './schema-rules.ts';
 import { readServerFacts } from './server-facts.ts';
 import {
   checkActivity,
@@ -71,6 +71,7 @@ async function check(source: ByteConnection, target: TargetFacts): Promise<Sourc
     ...checkRetention(facts, bytes),
     ...checkTables(schema),
     ...checkDefinitions(schema, seriesOf(target.series)),
+    ...checkEvents(schema, facts.variables.get('event_scheduler') ?? 'ON'),
     ...checkRowSize(schema, packetBytes, target.maxAllowedPacket ?? DEFAULT_PACKET_BYTES),
     ...planSourceAccounts(await readSourceAccounts(source), target.reservedUsers ?? []).findings,
   );

@@ -71,6 +71,21 @@ export function checkTables({ tables }: SourceSchema): SourceFinding[] {
   ];
 }
 
+/** The cluster's primary always runs the event scheduler. In MySQL 5.7 it is off by default. */
+export function checkEvents({ programs }: SourceSchema, scheduler: string): SourceFinding[] {
+  const enabled = programs.filter(
+    ({ kind, create }) =>
+      kind === 'EVENT' && / ON COMPLETION (?:NOT )?PRESERVE (\w+)/.exec(create)?.[1] === 'ENABLE',
+  );
+  return about(scheduler === 'ON' ? [] : enabled.map(displayName), {
+    severity: 'warning',
+    reason: 'EventsWillRun',
+    cause:
+      'The event scheduler of the source is off, but these events are enabled and start to run at the cutover',
+    fix: 'Disable those that must not run on the source, with ALTER EVENT ... DISABLE.',
+  });
+}
+
 const IN_CODE = String.raw`(?<![\w$.@\x60\x80-\xff])`;
 const REMOVED_IN_8 = new RegExp(
   String.raw`${IN_CODE}(?<!(?:INTO|FUNCTION|PROCEDURE|CALL)\s+)(password|encode|decode|encrypt|des_(?:en|de)crypt|as(?:text|wkt|wkb|binary)|(?:geom|geometry|point|line|poly)from(?:text|wkb)|glength|centroid|json_append)\s*\(`,
