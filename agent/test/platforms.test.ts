@@ -29,6 +29,17 @@ test("a new cluster's mysqld is sized by the limits of its container", () => {
   assert.equal(placeIn('127.0.0.1', { RADONDB_INSTALL: 'link' }).limits, undefined);
 });
 
+test('a container that restarts before its pod gets more memory stays within its old limit', () => {
+  const sized = (gibibytes) => ({
+    members: [{ name: 'demo-0', serverId: 1, host: 'demo-0.demo' }],
+    ports: MEMBER_PORTS,
+    mysql: { version: '9.7', config: {}, memoryBytes: gibibytes * 1024 ** 3 },
+  });
+  const place = { ...placeIn('10.96.0.1'), limits: { memoryBytes: 8 * 1024 ** 3 } };
+  assert.match(podMyCnf(sized(64), place), /pool_size = 4096M/);
+  assert.equal(podMyCnf(sized(4), place), podMyCnf(sized(4), { ...place, limits: {} }));
+});
+
 for (const proxy of ['127.0.0.6', '::ffff:127.0.0.6', '::6', '10.0.0.1']) {
   test(`a peer whose connections come from a mesh proxy at ${proxy} is found through DNS`, async (t) => {
     t.mock.timers.enable({ apis: ['setInterval'] });

@@ -93,7 +93,9 @@ export function podMyCnf(cluster: ClusterConfig, place: PodPlace): string {
     ? place.limits
     : {};
   const declared = isReader ? cluster.readers.memoryBytes : cluster.mysql.memoryBytes;
-  const memoryBytes = declared ?? limits?.memoryBytes ?? null;
+  const planned = declared ?? limits?.memoryBytes ?? null;
+  // While a restart waits for the maintenance window, the ConfigMap is newer than the pod's limit.
+  const memoryBytes = planned && Math.min(planned, place.limits?.memoryBytes ?? planned);
   return renderMyCnf({
     spec: {
       ...DEFAULT_MYSQL_CLUSTER_SPEC,
