@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
 import { dataOf, type World } from './world.ts';
@@ -50,6 +50,17 @@ test('the switch back waits for the window, unless that is overridden', async ()
   await pass(world, 3);
   assert.equal(world.primary, 'demo-2');
   assert.equal(operations(world)[0]?.state, 'Done');
+});
+
+test('the primary is not moved to a voter whose rows are known to differ', async () => {
+  const world = await withSpec(prefer('demo-2'));
+  const at = new Date(world.nowMs).toISOString();
+  const difference = { member: 'demo-2', source: 'demo-0', object: 'app.t', detail: 'rows' };
+  const verify = { updatedAt: at, differences: [{ ...difference, foundAt: at }], notCompared: [] };
+  world.edit(MYSQL_CLUSTERS, 'demo', { status: { verify } });
+  await pass(world, 8, MINUTE);
+  assert.deepEqual(restarts(world), []);
+  assert.equal(placed(world), 'False PreferredUnavailable');
 });
 
 test('each further failure of the preferred voter doubles the delay', async () => {

@@ -74,11 +74,14 @@ function decide(context: PlacementContext, revisionEpoch: number): Placement | n
   });
 }
 
-function canTakeOver({ view, leaving }: PlacementContext, name: string, primary: string): boolean {
+function canTakeOver(context: PlacementContext, name: string, primary: string): boolean {
+  const { observation, view, leaving } = context;
   const report = view.members.get(name);
   if (!report || !view.readyVoters.includes(name) || isCatchingUp(view, name)) return false;
   if (report.leaving === true || leaving.includes(name)) return false;
   if (report.findings.some(({ type }) => IMPAIRMENTS.includes(type))) return false;
+  const { differences = [] } = storedStatus(observation).verify ?? {};
+  if (differences.some(({ member }) => member === name)) return false;
   // During an upgrade, only the upgrade decides when the primary changes its series.
   const seriesOf = (member: string): string | undefined =>
     view.members.get(member)?.mysql?.version.split('.', 2).join('.');

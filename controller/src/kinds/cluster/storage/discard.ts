@@ -1,5 +1,6 @@
 /** The only place that plans the deletion of a claim. Its callers hold the conditions. Pure. */
 import { type Action, EVENT_REASONS } from '../actions.ts';
+import { recordOf } from '../observation.ts';
 import { isTemplateCurrent, podOf, type StorageState, whyUnscheduled } from './state.ts';
 import { bytesOf, hasOldClass, isUnbound, type Volume, volumeOf } from './volume.ts';
 
@@ -47,11 +48,17 @@ export function planStuckPods(state: StorageState): readonly Action[] {
       const { name, uid, deletionTimestamp } = pod.metadata;
       return isOrphan && deletionTimestamp === undefined ? [{ do: 'delete-pod', name, uid }] : [];
     }
-    if (!isUnbound(volume) || volume.declared === null) return [];
+    if (!isUnbound(volume) || volume.declared === null || namesData(volume)) return [];
     const hasOldSize =
       bytesOf(volume.declared.size) !== bytesOf(spec.storage.size) &&
       bytesOf(volume.request) !== bytesOf(claimSize);
     if (!hasOldSize && !hasOldClass(volume, spec.storage)) return [];
     return discard(state, volume, 'it was never bound, and spec.storage has changed');
   });
+}
+
+/** The user made the claim for a snapshot or an existing volume. A new one would be empty. */
+function namesData({ claim }: Volume): boolean {
+  const { dataSource, dataSourceRef, selector } = recordOf(claim['spec']);
+  return Boolean(dataSource ?? dataSourceRef ?? selector);
 }

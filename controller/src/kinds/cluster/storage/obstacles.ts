@@ -35,3 +35,16 @@ export function replacementObstacle(
     return 'the primary has not reported the size of its data (if this lasts, its agent is older than the operator: restart the cluster)';
   return null;
 }
+
+/** Why a clone of the primary may lack rows that an old volume has. */
+export function whyClonesMayLackRows({ observation, view }: StorageState): string | null {
+  const emptied = [...view.members.values()].find((report) =>
+    report?.findings.some(({ type }) => type === 'TablesEmptied'),
+  );
+  if (emptied)
+    return `a clone has left tables that are not InnoDB empty on ${emptied.member} (see the condition TablesEmptied)`;
+  const { differences = [] } = storedStatus(observation).verify ?? {};
+  return differences.length === 0
+    ? null
+    : 'the members have different rows (see the condition DataConsistent)';
+}

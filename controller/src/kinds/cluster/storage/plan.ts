@@ -13,7 +13,7 @@ import { planStuckPods } from './discard.ts';
 import { planExpansion } from './expansion.ts';
 import type { Fit } from './fit.ts';
 import { nextRepairStep } from './lost-members.ts';
-import { replacementObstacle } from './obstacles.ts';
+import { replacementObstacle, whyClonesMayLackRows } from './obstacles.ts';
 import { STORAGE_REASONS } from './reasons.ts';
 import { nextReplacementStep, outdatedVolumes } from './replacement.ts';
 import { type StorageState, volumesOf, votersNeeded } from './state.ts';
@@ -55,6 +55,7 @@ export function planStorage(input: StorageInput): StoragePlan {
     ...state,
     refusal: fit.refusal,
     obstacle: replacementObstacle(state, input),
+    dataRisk: whyClonesMayLackRows(state),
     isWindowOpen,
     rankOf: (member) => rankOf(model, member),
   });

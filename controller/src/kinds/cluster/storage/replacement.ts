@@ -29,6 +29,8 @@ export interface ReplacementInput extends StorageState {
   readonly refusal: Notice | null;
   /** Why no volume may be given up now, as part of a sentence. */
   readonly obstacle: string | null;
+  /** The same for the old volumes only. The temporary member, which is a clone, may still leave. */
+  readonly dataRisk: string | null;
   readonly isWindowOpen: boolean;
   /** 0 for a preferred primary, 4 for a non-promotable voter, and otherwise 1. */
   readonly rankOf: (member: string) => number;
@@ -76,7 +78,8 @@ function start(
   before: VolumeReplacement | undefined,
   needsTemporary: boolean,
 ): ReplacementStep {
-  const { observation, spec, refusal, obstacle } = input;
+  const { observation, spec, refusal } = input;
+  const obstacle = input.dataRisk ?? input.obstacle;
   if (refusal !== null) return { record: before, notice: refusal };
   if (needsTemporary && spec.replicas >= MOST_VOTERS) {
     const message = `The volumes are not replaced, because that needs one more voter and ${MOST_VOTERS} is the limit. Lower spec.replicas for the duration of the change.`;
@@ -101,7 +104,8 @@ function replace(
   record: VolumeReplacement,
   outdated: readonly Volume[],
 ): ReplacementStep {
-  const { observation, log, refusal, obstacle } = input;
+  const { observation, log, refusal } = input;
+  const obstacle = input.dataRisk ?? input.obstacle;
   const declared = memberNames(observation.cluster, input.spec.replicas);
   const isOut = (member: string): boolean =>
     declared.includes(member) && !(log.wanted ?? log.voters).includes(member);
