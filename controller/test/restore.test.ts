@@ -39,6 +39,19 @@ describe('an in-place Restore', () => {
   const restoring = { phase: 'Restoring', member: 'demo-1' };
   const staged = { state: 'staged' };
 
+  it('never runs on the temporary voter of a volume replacement', () => {
+    const memberWith = (temporaryMember, cluster) => {
+      const status = { storage: { replacement: { phase: 'Replacing', temporaryMember } } };
+      const object = { ...cluster.object, status };
+      return planRestore(aRestore(), { ...cluster, object }).fields.member;
+    };
+    const alone = (primary) => ({ ...aCluster({ primary }), voters: ['demo-0', 'demo-1'] });
+    assert.equal(memberWith('demo-1', alone('demo-0')), 'demo-0');
+    const cloning = alone('demo-1');
+    cloning.reports.get('demo-0').state = 'cloning';
+    assert.equal(memberWith('demo-1', cloning), undefined);
+  });
+
   it('runs on a replica, and starts again when that has forgotten it', () => {
     assert.deepEqual(planRestore(aRestore(), aCluster()).fields, restoring);
     assert.equal(planRestore(aRestore(restoring), aCluster()).call.do, 'stage');

@@ -94,10 +94,16 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
   const able = reports.filter((it) => it.restore !== undefined);
   if (able.length < reports.length)
     return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
-  const replica = able.find((it) => it.state === 'following' && !it.fenced && !it.amnesiac);
+  // The undo copy must be on a member that spec.replicas keeps.
+  const { temporaryMember } = cluster.object.status?.storage?.replacement ?? {};
+  const replica = able.find(
+    (it) => it.state === 'following' && !it.fenced && !it.amnesiac && it.member !== temporaryMember,
+  );
   // A Restore of the same name and spec may have left its failure, and this one starts afresh.
   if (known !== undefined)
     return { ...restoring(known.member, 'Starting.'), call: { do: 'discard' } };
+  if (replica === undefined && primary === temporaryMember)
+    return waiting({}, 'WaitingForCluster', `Waiting for a voter other than ${primary}.`);
   return restoring(replica?.member ?? primary, 'Starting.');
 }
 
