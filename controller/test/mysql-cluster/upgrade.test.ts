@@ -111,6 +111,19 @@ test('a held upgrade is rolled back without a restart of the primary', async () 
   assert.equal(lastEvent(world), 'UpgradeRolledBack');
 });
 
+test('a rollback that names an image of the new series does not upgrade the primary', async () => {
+  const world = await anOldCluster();
+  world.upgrade(HOLD);
+  await world.run();
+  world.spec({ mysql: { version: '8.4', image: 'mysql:9.7' } });
+  const { mysqlVersion, upgrade } = await world.run();
+  assert.deepEqual([mysqlVersion, upgrade?.phase], ['8.4', 'RollingBack']);
+  assert.match(upgrade.message, /with the image mysql:9\.7/);
+  world.spec(OLD);
+  assert.equal((await world.run()).upgrade, undefined);
+  assert.ok(!restarts(world).includes('delete Pod demo-0'));
+});
+
 test('the precheck is repeated when the hold is released', async () => {
   const world = await anOldCluster();
   world.upgrade(HOLD);

@@ -131,6 +131,7 @@ export function rollBack({ observation, status, members, view }: UpgradeContext)
     seriesOfMember(observation.reports.get(name)) === status.from && view.ready.includes(name);
   const left = members.filter((name) => !isBack(name));
   if (left.length === 0) return null;
-  const message = `Returning ${left.join(', ')} to MySQL ${status.from}. Upgraded members clone the primary, one at a time.`;
-  return { phase: 'RollingBack', message, template: status.from };
+  const message = `Returning ${left.join(', ')} to MySQL ${status.from}, with the image ${status.fromImage}. Upgraded members clone the primary, one at a time.`;
+  // With a wrong image, a restart of the primary would complete the upgrade.
+  return { phase: 'RollingBack', message, template: status.from, restartable: left };
 }
