@@ -27,6 +27,9 @@ const source = await startBareServer(installation, SIZES);
 const target = await startBareServer(installation, [...SIZES, ...LIKE_A_MEMBER]);
 const logins = { source: await source.migrationAccount(), target: target.root };
 
+for (const signal of ['SIGINT', 'SIGTERM'])
+  process.once(signal, () => void Promise.all([source.close(), target.close()]));
+
 let filledMegabytes = 0;
 async function fill(megabytes: number): Promise<void> {
   for (; filledMegabytes < megabytes; filledMegabytes += 10) {
