@@ -27,7 +27,7 @@ export function seriesReport(context: MemberContext): {
     data: series?.data,
     donor: needsClone && !memory.mayRewind ? health?.of(primary)?.health.series : undefined,
     unapplied: isStuck ? cluster.state.series : undefined,
-    unelectedMs: cluster.state.phase === 'revoked' ? cluster.phaseForMs : 0,
+    unelectedMs: ['none', 'revoked'].includes(cluster.state.phase) ? cluster.phaseForMs : 0,
   });
   return { ...seriesField(context), ...(needsSeries !== undefined && { needsSeries }) };
 }

@@ -87,3 +87,8 @@ suite('a rule switched off is noticed on raft', { concurrency: false }, () => {
     });
   }
 });
+
+test('members that are upgraded and rolled back before the first election reach service', () => {
+  const { violation } = runProtocol({ ...WORLDS['three that are upgraded'], seed: 90_002_879 });
+  assert.equal(violation, null);
+});

@@ -6,4 +6,5 @@ await import('../core/model-voters.test.ts');
 await import('../core/model-repair.test.ts');
 await import('../core/model-sites.test.ts');
 await import('../core/model-migration.test.ts');
+await import('../core/model-upgrade.test.ts');
 await import('../core/protocol.test.ts');

@@ -54,7 +54,10 @@ export function describeKinds(
 
     it('come with plain kubectl apply, and a second time nothing changes', async () => {
       const again = await run(target(), ['apply', '-f', CRDS]);
-      assert.equal(again.match(/ unchanged$/gm)?.length, KINDS.length, again);
+      const { minor } = JSON.parse(await run(target(), ['get', '--raw', '/version']));
+      // Kubernetes 1.30 drops selectableFields, so kubectl sends them again.
+      const result = minor === '30' ? / (unchanged|configured)$/gm : / unchanged$/gm;
+      assert.equal(again.match(result)?.length, KINDS.length, again);
     });
     describeShape(target);
     describeRules(target);

@@ -33,7 +33,7 @@ export function restartsForSeries(world: World): void {
       donor: needsClone ? primary : undefined,
       unapplied: mysql.up && mysql.isStopped && truth.phase !== 'open' ? truth.series : undefined,
       unelectedMs:
-        node.state.phase === 'revoked' ? (world.now - node.phaseSince) * world.msPerStep : 0,
+        ['none', 'revoked'].includes(node.state.phase) ? (world.now - node.phaseSince) * world.msPerStep : 0,
     });
     const isOvertaken = truth.phase === 'open' && primary === NEW && mysql.up && mysql.isStopped;
     if (needed !== undefined) restart(world, node, needed);
