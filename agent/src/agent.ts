@@ -1,6 +1,5 @@
 /** Wires the parts of one member together and runs them until it is told to stop. */
 
-import { Verifier } from './verify/verifier.ts';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Finding } from '@radondb/api';
@@ -57,6 +56,7 @@ import { Supervisor, type Task } from './runtime/supervisor.ts';
 import { BACKGROUND_TASKS } from './tasks/index.ts';
 import { TaskHost } from './tasks/task-host.ts';
 import type { InstalledSeries } from './upgrade/installed-series.ts';
+import { Verifier } from './verify/verifier.ts';
 
 export interface AgentParts {
   readonly config: AgentConfig;
@@ -174,7 +174,11 @@ export class Agent {
       settings: parts.settings,
       findings: () => this.#findings(),
       tasks: () => this.#supervisor.statuses(),
-      reported: () => ({ ...this.#taskHost.reported(), verify: this.#verifier.report(), tls: this.#tlsReloader.report }),
+      reported: () => ({
+        ...this.#taskHost.reported(),
+        verify: this.#verifier.report(),
+        tls: this.#tlsReloader.report,
+      }),
       proxies: () => this.#proxies,
       link: () => this.#link.report(),
     });

@@ -1,6 +1,5 @@
 /** What the agent does for each endpoint of its API. */
 
-import type { Verifier } from './verify/verifier.ts';
 import type {
   AccountsAnswer,
   AccountsRequest,
@@ -26,6 +25,7 @@ import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
+import type { Verifier } from './verify/verifier.ts';
 
 export interface HandlerParts {
   readonly context: MemberContext;

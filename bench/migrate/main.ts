@@ -52,15 +52,34 @@ async function timed<T>(load: () => Promise<T>) {
 /** Like the copy, it loads without a binlog. */
 async function withMysqldump() {
   const client = ({ file, args }, { port }, ...more: string[]) =>
-    [file, [...args, '--no-defaults', '-h127.0.0.1', `-P${port}`, '-uroot', '--ssl-mode=DISABLED', ...more]] as const;
+    [
+      file,
+      [
+        ...args,
+        '--no-defaults',
+        '-h127.0.0.1',
+        `-P${port}`,
+        '-uroot',
+        '--ssl-mode=DISABLED',
+        ...more,
+      ],
+    ] as const;
   const options = ['--single-transaction', '--set-gtid-purged=OFF', '--databases', 'shop'];
-  const dump = spawn(...client(installation.mysqldump, source.root, ...options), { stdio: ['ignore', 'pipe', 'inherit'] });
-  const load = spawn(...client(installation.mysql, target.root, '--init-command=SET sql_log_bin=0'), {
-    stdio: [dump.stdout, 'inherit', 'inherit'],
+  const dump = spawn(...client(installation.mysqldump, source.root, ...options), {
+    stdio: ['ignore', 'pipe', 'inherit'],
   });
+  const load = spawn(
+    ...client(installation.mysql, target.root, '--init-command=SET sql_log_bin=0'),
+    {
+      stdio: [dump.stdout, 'inherit', 'inherit'],
+    },
+  );
   const codes = await Promise.all([once(dump, 'exit'), once(load, 'exit')]);
   dump.stdout.destroy();
-  assert.deepEqual(codes.map(([code]) => code), [0, 0]);
+  assert.deepEqual(
+    codes.map(([code]) => code),
+    [0, 0],
+  );
   return {};
 }
 
@@ -103,7 +122,8 @@ try {
     print(`mysqldump | mysql: ${baseline.seconds.toFixed(1)} s; copy: ${describe(copy)}`);
   }
   const median = ratios.toSorted((a, b) => a - b)[Math.floor(ratios.length / 2)];
-  if (median !== undefined) print(`The copy is ${median.toFixed(2)} times as fast (median; target: 1).`);
+  if (median !== undefined)
+    print(`The copy is ${median.toFixed(2)} times as fast (median; target: 1).`);
   if (Number(values['memory-megabytes']) > 0) {
     await fill(Number(values['memory-megabytes']));
     print(`Large copy: ${describe(await timed(withCopy))} (target: 200 MiB).`);

@@ -11,7 +11,13 @@ import { prepare, run } from '../load/sysbench.ts';
 const { values } = parseArgs({
   options: { pairs: { type: 'string', default: '5' }, seconds: { type: 'string', default: '4' } },
 });
-const LOAD = { workload: 'oltp_read_write', tableSize: 25_000, rate: 0, threads: 16, seconds: Number(values.seconds) };
+const LOAD = {
+  workload: 'oltp_read_write',
+  tableSize: 25_000,
+  rate: 0,
+  threads: 16,
+  seconds: Number(values.seconds),
+};
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const demo = new DemoCluster();
 
@@ -43,7 +49,10 @@ try {
   const logins = members.map(({ name, local }) => {
     const [host, port] = local.mysqlAddress.split(':');
     const account = verifyAccount(agentPassword(demo, name));
-    return { member: name, login: { host, port: Number(port), ...account, tls: { mode: 'Required' } } };
+    return {
+      member: name,
+      login: { host, port: Number(port), ...account, tls: { mode: 'Required' } },
+    };
   });
   const source = logins.find(({ member }) => member === primary).login;
   const targets = logins.filter(({ member }) => member !== primary);
@@ -63,7 +72,9 @@ try {
     print(`without: ${rates.without.toFixed(0)} transactions/s; with: ${rates.with.toFixed(0)}`);
   }
   const median = ratios.toSorted((a, b) => a - b)[Math.floor(ratios.length / 2)];
-  print(`The comparison costs ${(100 * (1 - median)).toFixed(1)} % (median; target: at most 10 %).`);
+  print(
+    `The comparison costs ${(100 * (1 - median)).toFixed(1)} % (median; target: at most 10 %).`,
+  );
 } finally {
   await demo.close();
 }

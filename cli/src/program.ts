@@ -1,4 +1,3 @@
-import { verifyCommand } from './commands/verify.ts';
 import { messageOf } from '@radondb/box';
 import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
@@ -32,6 +31,7 @@ import { switchoverCommand } from './commands/switchover.ts';
 import { topCommand } from './commands/top.ts';
 import { upCommand } from './commands/up.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
+import { verifyCommand } from './commands/verify.ts';
 import { complete } from './completion/complete.ts';
 import type { Context } from './context.ts';
 import { EXIT, EXIT_CODES_HELP, ExitError, exitCodeOf } from './exit-codes.ts';

@@ -10,7 +10,9 @@ import { openSingleServer } from '../support/single-server.ts';
 
 const mysqld = await findRealMysqld();
 
-test('a member can be compared without writing to its binlog', { skip: 'reason' in mysqld && mysqld.reason }, async (t) => {
+test('a member can be compared without writing to its binlog', {
+  skip: 'reason' in mysqld && mysqld.reason,
+}, async (t) => {
   const server = await openSingleServer(mysqld.installation);
   t.after(() => server.close());
   const { sql } = server.member.server;
@@ -26,7 +28,8 @@ test('a member can be compared without writing to its binlog', { skip: 'reason' 
   await server.sql('CREATE TABLE shop.keyed (id SERIAL PRIMARY KEY)');
   assert.deepEqual(await gained(), []);
   await server.sql('CREATE TABLE shop.quick SELECT 1 AS a');
-  for (const table of ['old', 'quick']) await server.sql(`ALTER TABLE shop.${table} ADD id SERIAL PRIMARY KEY`);
+  for (const table of ['old', 'quick'])
+    await server.sql(`ALTER TABLE shop.${table} ADD id SERIAL PRIMARY KEY`);
   assert.deepEqual((await gained()).sort(), ['old', 'quick']);
   assert.deepEqual(await gained(), []);
 

@@ -134,11 +134,15 @@ describe('Argo CD', { skip: hasGo ? await whyNoControlPlane() : 'go is not on PA
   });
 
   it('finds no drift in the operator after the controller has added the CA bundle', async () => {
-    const bundle = [{ op: 'add', path: '/webhooks/0/clientConfig/caBundle', value: btoa(plane.caPem) }];
+    const bundle = [
+      { op: 'add', path: '/webhooks/0/clientConfig/caBundle', value: btoa(plane.caPem) },
+    ];
     for (const kind of ['validatingwebhookconfiguration', 'mutatingwebhookconfiguration'])
       await run(['patch', kind, 'radondb-webhook', '--type=json', '-p', JSON.stringify(bundle)]);
     const file = `${MANIFESTS}install.yaml`;
-    const { items } = JSON.parse(await run(['get', '-f', file, '-o=json', '--show-managed-fields']));
+    const { items } = JSON.parse(
+      await run(['get', '-f', file, '-o=json', '--show-managed-fields']),
+    );
     for (const [index, manifest] of objectsOf(readFileSync(file, 'utf8')).entries())
       await assertInSync(manifest, items[index], STRATEGIES.server);
   });

@@ -136,7 +136,11 @@ for (const series of ['5.7', '8.0', '8.4', '9.7'] as const) {
       ];
       assert.deepEqual(
         findings.map(({ severity, reason }) => `${severity} ${reason}`),
-        [...reasons, ...(source.is57 ? ['EventsWillRun', 'NativePasswords'] : []), 'PrivilegesRemoved']
+        [
+          ...reasons,
+          ...(source.is57 ? ['EventsWillRun', 'NativePasswords'] : []),
+          'PrivilegesRemoved',
+        ]
           .filter((it) => !source.is57 || it !== 'PrivilegesRemoved')
           .map((it) => `warning ${it}`),
         JSON.stringify(findings),
@@ -234,7 +238,10 @@ for (const series of ['5.7', '8.0', '8.4', '9.7'] as const) {
           set(wrong ?? `${other} WHERE HEX(CAST(c AS BINARY)) <> '${current}' LIMIT 1)`),
         );
         const { differences } = await compare({ only, threads: 1 });
-        await plant(set(wrong === null ? '(SELECT c FROM types.saved)' : right), 'DROP TEMPORARY TABLE types.saved');
+        await plant(
+          set(wrong === null ? '(SELECT c FROM types.saved)' : right),
+          'DROP TEMPORARY TABLE types.saved',
+        );
         const expected = {
           kind: 'table',
           name: `types.${ODD}`,

@@ -50,7 +50,12 @@ describe('tables without a primary key', { skip }, () => {
     const sql = new Sessions({ ...primary.config.listen.admin, ...sandbox.credentials.agent });
     const gained = [];
     const verifier = { compareGainedKeys: (tables) => gained.push(...tables) };
-    const context = { verifier, sql, clock: { monotonicMs: () => 0 }, setFindings: (it) => (findings = it) };
+    const context = {
+      verifier,
+      sql,
+      clock: { monotonicMs: () => 0 },
+      setFindings: (it) => (findings = it),
+    };
     const running = assert.rejects(primaryKeys.run(stop.signal, context));
     t.after(async () => {
       stop.abort();

@@ -47,7 +47,10 @@ export async function everythingOf(connection: Connection): Promise<readonly str
     `SELECT TRIGGER_SCHEMA, TRIGGER_NAME, ACTION_STATEMENT FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA NOT IN ${SYSTEM}`,
   );
   // Each start creates radondb_verify again, with a new salt.
-  await note('account', "SELECT User, Host, authentication_string, Select_priv FROM mysql.user WHERE User <> 'radondb_verify'");
+  await note(
+    'account',
+    "SELECT User, Host, authentication_string, Select_priv FROM mysql.user WHERE User <> 'radondb_verify'",
+  );
   await note('grant', 'SELECT User, Host, Db, Select_priv FROM mysql.db');
   await note('prepared', 'XA RECOVER CONVERT XID');
   await note('executed', "SELECT REPLACE(@@GLOBAL.gtid_executed, '\\n', '')");

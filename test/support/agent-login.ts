@@ -10,8 +10,17 @@ export function agentPassword(demo: DemoCluster, name: string): string {
 }
 
 /** A connection to a member of a local cluster with the account of its agent. */
-export async function adminOf(demo: DemoCluster, name: string, address: string): Promise<Connection> {
+export async function adminOf(
+  demo: DemoCluster,
+  name: string,
+  address: string,
+): Promise<Connection> {
   const [host = '', port = ''] = address.split(':');
-  const login = { host, port: Number(port), user: 'radondb_agent', password: agentPassword(demo, name) };
+  const login = {
+    host,
+    port: Number(port),
+    user: 'radondb_agent',
+    password: agentPassword(demo, name),
+  };
   return (await mysql.createConnection(login)).on('error', () => {});
 }

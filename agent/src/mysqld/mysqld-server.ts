@@ -5,7 +5,6 @@ import { readLogIndex } from '../binlog/index.ts';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { logArgs, repairLogTables } from '../logs/before-start.ts';
-import { withLocalAccounts } from './local-accounts.ts';
 import type {
   DiskContent,
   Loader,
@@ -27,6 +26,7 @@ import { saveEvidence } from './evidence.ts';
 import { isClosing } from './foreign-end.ts';
 import { BINLOG_INDEX, type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
 import { loadData } from './load.ts';
+import { withLocalAccounts } from './local-accounts.ts';
 import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
 import type { MysqldProcess } from './mysqld-process.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';

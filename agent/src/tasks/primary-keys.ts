@@ -2,11 +2,12 @@
  * Reports tables without a primary key: a replica scans such a table to apply each change. A table
  * that gains its key is compared between the members.
  */
-import { GainedKeys } from '../verify/gained-keys.ts';
+
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import { only, type Session } from '../mysqld/sessions.ts';
 import { nameList } from '../runtime/name-list.ts';
+import { GainedKeys } from '../verify/gained-keys.ts';
 import type { BackgroundTask } from './task.ts';
 
 const INTERVAL_MS = 10_000;

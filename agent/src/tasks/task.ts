@@ -1,6 +1,5 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
-import type { Named } from '../rows/catalog.ts';
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
@@ -11,6 +10,7 @@ import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import type { Sessions } from '../mysqld/sessions.ts';
 import type { Clock, Logger, MysqlObservation, Peers } from '../ports.ts';
+import type { Named } from '../rows/catalog.ts';
 import type { Role, Task } from '../runtime/supervisor.ts';
 import type { HeardSite } from '../site-ports.ts';
 

@@ -78,7 +78,10 @@ const world = { voters: 5, upgrades: true, faults };
 
 for (const mutation of ELECTIONS) {
   test(`on raft, ${mutation.rule} is noticed: ${mutation.what}`, (t) => {
-    const found = hunt({ ...mutation, world, isLiveness: false }, { from: mutation.from ?? 1, seeds: 40 });
+    const found = hunt(
+      { ...mutation, world, isLiveness: false },
+      { from: mutation.from ?? 1, seeds: 40 },
+    );
     assert.ok(found !== null);
     t.diagnostic(`seed ${found.seed}: ${found.violation.slice(0, 120)}`);
   });

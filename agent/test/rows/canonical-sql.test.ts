@@ -4,15 +4,22 @@ import fc from 'fast-check';
 import { canonicalQuery, canonicalTable } from '../../src/rows/canonical-sql.ts';
 import { quoteName, toBytes } from '../../src/sql/names.ts';
 
-const table = (body: string) => canonicalTable(`CREATE TABLE \`t\` (\n${body}\n) ENGINE=InnoDB`, false);
+const table = (body: string) =>
+  canonicalTable(`CREATE TABLE \`t\` (\n${body}\n) ENGINE=InnoDB`, false);
 
 test('the ways in which two series print one definition are equal', () => {
   for (const [old, current] of [
     ['`a` int(11) unsigned DEFAULT NULL', '`a` int unsigned'],
-    ['`a` char(2) CHARACTER SET utf8', '`a` char(2) CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci'],
+    [
+      '`a` char(2) CHARACTER SET utf8',
+      '`a` char(2) CHARACTER SET utf8mb3 COLLATE utf8mb3_general_ci',
+    ],
     ["`a` binary(2) DEFAULT 'a\\''", '`a` binary(2) DEFAULT 0x6127'],
     ["`a` int AS (if(`b`,'x',2))", "`a` int AS (if((0 <> `b`),_utf8mb4'x',2))"],
-    ['CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`id`) ON DELETE NO ACTION', 'CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`id`)'],
+    [
+      'CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`id`) ON DELETE NO ACTION',
+      'CONSTRAINT `f` FOREIGN KEY (`a`) REFERENCES `p` (`id`)',
+    ],
   ])
     assert.deepEqual(table(old), table(current));
 });

@@ -45,7 +45,10 @@ test('a source that ignores the case of table names needs a cluster that does', 
 test('a grant on a schema pattern becomes grants on the user schemas that match', () => {
   const source = { hasSchemaPatterns: true, schemas: ['my_db', 'myxdb', 'mysql', 'a.b'] };
   const schemas = (schema) =>
-    allowedGrants([{ scope: { kind: 'schema', schema }, privilege: 'SELECT', column: null }], source).kept.map(({ scope }) => scope.schema);
+    allowedGrants(
+      [{ scope: { kind: 'schema', schema }, privilege: 'SELECT', column: null }],
+      source,
+    ).kept.map(({ scope }) => scope.schema);
   assert.deepEqual(schemas('my\\_db'), ['my_db']);
   assert.deepEqual(schemas('my_db'), ['my_db', 'myxdb']);
   assert.deepEqual(schemas('my%'), ['my_db', 'myxdb']);

@@ -3,7 +3,16 @@ import { test } from 'node:test';
 import { aRunningCluster, ask, condition, operations } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
 
-const EQUAL = { verdict: 'equal', tables: 2, rows: 9, differenceCount: 0, differences: [], skippedCount: 0, skipped: [], gtids: null };
+const EQUAL = {
+  verdict: 'equal',
+  tables: 2,
+  rows: 9,
+  differenceCount: 0,
+  differences: [],
+  skippedCount: 0,
+  skipped: [],
+  gtids: null,
+};
 const differing = (name) => ({
   ...EQUAL,
   verdict: 'different',
@@ -19,14 +28,25 @@ async function comparing(spec = {}) {
   reporting(world, ({ member }) => ({ verify: agents.get(member) }));
   world.members.verify = async ({ member }, { id, loadPercent }) => {
     calls.push(`${member} ${id} ${loadPercent}`);
-    agents.get(member).running = { id, member: 'demo-1', percent: 42, secondsLeft: 600, requestedAgoMs: 0 };
+    agents.get(member).running = {
+      id,
+      member: 'demo-1',
+      percent: 42,
+      secondsLeft: 600,
+      requestedAgoMs: 0,
+    };
   };
   const finish = async (results, only?) => {
     const { running, finished } = agents.get(world.primary);
     const members = Object.entries(results).map(([member, it]) =>
       typeof it === 'string' ? { member, error: it } : { member, comparison: it },
     );
-    const run = { id: only ? 'keys' : running.id, finishedAtMs: world.nowMs, members, ...(only && { only }) };
+    const run = {
+      id: only ? 'keys' : running.id,
+      finishedAtMs: world.nowMs,
+      members,
+      ...(only && { only }),
+    };
     agents.set(world.primary, { finished: [...finished, run] });
     await pass(world, 3);
   };
@@ -34,14 +54,23 @@ async function comparing(spec = {}) {
     ask(world, 'verify', text);
     await pass(world, 3);
   };
-  return { world, calls, finish, request, state: () => condition(statusOf(world), 'DataConsistent') };
+  return {
+    world,
+    calls,
+    finish,
+    request,
+    state: () => condition(statusOf(world), 'DataConsistent'),
+  };
 }
 
 test('a comparison shows its progress, and equal members make the condition true', async () => {
   const { world, calls, finish, request, state } = await comparing();
   await request('a load=20');
   assert.deepEqual(calls, ['demo-0 a 20']);
-  assert.equal(operations(world)[0].message, 'Comparing demo-1 with demo-0: 40 %, about 10 minutes left.');
+  assert.equal(
+    operations(world)[0].message,
+    'Comparing demo-1 with demo-0: 40 %, about 10 minutes left.',
+  );
   assert.equal(state(), undefined);
   await finish({ 'demo-1': EQUAL, 'demo-2': EQUAL });
   assert.equal(operations(world)[0].state, 'Done');
@@ -52,7 +81,10 @@ test('a difference is reported once with the rebuild command, and stays until th
   const { world, finish, request, state } = await comparing();
   await request('a');
   await finish({ 'demo-1': EQUAL, 'demo-2': differing('shop.item') });
-  assert.match(operations(world)[0].message, /^demo-2 differs from demo-0 in shop\.item .* rebuild demo demo-2/);
+  assert.match(
+    operations(world)[0].message,
+    /^demo-2 differs from demo-0 in shop\.item .* rebuild demo demo-2/,
+  );
   assert.ok(!world.writes.some((it) => it.startsWith('rebuild')));
   await request('b');
   await finish({ 'demo-1': EQUAL, 'demo-2': 'Cannot connect' });
@@ -72,14 +104,17 @@ test('a switchover does not wait for a comparison, which starts again on the new
   ask(world, 'switchover', 's to=demo-1');
   await pass(world, 4);
   assert.deepEqual(calls, ['demo-0 a 5', 'demo-1 a 5']);
-  const message = () => statusOf(world).conditions.find(({ type }) => type === 'DataConsistent').message;
+  const message = () =>
+    statusOf(world).conditions.find(({ type }) => type === 'DataConsistent').message;
   assert.match(message(), /demo-1 is now the primary, so compare again/);
   await finish({ 'demo-0': differing('shop.tag'), 'demo-2': differing('shop.tag') });
   assert.match(message(), /^demo-0 differs from demo-1 .* demo-2 differs from demo-1 /);
 });
 
 test('a schedule starts one comparison each time, and gives way to a request', async () => {
-  const { world, calls, finish, request } = await comparing({ verify: { schedule: '0 2 * * *', loadPercent: 9 } });
+  const { world, calls, finish, request } = await comparing({
+    verify: { schedule: '0 2 * * *', loadPercent: 9 },
+  });
   await pass(world, 2);
   assert.deepEqual(calls, []);
   world.nowMs = Date.parse('2027-01-16T02:00:05Z');
@@ -97,7 +132,10 @@ test('a schedule starts one comparison each time, and gives way to a request', a
     'demo-0 schedule/2027-01-17T02:00:00Z 9',
     'demo-0 a 5',
   ]);
-  assert.deepEqual(operations(world).map(({ state }) => state), ['Done', 'Failed', 'Done']);
+  assert.deepEqual(
+    operations(world).map(({ state }) => state),
+    ['Done', 'Failed', 'Done'],
+  );
 });
 
 test('a bad load, a single member and an agent that cannot compare are refused', async () => {
@@ -110,7 +148,10 @@ test('a bad load, a single member and an agent that cannot compare are refused',
     const world = await aRunningCluster(spec);
     ask(world, 'verify', text);
     await pass(world, 2);
-    assert.deepEqual(operations(world).map(({ state }) => state), ['Refused']);
+    assert.deepEqual(
+      operations(world).map(({ state }) => state),
+      ['Refused'],
+    );
     assert.match(operations(world)[0].message, expected);
   }
 });

@@ -57,7 +57,10 @@ for (const [field, source] of [
     // Kubernetes does not resize a claim that is not bound.
     const { apply } = world.client;
     world.client.apply = async (resource, object, options) => {
-      if (object.metadata.name === 'data-demo-1' && object.spec.resources.requests.storage !== '5Gi')
+      if (
+        object.metadata.name === 'data-demo-1' &&
+        object.spec.resources.requests.storage !== '5Gi'
+      )
         throw new ApiError({ code: 422, reason: 'Invalid', message: 'spec is immutable' });
       return await apply(resource, object, options);
     };

@@ -20,7 +20,10 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       await demo.ok('credentials', 'demo', '--format', 'json'),
     );
     connect = async () =>
-      (await mysql.createConnection({ host, port, user, password, database })).on('error', () => {});
+      (await mysql.createConnection({ host, port, user, password, database })).on(
+        'error',
+        () => {},
+      );
     await demo.sql(LEDGER.join(';'));
     await demo.whole();
   });
@@ -44,7 +47,10 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
 
   it('finds no difference while clients write', async () => {
     const out = await underWrites(() => demo.ok('verify', 'demo', '--load', '50'));
-    assert.match(out, /No difference between demo-\d and demo-\d, demo-\d \(tables: 3, rows: \d+\)/);
+    assert.match(
+      out,
+      /No difference between demo-\d and demo-\d, demo-\d \(tables: 3, rows: \d+\)/,
+    );
     await becomes('RowsEqual');
   });
 
@@ -59,8 +65,14 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await demo.whole();
     const { code, err } = await underWrites(() => demo.run('verify', 'demo', '--load', '50'));
     assert.equal(code, 1, err);
-    assert.match(err, new RegExp(`${wrong} differs from demo-\\d in ledger.account \\(at least 1 row`));
-    assert.deepEqual(err.match(/^ {2}.*radondb rebuild demo \S+/gm)?.map((it) => it.split(' ').at(-1)), [wrong]);
+    assert.match(
+      err,
+      new RegExp(`${wrong} differs from demo-\\d in ledger.account \\(at least 1 row`),
+    );
+    assert.deepEqual(
+      err.match(/^ {2}.*radondb rebuild demo \S+/gm)?.map((it) => it.split(' ').at(-1)),
+      [wrong],
+    );
     await becomes('RowsDiffer');
     assert.match((await demo.run('status', 'demo')).out, /differs from/);
     assert.equal((await demo.member(wrong)).local.mysqldPid, local.mysqldPid);
@@ -82,21 +94,31 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     });
     admin.destroy();
     process.kill(local.mysqldPid, 'SIGKILL');
-    await demo.eventually('a new primary', async () => ![primary, undefined].includes((await demo.status()).primary));
+    await demo.eventually(
+      'a new primary',
+      async () => ![primary, undefined].includes((await demo.status()).primary),
+    );
     // The former primary may or may not be back when its turn comes.
     const { out, err } = await verifying;
-    assert.match(out + err, new RegExp(`No difference between (?!${primary})|Not compared: ${primary} `));
+    assert.match(
+      out + err,
+      new RegExp(`No difference between (?!${primary})|Not compared: ${primary} `),
+    );
     assert.doesNotMatch(err, /differs/);
     await demo.whole();
   });
 
   it('runs on the schedule of the spec', async () => {
     const kubectl = await kubectlOf(demo);
-    const patch = (verify) => kubectl('patch', 'myc', 'demo', '--type=merge', '-p', JSON.stringify({ spec: { verify } }));
+    const patch = (verify) =>
+      kubectl('patch', 'myc', 'demo', '--type=merge', '-p', JSON.stringify({ spec: { verify } }));
     const scheduled = async () =>
       (await demo.status()).operations.find(({ id }) => id.startsWith('schedule/'));
     await patch({ schedule: '@hourly', loadPercent: 100 });
-    await demo.eventually('a scheduled comparison has ended', async () => (await scheduled())?.finishedAt !== undefined);
+    await demo.eventually(
+      'a scheduled comparison has ended',
+      async () => (await scheduled())?.finishedAt !== undefined,
+    );
     assert.match((await scheduled()).message, /^No difference/);
     await patch(null);
   });

@@ -93,7 +93,8 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
 function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: readonly string[]) {
   if (user.startsWith('mysql.') || PROVIDER.test(user)) return 'internal';
   if (user === 'root' && host === 'localhost') return 'internal';
-  if (['', 'root', ...reserved].includes(user) || hasReservedPrefix(user)) return 'AccountsReserved';
+  if (['', 'root', ...reserved].includes(user) || hasReservedPrefix(user))
+    return 'AccountsReserved';
   if (plugin === 'mysql_native_password') return 'NativePasswords';
   return PLUGINS.includes(plugin) ? null : 'AuthenticationPlugins';
 }

@@ -33,7 +33,10 @@ export class RowCopy {
 
   /** `control` is a session on the source that is not in the snapshot. */
   constructor(
-{ control, wasTruncated }: { control: ByteConnection; wasTruncated: WasTruncated }, limits: CopyLimits, maxAllowedPacket: number) {
+    { control, wasTruncated }: { control: ByteConnection; wasTruncated: WasTruncated },
+    limits: CopyLimits,
+    maxAllowedPacket: number,
+  ) {
     this.#control = control;
     this.#wasTruncated = wasTruncated;
     this.#limits = limits;

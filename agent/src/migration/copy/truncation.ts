@@ -11,7 +11,10 @@ const NEWEST_ID = 'SELECT MAX(TABLE_ID) FROM information_schema.INNODB_SYS_TABLE
 export type WasTruncated = (table: Named) => Promise<boolean>;
 
 /** Call it before the snapshot begins. */
-export async function watchTruncation(source: ByteConnection, series: number): Promise<WasTruncated> {
+export async function watchTruncation(
+  source: ByteConnection,
+  series: number,
+): Promise<WasTruncated> {
   if (series >= MYSQL_8) return async () => false;
   const count = async (): Promise<string> =>
     String(await source.rows("SHOW GLOBAL STATUS LIKE 'Com_truncate'"));
@@ -22,7 +25,9 @@ export async function watchTruncation(source: ByteConnection, series: number): P
     if ((await count()) === before) return false;
     // InnoDB encodes other characters as in file names.
     const path = [schema, name].map((part) => part.replaceAll(/\W/g, '@%')).join('/');
-    const id = await source.value(`${NEWEST_ID} WHERE NAME LIKE '${path}' OR NAME LIKE '${path}#P#%'`);
+    const id = await source.value(
+      `${NEWEST_ID} WHERE NAME LIKE '${path}' OR NAME LIKE '${path}#P#%'`,
+    );
     return Number(id) > newestId;
   };
 }

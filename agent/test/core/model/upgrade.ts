@@ -32,8 +32,9 @@ export function restartsForSeries(world: World): void {
       data: mysql.dataSeries,
       donor: needsClone ? primary : undefined,
       unapplied: mysql.up && mysql.isStopped && truth.phase !== 'open' ? truth.series : undefined,
-      unelectedMs:
-        ['none', 'revoked'].includes(node.state.phase) ? (world.now - node.phaseSince) * world.msPerStep : 0,
+      unelectedMs: ['none', 'revoked'].includes(node.state.phase)
+        ? (world.now - node.phaseSince) * world.msPerStep
+        : 0,
     });
     const isOvertaken = truth.phase === 'open' && primary === NEW && mysql.up && mysql.isStopped;
     if (needed !== undefined) restart(world, node, needed);

@@ -8,7 +8,13 @@ import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '../.
 import { recordOf } from '../cluster/observation.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
-import { describeLock, isUnknownToAgent, type Outcome, retryAfterMs, verdictOf } from './outcome.ts';
+import {
+  describeLock,
+  isUnknownToAgent,
+  type Outcome,
+  retryAfterMs,
+  verdictOf,
+} from './outcome.ts';
 import { type DeclaredPlan, FINALIZER } from './plan.ts';
 import {
   type AccountEventReason,

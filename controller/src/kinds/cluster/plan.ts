@@ -1,6 +1,5 @@
 /** From what was seen to what is done next. Pure: the same observation gives the same plan, and a plan that was carried out gives an empty one. */
 
-import { verifyStatus } from './verify/status.ts';
 import {
   applyDefaults,
   type CompleteMysqlCluster,
@@ -46,6 +45,7 @@ import { planTls, type TlsPlan } from './tls/plan.ts';
 import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
 import { planGuardedRollout } from './upgrade/rollout.ts';
 import { upgradePart } from './upgrade/status.ts';
+import { verifyStatus } from './verify/status.ts';
 
 /** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
 const SOON_MS = 1_000;
@@ -88,7 +88,8 @@ export function planMysqlCluster(observation: Observation): Plan {
   const automatic = work.automatic ?? keepAutomatic(observation);
   const { pending } = automatic;
   const compared = verifyStatus(observation, members);
-  const parts = [compared, 
+  const parts = [
+    compared,
     ...automatic.parts,
     work.storage?.part ?? keepStorage(observation),
     upgradePart(observation, upgrade, inForce !== null),

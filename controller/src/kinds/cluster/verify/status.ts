@@ -22,7 +22,10 @@ export function verifyStatus(observation: Observation, members: readonly string[
     .flatMap(([source, report]) => (report?.verify?.finished ?? []).map((run) => ({ source, run })))
     .filter(({ run }) => run.finishedAtMs > sinceMs)
     .sort((a, b) => a.run.finishedAtMs - b.run.finishedAtMs);
-  const merged = runs.reduce((status, { run, source }) => withRun(status, run, source), stored.verify);
+  const merged = runs.reduce(
+    (status, { run, source }) => withRun(status, run, source),
+    stored.verify,
+  );
   if (merged === undefined) return NO_PART;
   const differences = merged.differences.filter(
     (it) => (members.length === 0 || members.includes(it.member)) && !wasRebuilt(it, stored),
@@ -49,7 +52,9 @@ function wasRebuilt({ member, source, foundAt }: VerifyDifference, status: Mysql
   const rebuilds = (status.operations ?? []).filter(
     (it) => it.operation === 'rebuild' && it.state === 'Done' && it.member === member,
   );
-  const isSince = rebuilds.some(({ finishedAt = '' }) => Date.parse(finishedAt) > Date.parse(foundAt));
+  const isSince = rebuilds.some(
+    ({ finishedAt = '' }) => Date.parse(finishedAt) > Date.parse(foundAt),
+  );
   return isSince && (status.primary ?? source) === source;
 }
 
