@@ -5,7 +5,9 @@
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { recordOf } from './kinds/cluster/observation.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
+import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
 import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
+import { imageIn } from './kinds/cluster/upgrade/facts.ts';
 import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
 import * as resources from './runtime/resources.ts';
 
@@ -46,7 +48,7 @@ export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObj
   };
 }
 
-/** Its node, its agent image, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
+/** Its node, its images, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
 function pod(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;
   const { nodeName } = recordOf(object['spec']);
@@ -56,7 +58,11 @@ function pod(object: KubeObject): KubeObject {
   const statuses = (Array.isArray(containerStatuses) ? containerStatuses : []).map(recordOf);
   return {
     ...{ apiVersion, kind, metadata: metadataOf(object) },
-    spec: { nodeName, initContainers: [{ name: INSTALLER, image }] },
+    spec: {
+      nodeName,
+      initContainers: [{ name: INSTALLER, image }],
+      containers: [{ name: MYSQL_CONTAINER, image: imageIn(object) }],
+    },
     status: {
       podIP,
       containerStatuses: statuses.map(({ name, state }) => ({ name, state })),

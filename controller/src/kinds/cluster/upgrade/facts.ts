@@ -63,7 +63,7 @@ function templateOf({ objects }: Objects, set: string): unknown {
   return recordOf(objects.get(objectKey('StatefulSet', set))?.['spec'])['template'];
 }
 
-function imageIn(pod: unknown): string | undefined {
+export function imageIn(pod: unknown): string | undefined {
   const { image } = mysqlAmong(recordOf(recordOf(pod)['spec'])['containers']);
   return typeof image === 'string' ? image : undefined;
 }
