@@ -9,7 +9,7 @@ export const LEDGER = [
   `INSERT INTO ledger.account (id, balance) VALUES ${Array.from({ length: 300 }, (_, id) => `(${id}, 0)`)}`,
 ];
 
-/** A writer goes on after a deadlock or a lost connection. `stop` returns the counters. */
+/** A writer continues after a deadlock or a lost connection. `stop` returns the counters. */
 export async function startWriters(server: Pick<BareServer, 'connect'>, count: number) {
   const state = { commits: 0, deadlocks: 0, longestMs: 0, isRunning: true };
   const write = async (first, writer) => {

@@ -142,7 +142,7 @@ test('zones select voters, which keep their role while their pod is away', async
   assert.deepEqual(restarts(world), []);
 });
 
-test('older agents are reported, and the controller places their primary all the same', async () => {
+test('older agents are reported, and the controller still places their primary', async () => {
   const world = await aRunningCluster();
   world.spec({ primary: { nonPromotable: { members: ['demo-0'] } } });
   await pass(world, 3);

@@ -77,7 +77,7 @@ async function rotate(stage: Stage): Promise<void> {
     await assert.rejects(logIn({ ca: old }), /certificate/);
     await assert.rejects(logIn(undefined), /insecure transport/);
   }
-  // Replicas connect anew, and must verify the new certificate.
+  // Replicas reconnect, and must verify the new certificate.
   await mysql.kubectl(['annotate', 'myc', mysql.name, 'radondb.com/switchover=one']);
   const state = '.status.operations[?(@.operation=="switchover")].state';
   const hasMoved = [`--for=jsonpath={${state}}=Done`, '--timeout=60s'];

@@ -45,7 +45,7 @@ describe('a cluster that requires TLS', { skip }, () => {
     return (await connection.query(sql).finally(() => connection.destroy()))[0];
   }
 
-  /** Connects anew for each row, with the bundle that is published at that moment. */
+  /** Reconnects for each row, with the bundle that is published at that moment. */
   async function write() {
     for (let n = 1; isWriting; n += 1) {
       await query({ ssl: { ca: bundle() } }, `INSERT INTO t VALUES (${n})`).then(

@@ -218,7 +218,7 @@ describe('a cluster that the released code created', { skip }, () => {
       assert.ok((await agents()).every(({ version }) => version === 'current'));
       await query(await account('orders'), "INSERT INTO orders VALUES (3, 1, 'new')");
 
-      // The released CA has no key identifiers, and is replaced without a restart all the same.
+      // The released CA has no key identifiers, and is still replaced without a restart.
       const earlier = await agents();
       const bundle = () => readFile(join(demo.data, 'clusters/demo/ca.crt'), 'utf8');
       const releasedCa = (await bundle()).trim();
