@@ -194,6 +194,15 @@ test('the first restart waits for a verified backup', async () => {
   assert.equal(await phaseWith({ id: 'b', verification: { outcome: 'Passed' } }), undefined);
 });
 
+test('a moment without a primary does not start another backup', async () => {
+  const world = await anOldCluster({ backup: { store: { volume: { claimName: 'store' } } } });
+  world.upgrade();
+  const { backup } = (await world.run()).upgrade;
+  world.extra = { state: 'fenced', role: 'none' };
+  const waiting = (await world.run()).upgrade;
+  assert.deepEqual([waiting.message, waiting.backup], ['Waiting for a primary.', backup]);
+});
+
 test('the active site waits until the standby runs the new series', async () => {
   const sites = {
     self: 'east',

@@ -22,7 +22,9 @@ function waitingFor(context: UpgradeContext): Waiting | null {
   const primary = openPrimary(observation)?.member;
   const older = forOlderAgents(context);
   if (older !== null) return older;
-  if (primary === undefined) return { phase: 'Checking', message: 'Waiting for a primary.' };
+  const begun = status.backup === undefined ? {} : { backup: status.backup };
+  if (primary === undefined)
+    return { phase: 'Checking', message: 'Waiting for a primary.', ...begun };
   const check = lastCheckOf(context, primary);
   if (check.kind === 'failed') {
     const list = `radondb upgrade check ${observation.cluster.metadata.name} --to ${status.to}`;
@@ -34,7 +36,7 @@ function waitingFor(context: UpgradeContext): Waiting | null {
     phase: 'Checking',
     message: `Running the precheck.${check.kind === 'pending' ? check.note : ''}`,
     restartable: [],
-    ...(status.backup !== undefined && { backup: status.backup }),
+    ...begun,
   };
   const isChecked = checkOf(observation, primary).kind === 'passed';
   if (!isChecked && status.phase === 'Checking' && status.backup === undefined) return checking;
