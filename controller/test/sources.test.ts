@@ -49,7 +49,10 @@ describe('the caches', () => {
     const { read } = await synced(api);
     const pod = read(PODS, { namespace: 'shop', name: 'demo-0' });
     assert.deepEqual(pod?.['status'], { podIP: '10.0.0.7', containerStatuses: [] });
-    assert.deepEqual(pod?.['spec'], { initContainers: [{ name: 'install-agent' }] });
+    assert.deepEqual(pod?.['spec'], {
+      initContainers: [{ name: 'install-agent' }],
+      containers: [{ name: 'mysql' }],
+    });
   });
 
   it('hold the Secrets that we made, and of all others nothing but that they are there', async () => {
