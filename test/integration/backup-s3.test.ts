@@ -24,8 +24,8 @@ async function open(t, s3 = {}, access = minio.mounts, more = {}) {
   return store;
 }
 
-async function aStandIn(t, answer) {
-  const server = createServer(answer).listen(0, '127.0.0.1');
+async function aStandIn(t, answer, event = 'request') {
+  const server = createServer().on(event, answer).listen(0, '127.0.0.1');
   await once(server, 'listening');
   t.after(() => server.close().closeAllConnections());
   return { endpoint: `http://127.0.0.1:${server.address().port}` };
@@ -84,6 +84,30 @@ test('a store that hangs, is full or refuses deletes is named', options, async (
   await assert.rejects(full.put('a', inChunks(Buffer.alloc(40 * MIB))), { code: 'STORE_FULL' });
   const locked = await open(t, await aStandIn(t, refusing(403, 'AccessDenied')));
   await assert.rejects(locked.delete('a'), { code: 'STORE_DENIED', message: /^Cannot delete s3:/ });
+});
+
+test('a large upload that is rejected is not sent, and the cause is named', options, async (t) => {
+  const sockets = [];
+  // As real stores do, it closes the connection instead of reading a body that it has rejected.
+  const rejecting = (request, response) => {
+    sockets.push(request.socket);
+    response.writeHead(403, { connection: 'close' }).end('<Error><Code>AccessDenied</Code></Error>');
+  };
+  const store = await open(t, await aStandIn(t, rejecting, 'checkContinue'));
+  await assert.rejects(store.put('a', Buffer.alloc(9 * MIB)), { code: 'STORE_DENIED' });
+  assert.equal(sockets.length, 1);
+  assert.ok(sockets[0].bytesRead < 4096, `${sockets[0].bytesRead} bytes were sent`);
+});
+
+test('a large upload reaches a store that ignores its announcement', options, async (t) => {
+  const received = [];
+  const silent = async (request, response) => {
+    received.push((await collect(request)).length);
+    response.end();
+  };
+  const store = await open(t, await aStandIn(t, silent, 'checkContinue'));
+  await store.put('a', Buffer.alloc(9 * MIB));
+  assert.deepEqual(received, [9 * MIB]);
 });
 
 test(

@@ -1,6 +1,7 @@
 /** Configures the AWS SDK from the settings and the mounted Secrets. */
 import { X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
+import { Agent as HttpAgent } from 'node:http';
 import { Agent } from 'node:https';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
@@ -13,6 +14,7 @@ import {
 } from '@radondb/api/backup/store';
 import { codeOf } from '../errors.ts';
 import { decodeText } from '../text-file.ts';
+import { awaitingContinue } from './await-continue.ts';
 import { StoreError } from './store.ts';
 
 const CONNECT_MS = 10_000;
@@ -50,7 +52,8 @@ export async function createS3Client(
       connectionTimeout: Math.min(CONNECT_MS, idleTimeoutMs),
       socketTimeout: idleTimeoutMs,
       // Given only options, the SDK sends large bodies through an agent that lacks the authority.
-      httpsAgent: new Agent({ keepAlive: true, ...ca }),
+      httpsAgent: awaitingContinue(new Agent({ keepAlive: true, ...ca })),
+      httpAgent: awaitingContinue(new HttpAgent({ keepAlive: true })),
     },
   });
 }
