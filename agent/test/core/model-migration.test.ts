@@ -35,6 +35,10 @@ for (const [name, world] of [
   });
 }
 
+test('a fair round ends although mysqld is frozen with an unread acknowledgement', () => {
+  assert.equal(runMigration({ seed: 186, destroys: true }).violation, null);
+});
+
 const READ_ONLY = { readOnly: true, superReadOnly: true };
 const withSite = (state, change) =>
   state.site ? { ...state, site: { ...state.site, ...change } } : state;

@@ -321,7 +321,8 @@ export function calmRound(world: World, round: number): string | null {
     world.check();
     applies(node);
     while (world.deliver(node));
-    while (world.acks.length > 0) world.readAck(0);
+    // A frozen mysqld leaves its acknowledgements unread.
+    for (const ack of world.acks.slice()) world.readAck(world.acks.indexOf(ack));
   }
   settleVoters(world);
   restartsForSeries(world);
