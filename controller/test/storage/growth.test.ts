@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { registerStorageMetrics } from '../../src/kinds/cluster/storage/metrics.ts';
+import { registerConditionMetrics } from '../../src/kinds/cluster/status/metrics.ts';
 import { GIB, MIB } from '../../src/kinds/cluster/storage/volume.ts';
+import { ApiError } from '../../src/runtime/kube/api-error.ts';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '../../src/runtime/resources.ts';
 import { restarts } from '../mysql-cluster/a-running-cluster.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';
@@ -56,6 +57,19 @@ suite('automatic expansion', () => {
     assert.equal(world.requestOf('demo-0'), '12Gi');
   });
 
+  test('is not held up by another object that the API server refuses', async () => {
+    const world = await expanding();
+    const { apply } = world.client;
+    world.client.apply = async (resource, ...rest) => {
+      if (resource.kind !== 'StatefulSet') return await apply(resource, ...rest);
+      throw new ApiError({ code: 403, reason: 'Forbidden', message: 'denied by a policy' });
+    };
+    world.spec({ mysql: { config: { table_open_cache: 999 } } });
+    world.used.set('demo-0', 9 * GIB);
+    await assert.rejects(reconcileOnce(world), /denied by a policy/);
+    assert.equal(world.requestOf('demo-0'), '12Gi');
+  });
+
   test('gives new and returning members the size that the others have reached', async () => {
     const world = await expanding({ step: '100%' }, { readers: { replicas: 1 } });
     world.spec({ readers: { replicas: 0 } });
@@ -78,7 +92,7 @@ suite('automatic expansion', () => {
     assert.equal(reasonOf(world), 'MaximumSizeReached');
     assert.equal(notes(world, 'StorageProblem').length, 1);
     const registry = new Registry();
-    registerStorageMetrics(registry, { of: () => ({ store: [world.cluster] }) });
+    registerConditionMetrics(registry, { of: () => ({ store: [world.cluster] }) });
     assert.match(await registry.metrics(), /cluster="demo",.*reason="MaximumSizeReached"} 1\n/);
     world.spec({ storage: { expand: { maximum: '30Gi' } } });
     await world.until(isAtRest(world));

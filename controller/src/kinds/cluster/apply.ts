@@ -48,7 +48,10 @@ interface Step {
   readonly signal: AbortSignal;
 }
 
-/** @throws what the first action that fails throws; those after it are left to the next plan */
+/**
+ * @throws what the first action that fails throws. Those after it are left to the next plan, except
+ * for writes to claims: a volume must grow whatever else is refused.
+ */
 export async function applyActions(
   deps: ApplyDeps,
   observation: Observation,
@@ -56,10 +59,15 @@ export async function applyActions(
   signal: AbortSignal,
 ): Promise<void> {
   const namespace = observation.cluster.metadata.namespace ?? 'default';
+  const failures: unknown[] = [];
   for (const action of actions) {
     signal.throwIfAborted();
-    await carryOut(action, { deps, observation, namespace, signal });
+    if (failures.length > 0 && action.do !== 'apply-claim') continue;
+    await carryOut(action, { deps, observation, namespace, signal }).catch((error: unknown) =>
+      failures.push(error),
+    );
   }
+  if (failures.length > 0) throw failures[0];
 }
 
 async function carryOut(action: Action, step: Step): Promise<void> {
