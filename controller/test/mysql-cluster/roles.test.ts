@@ -52,6 +52,25 @@ test('the switch back waits for the window, unless that is overridden', async ()
   assert.equal(operations(world)[0]?.state, 'Done');
 });
 
+test('elections avoid a voter for as long as its rows are known to differ', async () => {
+  const world = await withSpec({});
+  const at = new Date(world.nowMs).toISOString();
+  const found = (differences) =>
+    world.edit(MYSQL_CLUSTERS, 'demo', {
+      status: { verify: { updatedAt: at, differences, notCompared: [] } },
+    });
+  found([{ member: 'demo-2', source: 'demo-0', object: 'app.t', detail: 'rows', foundAt: at }]);
+  await pass(world, 3);
+  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'] });
+  world.spec(prefer('demo-2'));
+  await pass(world, 3);
+  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'] });
+  found([]);
+  await pass(world, 3);
+  assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] });
+  assert.deepEqual(restarts(world), []);
+});
+
 test('the primary is not moved to a voter whose rows are known to differ', async () => {
   const world = await withSpec(prefer('demo-2'));
   const at = new Date(world.nowMs).toISOString();

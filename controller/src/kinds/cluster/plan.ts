@@ -33,7 +33,7 @@ import { type PodFacts, podFacts } from './pod-facts.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
 import { modelOf } from './resources/model-of.ts';
 import { fencedForRestore } from './restores.ts';
-import { selectRoles } from './roles/select.ts';
+import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { computeClusterStatus } from './status/cluster-status.ts';
@@ -218,7 +218,7 @@ function planWork(
   const model = {
     ...declared,
     storage: { ...declared.storage, size: fit.claimSize },
-    election: roles?.election,
+    election: electionSettings(observation, roles, namesOf(kept).voters),
     autoscale: autoscaleSettings(observation, cluster),
   };
   const objects = planObjects(observation, model);

@@ -40,3 +40,19 @@ export function selectRoles(
     withoutZone: usesZones ? voters.filter(lacksZone) : [],
   };
 }
+
+/** What the agents are told. Voters whose rows are known to differ are elected last. */
+export function electionSettings(
+  observation: Observation,
+  roles: Roles | undefined,
+  voters: readonly string[],
+): ElectionSettings | undefined {
+  const { differences = [] } = storedStatus(observation).verify ?? {};
+  const differing = voters.filter((name) => differences.some(({ member }) => member === name));
+  if (differing.length === 0) return roles?.election;
+  const { preferred = [], nonPromotable = [] } = roles?.election ?? {};
+  return {
+    preferred: preferred.filter((name) => !differing.includes(name)),
+    nonPromotable: [...new Set([...nonPromotable, ...differing])],
+  };
+}
