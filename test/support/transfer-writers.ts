@@ -11,7 +11,7 @@ export const LEDGER = [
 
 /** A writer continues after a deadlock or a lost connection. `stop` returns the counters. */
 export async function startWriters(server: Pick<BareServer, 'connect'>, count: number) {
-  const state = { commits: 0, deadlocks: 0, longestMs: 0, isRunning: true };
+  const state = { commits: 0, deadlocks: 0, reconnects: 0, longestMs: 0, isRunning: true };
   const write = async (first, writer) => {
     let session = first;
     for (let turn = 0; state.isRunning; turn += 1) {
@@ -36,8 +36,10 @@ export async function startWriters(server: Pick<BareServer, 'connect'>, count: n
         state.commits += 1;
       } catch (error) {
         if (error.errno === 1213) state.deadlocks += 1;
-        else if (error.fatal) session = await server.connect();
-        else throw error;
+        else if (error.fatal) {
+          state.reconnects += 1;
+          session = await server.connect();
+        } else throw error;
       }
       state.longestMs = Math.max(state.longestMs, performance.now() - startedMs);
     }

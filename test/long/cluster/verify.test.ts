@@ -42,6 +42,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     const writers = await startWriters({ connect }, 4);
     const result = await work().finally(() => writers.stop());
     assert.ok(writers.state.commits > 0);
+    assert.equal(writers.state.reconnects, 0);
     return result;
   };
 
@@ -130,6 +131,8 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await a.query('BEGIN');
     await a.query("INSERT INTO tag VALUES ('first')");
     await b.query("INSERT INTO tag VALUES ('second')");
+    // Without this statement, a replica may apply both transactions at once and in either order.
+    await a.query("INSERT INTO tag VALUES ('third')");
     await a.query('COMMIT');
     await a.query('ALTER TABLE tag ADD id INT AUTO_INCREMENT PRIMARY KEY');
     await a.query('DELETE FROM tag WHERE id = 1');
