@@ -7,7 +7,7 @@ import { ConfigError, readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
-import { registerStorageMetrics } from './kinds/cluster/storage/metrics.ts';
+import { registerConditionMetrics } from './kinds/cluster/status/metrics.ts';
 /** The controller: wiring, signals and exit codes only. */
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
 import { createKubeClient } from './runtime/kube/kube-client.ts';
@@ -60,7 +60,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
   });
   for (const reflector of sources.reflectors) metrics.watchReflector(reflector);
   registerBackupMetrics(registry, sources);
-  registerStorageMetrics(registry, sources);
+  registerConditionMetrics(registry, sources);
   registerVerifyMetrics(registry, sources);
   const health = await startHealthServer({
     ...listen,

@@ -91,7 +91,9 @@ test('a large upload that is rejected is not sent, and the cause is named', opti
   // As real stores do, it closes the connection instead of reading a body that it has rejected.
   const rejecting = (request, response) => {
     sockets.push(request.socket);
-    response.writeHead(403, { connection: 'close' }).end('<Error><Code>AccessDenied</Code></Error>');
+    response
+      .writeHead(403, { connection: 'close' })
+      .end('<Error><Code>AccessDenied</Code></Error>');
   };
   const store = await open(t, await aStandIn(t, rejecting, 'checkContinue'));
   await assert.rejects(store.put('a', Buffer.alloc(9 * MIB)), { code: 'STORE_DENIED' });

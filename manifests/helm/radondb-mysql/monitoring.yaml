@@ -98,6 +98,26 @@ rules:
                 summary: "{{ $labels.namespace }}/{{ $labels.pod }} purged binlogs that were still needed"
                 description: Its disk was nearly full. Increase spec.storage.size, and check the condition BinlogRetention.
                 runbook: docs/runbook/archive.md#radondbbinlogspurgedearly
+        - name: radondb-automation
+          rules:
+            - alert: RadonDBReadersAtMaximum
+              expr: max by (namespace, cluster) (radondb_automation_condition{condition="Autoscaling",reason="MaximumReached"}) == 1
+              for: 30m
+              labels:
+                severity: warning
+              annotations:
+                summary: "{{ $labels.namespace }}/{{ $labels.cluster }} needs more readers than it may have"
+                description: The read load is above its target. Raise spec.readers.autoscale.maxReplicas or the target, or reduce the load.
+                runbook: docs/runbook/automation.md#radondbreadersatmaximum
+            - alert: RadonDBNonPromotablePrimary
+              expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"NonPromotablePrimary|NoPromotableVoter"}) == 1
+              for: 15m
+              labels:
+                severity: warning
+              annotations:
+                summary: The primary of {{ $labels.namespace }}/{{ $labels.cluster }} is a non-promotable voter
+                description: No promotable voter can take over. Run kubectl radondb status to see the state of the other voters.
+                runbook: docs/runbook/automation.md#radondbnonpromotableprimary
         - name: radondb-mysql
           rules:
             - alert: RadonDBNoPrimary
@@ -356,7 +376,7 @@ rules:
         - name: radondb-storage
           rules:
             - alert: RadonDBVolumeCannotGrow
-              expr: max by (namespace, cluster) (radondb_storage_condition{condition="VolumesExpanded"}) == 1
+              expr: max by (namespace, cluster) (radondb_automation_condition{condition="VolumesExpanded"}) == 1
               for: 20m
               labels:
                 severity: warning
@@ -365,7 +385,7 @@ rules:
                 description: A full volume stops writes. Run kubectl radondb status to see the cause, such as a reached maximum, a quota or an error of the provider.
                 runbook: docs/runbook/storage.md#radondbvolumecannotgrow
             - alert: RadonDBVolumeReplacementRefused
-              expr: max by (namespace, cluster) (radondb_storage_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
+              expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
               for: 15m
               labels:
                 severity: warning
@@ -374,7 +394,7 @@ rules:
                 description: The volumes keep their old size or class. Run kubectl radondb status to see what to change in the spec.
                 runbook: docs/runbook/storage.md#radondbvolumereplacementrefused
             - alert: RadonDBLostMemberNotReplaced
-              expr: max by (namespace, cluster) (radondb_storage_condition{reason=~"RepairBlocked|NodeUnknown"}) == 1
+              expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"RepairBlocked|NodeUnknown"}) == 1
               for: 30m
               labels:
                 severity: warning
@@ -391,7 +411,7 @@ rules:
                 severity: critical
               annotations:
                 summary: Members of {{ $labels.namespace }}/{{ $labels.cluster }} have different rows
-                description: A failover would change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them.
+                description: A failover could change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them.
                 runbook: docs/runbook/verify.md#radondbmembersdiffer
 dashboards:
   - apiVersion: v1

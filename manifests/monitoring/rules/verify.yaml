@@ -8,4 +8,4 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Members of {{ $labels.namespace }}/{{ $labels.cluster }} have different rows"
-          description: "A failover would change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them."
+          description: "A failover could change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them."

@@ -1,16 +1,22 @@
-/** The storage conditions of all clusters as a metric, computed from the cache at each scrape. */
+/** The conditions that only the controller knows as a metric, read from the cache at each scrape. */
 import { Gauge, type Registry } from 'prom-client';
 import { MYSQL_CLUSTERS } from '../../../runtime/resources.ts';
 import type { Sources } from '../../../sources.ts';
-import { storedStatus } from '../status/part.ts';
-import { STORAGE_CONDITIONS } from './reasons.ts';
+import { STORAGE_CONDITIONS } from '../storage/reasons.ts';
+import { storedStatus } from './part.ts';
+import { CONTROLLER_CONDITIONS as T } from './reasons.ts';
 
-const TYPES: readonly string[] = Object.values(STORAGE_CONDITIONS);
+const TYPES: readonly string[] = [
+  ...Object.values(STORAGE_CONDITIONS),
+  T.autoscaling,
+  T.maintenancePending,
+  T.primaryPlaced,
+];
 
-export function registerStorageMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
+export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
-    name: 'radondb_storage_condition',
-    help: '1 for each storage condition that a cluster has, with its reason.',
+    name: 'radondb_automation_condition',
+    help: '1 for each condition of storage, autoscaling, maintenance and roles, with its reason.',
     labelNames: ['namespace', 'cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {
