@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { mkdir, mkdtemp, open, readFile, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { ensureBackupAccount } from '@radondb/agent/backup/account';
 import { listBackups } from '@radondb/agent/backup/catalog';
@@ -159,7 +160,10 @@ describe('a backup Job', { skip: 'reason' in found ? found.reason : lacksTools }
     const slowly = { task: { maxBytesPerSecond: 2 ** 20 }, check: { donorNeeded: true } };
     await assert.rejects(take('yields', slowly), /a member must clone demo-0/);
     const state = 'SELECT 1 FROM performance_schema.processlist WHERE COMMAND = "clone"';
-    assert.deepEqual(await donor.server.sql.rows('test', state), []);
+    // The donor's thread ends a moment later. After a killed recipient, it would stay for minutes.
+    const clones = () => donor.server.sql.rows('test', state);
+    for (let turn = 0; turn < 100 && (await clones()).length > 0; turn += 1) await sleep(100);
+    assert.deepEqual(await clones(), []);
   });
 
   it('says when its volume is too small', async (t) => {
