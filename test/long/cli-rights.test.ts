@@ -355,7 +355,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     assert.equal(stderr, '');
     assert.match(
       stdout,
-      /^ok crds: MysqlCluster, MysqlUser, MysqlDatabase: installed and up to date\.$/m,
+      /^ok crds: MysqlCluster, MysqlUser, MysqlDatabase, Backup, BackupSchedule, Restore: installed and up to date\.$/m,
     );
     assert.match(stdout, /^ok controller: test_\w+ is the leader/m);
     assert.match(stdout, /^ok rbac: /m);
@@ -368,7 +368,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       /^! {2}your rights: You do not have permission to patch mysqlclusters\.radondb\.com, which is needed for switchover, restart/m,
     );
     assert.match(stdout, /^! {2}storage: There is no default StorageClass/m);
-    assert.match(stdout, /^ok cluster shop\/demo: Ready/m);
+    assert.match(stdout, /^! {2}cluster shop\/demo: SharedNode: .* run on the node node-1/m);
     assert.equal(code, 0);
     await controller.kill('SIGKILL');
     await admin([
