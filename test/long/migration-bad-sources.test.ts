@@ -127,9 +127,14 @@ for (const series of ['5.7', '8.4'] as const) {
       };
       t.after(stop);
       const waits = [];
-      const copying = copy({
-        onProgress: ({ waitingFor }) => waitingFor && waits.push(waitingFor),
-      });
+      const copyAfterWaiting = async () => {
+        const result = await copy({
+          onProgress: ({ waitingFor }) => waitingFor && waits.push(waitingFor),
+        });
+        // On a slow machine, the snapshot can find a gap between two groups of commits.
+        return waits.length === 0 && isRunning ? await copyAfterWaiting() : result;
+      };
+      const copying = copyAfterWaiting();
       const isNamed = async () =>
         waits.some((it) => it.includes(`session ${long.threadId} of root`));
       await eventually('the transaction is named', isNamed, 60_000);
@@ -174,9 +179,13 @@ for (const series of ['5.7', '8.4'] as const) {
       const rows = Array.from({ length: 300 }, (_, id) => `(${id}, REPEAT('x', 1000))`);
       await source.sql(
         'USE ledger',
-        'CREATE TABLE wide (id INT PRIMARY KEY, a TEXT)',
+        'CREATE TABLE wide (id INT PRIMARY KEY, a TEXT) STATS_AUTO_RECALC = 0',
         `INSERT INTO wide VALUES ${rows}`,
-        'ANALYZE TABLE wide',
+        // With statistics that understate the size of a row, the table seems to fit in one range.
+        'SET sql_log_bin = 0',
+        "UPDATE mysql.innodb_table_stats SET n_rows = 3000 WHERE table_name = 'wide'",
+        'SET sql_log_bin = 1',
+        'FLUSH LOCAL TABLE wide',
       );
       const startedMs = performance.now();
       const { bytes } = await copy({ maxBytesPerSecond: 300_000 });
@@ -187,15 +196,18 @@ for (const series of ['5.7', '8.4'] as const) {
         'TRUNCATE wider',
       ]) {
         let changed: Promise<unknown> | undefined;
-        const onProgress = ({ phase }) => {
+        let copiedRows = 0;
+        const onProgress = ({ phase, active }) => {
+          copiedRows = active.find(({ table }) => table.includes('wide'))?.rows ?? copiedRows;
           if (phase === 'rows') changed ??= source.sql(ddl);
         };
         await assert.rejects(
-          copy({ maxBytesPerSecond: 100_000, onProgress }),
+          copy({ maxBytesPerSecond: 30_000, onProgress }),
           { code: 'SOURCE_CHANGED' },
           ddl,
         );
         await changed;
+        assert.ok(copiedRows < rows.length / 2, `${ddl} waited for ${copiedRows} rows`);
       }
       await assertEqualAfter(await copy());
       await assert.rejects(copy(), { code: 'TARGET_NOT_EMPTY' });

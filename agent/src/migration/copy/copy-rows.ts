@@ -12,6 +12,8 @@ import type { SourceTable } from './source-schema.ts';
 import type { WasTruncated } from './truncation.ts';
 
 const RANGE_BYTES = 512 * 1024;
+/** The statistics may understate the size of a row, so the first range only measures it. */
+const FIRST_RANGE_ROWS = 16;
 /** An unknown database, column, table or index, and a table that was rebuilt after the snapshot. */
 const DEFINITION_CHANGED = [1049, 1054, 1146, 1176, 1412];
 
@@ -68,7 +70,8 @@ export class RowCopy {
       bytes = 0;
       return this.#load(loader, scan, statement, rows);
     };
-    const range = await scan.nextRange(reader, this.#rangeBytes);
+    const sampleBytes = scan.rows === 0 ? FIRST_RANGE_ROWS * scan.rowBytes : this.#rangeBytes;
+    const range = await scan.nextRange(reader, Math.min(this.#rangeBytes, sampleBytes));
     if (range !== null)
       await reader.run(toBytes(`SELECT ${codec.select} FROM ${range}`), (row) => {
         const tuple = codec.tuple(row);
