@@ -51,8 +51,11 @@ describe('a real mysqld', { skip: real.reason ?? false }, () => {
   });
 
   it('does not load them again at an ordinary restart', async () => {
+    const berlin = "FROM mysql.time_zone_name WHERE Name = 'Europe/Berlin'";
+    await member.server.sql.execute('test', 'SET GLOBAL super_read_only = OFF');
+    await member.server.sql.execute('test', `DELETE ${berlin}`);
     await restart();
-    assert.equal((await rows('SELECT @@init_file AS file'))[0].file, null);
+    assert.deepEqual(await rows(`SELECT Name ${berlin}`), []);
   });
 
   it('takes every SQL mode that admission accepts', async () => {
