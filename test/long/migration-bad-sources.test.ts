@@ -195,19 +195,19 @@ for (const series of ['5.7', '8.4'] as const) {
         'RENAME TABLE wide TO wider',
         'TRUNCATE wider',
       ]) {
-        let changed: Promise<unknown> | undefined;
+        let changed: Promise<number> | undefined;
         let copiedRows = 0;
         const onProgress = ({ phase, active }) => {
           copiedRows = active.find(({ table }) => table.includes('wide'))?.rows ?? copiedRows;
-          if (phase === 'rows') changed ??= source.sql(ddl);
+          if (phase === 'rows') changed ??= source.sql(ddl).then(() => copiedRows);
         };
         await assert.rejects(
           copy({ maxBytesPerSecond: 30_000, onProgress }),
           { code: 'SOURCE_CHANGED' },
           ddl,
         );
-        await changed;
-        assert.ok(copiedRows < rows.length / 2, `${ddl} waited for ${copiedRows} rows`);
+        const rowsBefore = await changed;
+        assert.ok(rowsBefore < rows.length / 2, `${ddl} waited for ${rowsBefore} rows`);
       }
       await assertEqualAfter(await copy());
       await assert.rejects(copy(), { code: 'TARGET_NOT_EMPTY' });

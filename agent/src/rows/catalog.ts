@@ -67,8 +67,9 @@ export async function readTables(connection: ByteConnection): Promise<Table[]> {
     const column = { name, type, fullType, charset, collation, generated };
     tables.get(quoteName(schema, table))?.columns.push(column);
   }
+  // MySQL 5.7 has only ascending keys, and returns NULL as their COLLATION for this query.
   const parts = await read(
-    "COLUMN_NAME, SUB_PART IS NULL AND COLLATION = 'A'",
+    "COLUMN_NAME, SUB_PART IS NULL AND NOT (COLLATION <=> 'D')",
     'STATISTICS',
     "AND INDEX_NAME = 'PRIMARY' ORDER BY SEQ_IN_INDEX",
   );

@@ -41,13 +41,17 @@ export class TableScan {
    * The next range as `table WHERE condition`, or null at the end. The ranges cover all possible
    * keys, so they also divide the rows of another server.
    */
-  nextRange(connection: ByteConnection, bytes: number): Promise<string | null> {
-    const next = this.#queue.then(() => this.#next(connection, bytes));
+  nextRange(
+    connection: ByteConnection,
+    bytes: number,
+    maxRows = MAX_RANGE_ROWS,
+  ): Promise<string | null> {
+    const next = this.#queue.then(() => this.#next(connection, bytes, maxRows));
     this.#queue = next.catch(() => {});
     return next;
   }
 
-  async #next(connection: ByteConnection, bytes: number): Promise<string | null> {
+  async #next(connection: ByteConnection, bytes: number, maxRows: number): Promise<string | null> {
     if (this.isExhausted) return null;
     const name = quoteName(this.table.schema, this.table.name);
     const key = this.#key;
@@ -57,7 +61,7 @@ export class TableScan {
     }
     const rest = `${name} FORCE INDEX (PRIMARY) WHERE (${this.#rest})`;
     const list = key.map((column) => quoteName(column.name)).join(', ');
-    const rows = Math.min(MAX_RANGE_ROWS, Math.ceil(bytes / Math.max(1, this.rowBytes)));
+    const rows = Math.min(maxRows, Math.ceil(bytes / Math.max(1, this.rowBytes)));
     let last: string[] = [];
     await connection.run(
       toBytes(`SELECT ${list} FROM ${rest} ORDER BY ${list} LIMIT 1 OFFSET ${rows - 1}`),

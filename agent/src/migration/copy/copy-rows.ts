@@ -70,8 +70,8 @@ export class RowCopy {
       bytes = 0;
       return this.#load(loader, scan, statement, rows);
     };
-    const sampleBytes = scan.rows === 0 ? FIRST_RANGE_ROWS * scan.rowBytes : this.#rangeBytes;
-    const range = await scan.nextRange(reader, Math.min(this.#rangeBytes, sampleBytes));
+    const maxRows = scan.rows === 0 ? FIRST_RANGE_ROWS : undefined;
+    const range = await scan.nextRange(reader, this.#rangeBytes, maxRows);
     if (range !== null)
       await reader.run(toBytes(`SELECT ${codec.select} FROM ${range}`), (row) => {
         const tuple = codec.tuple(row);
