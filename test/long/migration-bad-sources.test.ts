@@ -127,16 +127,16 @@ for (const series of ['5.7', '8.4'] as const) {
       };
       t.after(stop);
       const waits = [];
+      const isNamed = async () =>
+        waits.some((it) => it.includes(`session ${long.threadId} of root`));
       const copyAfterWaiting = async () => {
         const result = await copy({
           onProgress: ({ waitingFor }) => waitingFor && waits.push(waitingFor),
         });
-        // On a slow machine, the snapshot can find a gap between two groups of commits.
-        return waits.length === 0 && isRunning ? await copyAfterWaiting() : result;
+        // The snapshot can also find a gap between two groups of commits.
+        return isRunning && !(await isNamed()) ? await copyAfterWaiting() : result;
       };
       const copying = copyAfterWaiting();
-      const isNamed = async () =>
-        waits.some((it) => it.includes(`session ${long.threadId} of root`));
       await eventually('the transaction is named', isNamed, 60_000);
       await long.query('COMMIT');
       const copied = await copying;
