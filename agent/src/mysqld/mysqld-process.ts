@@ -92,7 +92,7 @@ async function watch(child: ChildProcess): Promise<MysqldProcess> {
   };
 }
 
-function yieldToAgent(pid: number): void {
+export function yieldToAgent(pid: number): void {
   try {
     setPriority(pid, MYSQLD_NICENESS);
   } catch {

@@ -1,6 +1,7 @@
 /** Runs heavy work in a child process, where it cannot delay raft, the lease or the proxies. */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { yieldToAgent } from '../mysqld/mysqld-process.ts';
 import type { FromWorker, ToWorker } from './protocol.ts';
 
 const IS_SOURCE = import.meta.url.endsWith('.ts');
@@ -54,6 +55,7 @@ export function startWorker<Result = void, Message = unknown>(
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
+  if (child.pid !== undefined) yieldToAgent(child.pid);
   const send = (value: unknown): void => {
     if (child.connected) child.send({ value } satisfies ToWorker, () => {});
   };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
+import { getPriority } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startWorker } from '../../src/workers/start-worker.ts';
@@ -27,4 +28,11 @@ test('an aborted worker is gone when its promise rejects', async () => {
   stop.abort(new Error('enough'));
   await assert.rejects(done, /enough/);
   assert.throws(() => process.kill(pid, 0), { code: 'ESRCH' });
+});
+
+test('a worker has a lower priority than its agent', async () => {
+  const { pid, done } = startWorker('absent', null, { signal });
+  const niceness = getPriority(pid);
+  await assert.rejects(done);
+  assert.equal(niceness, Math.max(10, getPriority()));
 });
