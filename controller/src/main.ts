@@ -1,5 +1,7 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
+/** The controller: wiring, signals and exit codes only. */
 import { randomBytes } from 'node:crypto';
+import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
@@ -8,7 +10,6 @@ import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { registerConditionMetrics } from './kinds/cluster/status/metrics.ts';
-/** The controller: wiring, signals and exit codes only. */
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
 import { createKubeClient } from './runtime/kube/kube-client.ts';
 import { connectByKubeconfig } from './runtime/kube/kubeconfig-connection.ts';
@@ -24,6 +25,10 @@ const UNWRITTEN_LOG_BYTES = 1024 ** 2;
 const LEASE = 'radondb-controller';
 
 async function main(): Promise<number> {
+  // Maglev takes about 140 MiB to compile the generated validator of a MysqlCluster.
+  setFlagsFromString('--no-maglev');
+  // By default, the heap may grow to several times the size of the caches between collections.
+  setFlagsFromString('--heap-growing-percent=20');
   let settings: Settings;
   try {
     settings = readSettings(process.argv.slice(2), process.env);

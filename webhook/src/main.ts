@@ -1,6 +1,7 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
 /** The webhook's process. Wiring, signals and exit codes only. */
 import { setTimeout } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
 import { pino } from 'pino';
 import { openMountedSecret } from './certificates.ts';
@@ -14,6 +15,8 @@ const EX_CONFIG = 78;
 const UNWRITTEN_LOG_BYTES = 1024 ** 2;
 
 async function main(): Promise<number> {
+  // Maglev takes about 140 MiB to compile the generated validator of a MysqlCluster.
+  setFlagsFromString('--no-maglev');
   let config: WebhookConfig;
   try {
     config = readConfig(process.env);

@@ -93,6 +93,20 @@ describe('the process, with the memory that its manifest gives it', () => {
     await rm(directory, { recursive: true });
   });
 
+  it('needs no burst of memory when V8 optimizes the validator', async () => {
+    const peakMib = async () =>
+      Number(/VmHWM:\s+(\d+)/.exec(await readFile(`/proc/${child.pid}/status`, 'utf8'))[1]) / 1024;
+    const reviews = async (count) => {
+      for (let sent = 0; sent < count; sent += 10)
+        await Promise.all(Array.from({ length: 10 }, () => review(webhook, aReview())));
+    };
+    await reviews(100);
+    const before = await peakMib();
+    await reviews(3_000);
+    const growth = (await peakMib()) - before;
+    assert.ok(growth < 50, `the peak grew by ${growth} MiB`);
+  });
+
   for (const [name, body] of Object.entries(HOSTILE)) {
     it(`refuses 4 MiB of ${name}, sixteen at a time, and answers others meanwhile`, async () => {
       const hostile = Array.from({ length: 16 }, () => call(webhook, { body }));
