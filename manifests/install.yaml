@@ -5909,7 +5909,7 @@ spec:
                       description: The average load, as a percentage of the target.
                     measuredAt:
                       type: string
-                      description: When the load was measured (RFC 3339).
+                      description: When the load last confirmed the trend (RFC 3339).
                     trend:
                       type: object
                       required:

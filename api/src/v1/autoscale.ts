@@ -82,7 +82,7 @@ export const autoscaleStatusSchema = Type.Object(
     loadPercent: Type.Optional(
       Type.Integer({ description: 'The average load, as a percentage of the target.' }),
     ),
-    measuredAt: Type.Optional(time('When the load was measured')),
+    measuredAt: Type.Optional(time('When the load last confirmed the trend')),
     trend: Type.Optional(
       Type.Object(
         {

@@ -37,6 +37,14 @@ async function underLoad(readers: number, change = {}) {
   return { world, clients, run };
 }
 
+test('a steady load changes nothing in the status', async () => {
+  const { world, run } = await underLoad(0);
+  await run(15, 3);
+  const before = structuredClone(statusOf(world).autoscale);
+  await run(15, 5);
+  assert.deepEqual(statusOf(world).autoscale, before);
+});
+
 test('readers are added after the delay, as many as were needed throughout it', async () => {
   const { world, run } = await underLoad(0);
   const spec = structuredClone(world.cluster['spec']);

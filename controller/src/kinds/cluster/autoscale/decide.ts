@@ -63,7 +63,8 @@ export function decideReaders(
   const loadPercent = Math.round((100 * measured.demand) / Math.max(1, capacity));
   const decided = (step: ScaleStep, change: Partial<AutoscaleStatus> = {}): ScaleDecision => ({
     step,
-    state: { readers, loadPercent, measuredAt: now, ...change },
+    // Only a trend needs the time, which costs a write of the status every 30 seconds.
+    state: { readers, loadPercent, ...(change.trend && { measuredAt: now }), ...change },
   });
   if (drainingSince !== undefined) {
     const step = drainStep(readers, measured, policy, nowMs - Date.parse(drainingSince));
