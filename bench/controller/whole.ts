@@ -26,6 +26,7 @@ import { SyntheticNodes } from './synthetic-nodes.ts';
 const CONTROLLER = fileURLToPath(new URL('../../controller/src/main.ts', import.meta.url));
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const NAMESPACE = 'fleet';
+const SCRAPE_PAUSE_MS = 2_000;
 const MIB = 1024 * 1024;
 
 const { values } = parseArgs({
@@ -95,7 +96,11 @@ try {
   controller = await startController(program);
   await until(
     'every cluster was looked at',
-    async () => (await reconciles(controller)) >= clusters && (await isIdle(controller)),
+    async () => {
+      // A scrape reads every cluster, so frequent ones would be most of what is measured.
+      await sleep(SCRAPE_PAUSE_MS, undefined, { signal });
+      return (await reconciles(controller)) >= clusters && (await isIdle(controller));
+    },
     () => '',
   );
   print(`cold start  ${since(startedAt)} from exec until every cluster was reconciled`);

@@ -7,6 +7,8 @@ const SOME_TIME_MS = 1_800_000_000_000;
 
 /** The controller validates the spec on every reconcile, and time zone rules are slow. */
 const valid = memo<true>();
+/** Each formatter holds memory outside the heap until a full garbage collection. */
+const validZones = memo<true>();
 
 /**
  * @param path the object that has the fields `schedule` and `timeZone`
@@ -21,8 +23,10 @@ export function checkSchedule(
   const invalid = (field: string, message: string): readonly FieldProblem[] => [
     { field: `${path}.${field}`, reason: 'FieldValueInvalid', message },
   ];
+  const { timeZone = 'UTC' } = spec;
   try {
-    Intl.DateTimeFormat('en', { timeZone: spec.timeZone ?? 'UTC' });
+    if (!validZones.get(timeZone)) Intl.DateTimeFormat('en', { timeZone });
+    validZones.set(timeZone, true);
   } catch {
     return invalid('timeZone', 'is not a known time zone: use a name such as Europe/Berlin');
   }

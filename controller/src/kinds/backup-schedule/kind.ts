@@ -15,7 +15,7 @@ const LOOK_AT_LEAST_EVERY_MS = 60_000;
 
 export const backupScheduleKind: Kind = {
   resource: BACKUP_SCHEDULES,
-  cache: { indexes: BY_CLUSTER },
+  cache: { indexes: BY_CLUSTER, keeping: 'as-text' },
   children: [],
   eventReasons: [BACKUP_EVENT_REASONS.created],
   triggers: (caches) => {

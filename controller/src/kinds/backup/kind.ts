@@ -17,7 +17,7 @@ import { createBackupReconcile } from './reconcile.ts';
 /** A Backup that waits for its cluster or for another Backup looks again every second. */
 export const backupKind: Kind = {
   resource: BACKUPS,
-  cache: { indexes: BY_CLUSTER },
+  cache: { indexes: BY_CLUSTER, keeping: 'as-text' },
   children: [JOBS],
   eventReasons: Object.values(BACKUP_EVENT_REASONS),
   triggers: (caches) => [
