@@ -72,7 +72,8 @@ test('a replacement never has fewer complete voters than the spec asks for', asy
 });
 
 test('a lost member is replaced alone, after the delay, and with a healthy majority', async () => {
-  for (const seed of SEEDS) {
+  // In seed 35, a stale cache shows a replaced member with its old claim.
+  for (const seed of new Set([...SEEDS, 35])) {
     const random = randomFrom(seed);
     const ha = { replaceLostMembers: { enabled: true, after: '20s' } };
     const world = await aClusterWithVolumes({ replicas: seed % 2 ? 5 : 3, ha });

@@ -42,7 +42,9 @@ export function nextRepairStep(state: StorageState): RepairStep {
   const message = `${cause}. It gets a new volume at ${new Date(dueMs).toISOString()}, unless the node returns.`;
   const waiting = { lost, notice: { reason: R.nodeGone, message } };
   if (nowMs < dueMs) return waiting;
-  const obstacle = whyNotNow(state, next.name, lost);
+  // With a stale cache, the member that has just been replaced seems to be newly lost.
+  const due = lost.filter(({ since }) => nowMs >= Date.parse(since) + parseDurationMs(after));
+  const obstacle = whyNotNow(state, next.name, due);
   if (obstacle !== null) {
     const blocked = `${cause}. It is not replaced while ${obstacle}.`;
     return { lost, notice: { reason: R.blocked, message: blocked } };
