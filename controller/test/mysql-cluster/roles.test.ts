@@ -65,6 +65,9 @@ test('elections avoid a voter for as long as its rows are known to differ', asyn
   world.spec(prefer('demo-2'));
   await pass(world, 3);
   assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'] });
+  failOver(world, 'demo-2');
+  await pass(world, 3);
+  assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] }, 'it may be right');
   found([]);
   await pass(world, 3);
   assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] });

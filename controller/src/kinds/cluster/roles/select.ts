@@ -47,9 +47,11 @@ export function electionSettings(
   roles: Roles | undefined,
   voters: readonly string[],
 ): ElectionSettings | undefined {
-  const { differences = [] } = storedStatus(observation).verify ?? {};
+  const { verify, primary } = storedStatus(observation);
+  const { differences = [] } = verify ?? {};
   const differing = voters.filter((name) => differences.some(({ member }) => member === name));
-  if (differing.length === 0) return roles?.election;
+  // A switchover to such a voter may mean that the former primary had the wrong rows.
+  if (differing.length === 0 || differing.includes(primary ?? '')) return roles?.election;
   const { preferred = [], nonPromotable = [] } = roles?.election ?? {};
   return {
     preferred: preferred.filter((name) => !differing.includes(name)),
