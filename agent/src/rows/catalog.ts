@@ -69,7 +69,7 @@ export async function readTables(connection: ByteConnection): Promise<Table[]> {
   }
   // MySQL 5.7 has only ascending keys, and returns NULL as their COLLATION for this query.
   const parts = await read(
-    "COLUMN_NAME, SUB_PART IS NULL AND NOT (COLLATION <=> 'D')",
+    "COLUMN_NAME, SUB_PART IS NULL AND NOT (COLLATION <=> 'D') AND INDEX_TYPE <> 'HASH'",
     'STATISTICS',
     "AND INDEX_NAME = 'PRIMARY' ORDER BY SEQ_IN_INDEX",
   );
