@@ -1,4 +1,4 @@
-/** The code of the last release, with its own locked dependencies, in the user's cache. */
+/** The code of a release, with its own locked dependencies, in the user's cache. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
@@ -7,20 +7,22 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { userCacheDir } from '@radondb/scripts/mysqld/cache';
 
-export const RELEASED_COMMIT = '430f9bd2842d2ef29109b0fef103b00a1352ef53';
+/** CI tests against the last release, and the long tier against the first. */
+export const FIRST_RELEASE = '430f9bd2842d2ef29109b0fef103b00a1352ef53';
+export const LAST_RELEASE = 'ec32ceb4c63010694b21dea2a0b8f50240c0ce9c';
 export const CURRENT_ROOT = fileURLToPath(new URL('../../', import.meta.url));
 
 const run = promisify(execFile);
 
 /** The root of the released tree. The first call extracts it from Git and runs `npm ci` in it. */
-export async function releasedRoot(): Promise<string> {
+export async function releasedRoot(commit = LAST_RELEASE): Promise<string> {
   const parent = join(userCacheDir(process.env), 'released');
-  const root = join(parent, RELEASED_COMMIT);
+  const root = join(parent, commit);
   if (existsSync(root)) return root;
-  await run('git', ['cat-file', '-e', `${RELEASED_COMMIT}^{commit}`], { cwd: CURRENT_ROOT }).catch(
+  await run('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: CURRENT_ROOT }).catch(
     (cause) => {
       throw new Error(
-        `The compatibility tests need the released commit ${RELEASED_COMMIT}, which this ` +
+        `The compatibility tests need the released commit ${commit}, which this ` +
           'checkout does not contain. In a shallow clone, run "git fetch --unshallow".',
         { cause },
       );
@@ -30,7 +32,7 @@ export async function releasedRoot(): Promise<string> {
   const cwd = await mkdtemp(`${root}.partial-`);
   try {
     const archive = join(cwd, 'source.tar');
-    await run('git', ['archive', '--output', archive, RELEASED_COMMIT], { cwd: CURRENT_ROOT });
+    await run('git', ['archive', '--output', archive, commit], { cwd: CURRENT_ROOT });
     await run('tar', ['-xf', archive], { cwd });
     await rm(archive);
     const quiet = ['--no-audit', '--no-fund', '--no-update-notifier'];

@@ -8,7 +8,7 @@ import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findKubeParts } from '@radondb/scripts';
 import { parseAllDocuments } from 'yaml';
-import { releasedRoot } from '../compatibility/released.ts';
+import { FIRST_RELEASE, releasedRoot } from '../compatibility/released.ts';
 import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { findControlPlane, whyNoControlPlane } from '../support/kube/find.ts';
@@ -207,7 +207,10 @@ describe('the Helm chart', {
   it('renders the same with the released values, as helm upgrade --reuse-values does', async () => {
     const reusing = join(folder, 'reusing');
     await cp(CHART, reusing, { recursive: true });
-    const released = join(await releasedRoot(), 'manifests/helm/radondb-mysql/values.yaml');
+    const released = join(
+      await releasedRoot(FIRST_RELEASE),
+      'manifests/helm/radondb-mysql/values.yaml',
+    );
     await cp(released, join(reusing, 'values.yaml'));
     const reused = objectsOf(await ok(['template', 'radondb', reusing, '--namespace', NAMESPACE]));
     assert.deepEqual(reused, await template(NAMESPACE, ['--values', released]));

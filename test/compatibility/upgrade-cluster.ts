@@ -1,0 +1,360 @@
+/** A real cluster that the released code created: opened, upgraded and run by the current code. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { randomInt, randomUUID } from 'node:crypto';
+import { existsSync, globSync, statSync } from 'node:fs';
+import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { after, before, describe, it } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { takeFreePort } from '@radondb/box/ports/free-port';
+import { type Programs, preparePrograms } from '@radondb/box/programs';
+import mysql from 'mysql2/promise';
+import { pino } from 'pino';
+import { parse, parseAllDocuments } from 'yaml';
+import { apiCall } from '../integration/controller/api-call.ts';
+import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../support/radondb-command.ts';
+import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
+import { CURRENT_ROOT, FIRST_RELEASE, releasedRoot } from './released.ts';
+
+const found = await findRealMysqld();
+const skip = 'reason' in found ? found.reason : false;
+const OURS = '/apis/radondb.com/v1/namespaces/default';
+const CORE = '/api/v1/namespaces/default';
+const DEFAULTS = 'SELECT @@sql_mode, @@log_bin_trust_function_creators, @@disabled_storage_engines';
+
+/** The current controller adds these keys to the Secrets of the first release, and changes no others. */
+const ADDED_KEYS = [
+  'demo-ca/pod-revision',
+  'demo-credentials/any-host',
+  'demo-credentials/ca.crt',
+  'demo-tls/mysql-ca.crt',
+  'demo-tls/revision',
+];
+
+export function testClusterOf(commit) {
+  describe('a cluster that the released code created', { skip }, () => upgradeCluster(commit));
+}
+
+function upgradeCluster(commit) {
+  const addedKeys = commit === FIRST_RELEASE ? ADDED_KEYS : [];
+  let demo: DemoCluster;
+  let released: string;
+  let programs: Programs;
+  let login: Login;
+  let writer: SteadyWriter;
+  /** What the released code had stored when it stopped. */
+  let stored: Awaited<ReturnType<typeof contents>>;
+
+  async function up() {
+    await demo.ok('up', '--detach', '--timeout', '220s');
+    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+  }
+
+  /** While this cluster is stopped, any other local cluster would take the default ports. */
+  async function leaveDefaultPorts() {
+    const file = join(demo.data, 'clusters/demo/state.json');
+    const state = JSON.parse(await readFile(file, 'utf8'));
+    const taken = new Set<number>();
+    for (const endpoint of ['primary', 'replicas'])
+      state.ports[endpoint] = await takeFreePort(randomInt(14_000, 17_000), taken);
+    await writeFile(file, JSON.stringify(state));
+  }
+
+  const use = (root) => {
+    demo.main = join(root, 'cli/src/main.ts');
+  };
+
+  async function api(method, path, body?) {
+    const { clusters, users } = parse(await readFile(join(demo.data, 'api/kubeconfig'), 'utf8'));
+    const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
+    const plane = { url: server, caPem: atob(ca), token: users[0].user.token };
+    return await apiCall(plane, method, path, body);
+  }
+
+  async function query(as, ...statements) {
+    const { host, port, user, password, database } = { ...login, ...as };
+    const connection = await mysql.createConnection({ host, port, user, password, database });
+    try {
+      let rows = [];
+      for (const statement of statements) [rows] = await connection.query(statement);
+      return rows;
+    } finally {
+      await connection.end();
+    }
+  }
+
+  async function isReady(path) {
+    const { metadata, status } = await api('GET', path);
+    const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+    return ready?.status === 'True' && status.observedGeneration === metadata.generation;
+  }
+
+  async function account(name) {
+    await demo.eventually(`user ${name} is Ready`, () => isReady(`${OURS}/mysqlusers/${name}`));
+    const { data } = await api('GET', `${CORE}/secrets/${name}`);
+    return { user: name, password: atob(data.password), database: 'orders' };
+  }
+
+  /** Everything that a user would miss. */
+  async function contents() {
+    const list = async (path, part) =>
+      (await api('GET', path)).items.map((it) => [it.metadata.name, it.metadata.uid, it[part]]);
+    const orders = await account('orders');
+    const { failovers } = await demo.status();
+    return {
+      clusters: await list(`${OURS}/mysqlclusters`, 'spec'),
+      users: await list(`${OURS}/mysqlusers`, 'spec'),
+      databases: await list(`${OURS}/mysqldatabases`, 'spec'),
+      secrets: (await list(`${CORE}/secrets`, 'data')).map(([name, uid, data]) => [
+        name,
+        uid,
+        Object.fromEntries(
+          Object.entries(data).filter(([key]) => !addedKeys.includes(`${name}/${key}`)),
+        ),
+      ]),
+      login: [login.user, login.password, login.database],
+      grants: await query(orders, 'SHOW GRANTS'),
+      rows: await query(orders, 'SELECT * FROM orders ORDER BY id'),
+      defaults: await query({}, DEFAULTS),
+      bootstrap: failovers.find(({ kind }) => kind === 'bootstrap').epoch,
+    };
+  }
+
+  /** The member's own report. */
+  async function reportOf(name) {
+    const { status } = await api('GET', `${CORE}/pods/${name}`);
+    const file = (path) => readFile(join(demo.data, 'clusters/demo', path));
+    const options = {
+      host: status.podIP,
+      port: MEMBER_PORTS.api,
+      path: '/v1/status',
+      ca: await file('ca.crt'),
+      cert: await file('operator/tls.crt'),
+      key: await file('operator/tls.key'),
+      checkServerIdentity: () => undefined,
+      agent: false,
+    };
+    return await new Promise((resolve, reject) => {
+      request(options, (response) => resolve(json(response)))
+        .on('error', reject)
+        .end();
+    });
+  }
+
+  /** A current agent creates this file when it starts beside released ones. */
+  const markerOf = (pid) => join(demo.folder, `current-agent-${pid}`);
+
+  async function agents() {
+    const reports = await Promise.all(['demo-0', 'demo-1', 'demo-2'].map(reportOf));
+    return reports.map(({ member, role, agentPid, mysqldPid }) => {
+      const version = existsSync(markerOf(agentPid)) ? 'current' : 'released';
+      return { member, role, version, agentPid, mysqldPid };
+    });
+  }
+
+  const primary = async () => (await agents()).find(({ role }) => role === 'primary');
+
+  async function moreWrites() {
+    writer.measure();
+    let written = 0;
+    await demo.eventually('50 more acknowledged writes', async () => {
+      written += writer.measure().written;
+      return written >= 50;
+    });
+  }
+
+  /** Kills a member's processes. It comes back with the agent that is installed now. */
+  async function crash({ member, agentPid, mysqldPid }) {
+    process.kill(mysqldPid, 'SIGKILL');
+    process.kill(agentPid, 'SIGKILL');
+    await demo.eventually(
+      `${member} replicates again`,
+      async () => {
+        const report = await reportOf(member).catch(() => null);
+        return report?.agentPid !== agentPid && report?.state === 'following';
+      },
+      180_000,
+    );
+    await moreWrites();
+  }
+
+  /** Leaves one row that is in a backup, and one that is only in the archive. */
+  async function backUpAndArchive() {
+    await query({}, 'CREATE TABLE kept (place TEXT)', "INSERT INTO kept VALUES ('backup')");
+    await demo.ok('backup', 'create', 'demo', '--name', 'released');
+    await query({}, "INSERT INTO kept VALUES ('archive')");
+    const written = Date.now();
+    await demo.eventually('the row is archived', async () =>
+      globSync(join(demo.data, 'backups/**/*.seg')).some(
+        (file) => statSync(file, { throwIfNoEntry: false })?.mtimeMs > written,
+      ),
+    );
+  }
+
+  before(async () => {
+    released = await releasedRoot(commit);
+    demo = new DemoCluster();
+    await mkdir(join(demo.folder, 'current'));
+    programs = await preparePrograms(join(demo.folder, 'current'), pino({ level: 'silent' }));
+    use(released);
+    await up();
+    for (const name of ['orders', 'reports']) {
+      const data = { password: btoa(randomUUID()) };
+      const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name }, data };
+      await api('POST', `${CORE}/secrets`, secret);
+    }
+    const sample = await readFile(join(released, 'manifests/samples/account.yaml'), 'utf8');
+    for (const document of parseAllDocuments(sample)) {
+      const object = document.toJS();
+      await api('POST', `${OURS}/${object.kind.toLowerCase()}s`, object);
+    }
+    await demo.eventually('the database is Ready', () => isReady(`${OURS}/mysqldatabases/orders`));
+    await query(
+      await account('orders'),
+      'CREATE TABLE orders (id INT PRIMARY KEY, total DECIMAL(8,2), note TEXT)',
+      "INSERT INTO orders VALUES (1, 9.99, 'Grüße 🐬'), (2, 0, NULL)",
+    );
+    await demo.eventually('user reports is Ready', () => isReady(`${OURS}/mysqlusers/reports`));
+    if (commit !== FIRST_RELEASE) await backUpAndArchive();
+    stored = await contents();
+    await demo.ok('down');
+    await leaveDefaultPorts();
+    // The folder contains its own path, so the copy is later moved back to the same place.
+    execFileSync('cp', ['-a', '--sparse=always', demo.data, `${demo.data}.released`]);
+  });
+  after(async () => {
+    await writer?.close();
+    await demo?.close();
+  });
+
+  it('opens with the current code, with all its contents, and can rotate its CA', async () => {
+    const agent = () => readFile(join(demo.data, 'programs/agent.mjs'));
+    const releasedAgent = await agent();
+    use(CURRENT_ROOT);
+    try {
+      await up();
+      assert.equal(stored.rows.length, 2);
+      assert.deepEqual(await contents(), stored);
+      assert.ok(!releasedAgent.equals(await agent()), 'the members run the current agent');
+      await query(await account('orders'), "INSERT INTO orders VALUES (3, 1, 'new')");
+
+      // The CA of the first release has no key identifiers, and is still replaced without a restart.
+      const earlier = await agents();
+      const bundle = () => readFile(join(demo.data, 'clusters/demo/ca.crt'), 'utf8');
+      const releasedCa = (await bundle()).trim();
+      await demo.ok('rotate-ca', 'demo', '--overlap', '0s', '--timeout', '90s');
+      assert.ok(!(await bundle()).includes(releasedCa));
+      assert.equal(await demo.sql('SELECT 1'), '1');
+      assert.deepEqual(await agents(), earlier);
+
+      if (commit === FIRST_RELEASE) return;
+      await demo.ok('restore', 'demo', '--into', 'copy', '--replicas', '1');
+      const select = `SELECT GROUP_CONCAT(place ORDER BY place) FROM ${login.database}.kept`;
+      assert.match(await demo.ok('mysql', 'copy', '--', '-Ne', select), /archive,backup/);
+    } finally {
+      await demo.ok('down');
+    }
+  });
+
+  it('restarts no database when the operator is upgraded', async () => {
+    await rm(demo.data, { recursive: true });
+    await rename(`${demo.data}.released`, demo.data);
+    use(released);
+    await up();
+    writer = await steadyWriter(login);
+    const earlier = await agents();
+
+    // The local runtime restarts its control plane from this file: API, webhook and controller.
+    const program = join(demo.data, 'programs/control-plane.mjs');
+    const upgraded = join(demo.folder, 'upgraded');
+    const manifests = JSON.stringify(join(CURRENT_ROOT, 'manifests'));
+    await writeFile(
+      program,
+      `process.argv[process.argv.indexOf('--manifests') + 1] = ${manifests};
+       (await import('node:fs')).writeFileSync(${JSON.stringify(upgraded)}, '');
+       await import(${JSON.stringify(pathToFileURL(programs.controlPlane))});`,
+    );
+    process.kill(await pidOf(program), 'SIGKILL');
+    await demo.eventually('the current control plane starts', () =>
+      readFile(upgraded).then(
+        () => true,
+        () => false,
+      ),
+    );
+
+    // These changes prove that the current controller has reconciled with the released agents.
+    const cluster = `${OURS}/mysqlclusters/demo`;
+    const change = { spec: { mysql: { config: { max_connections: 201 } } } };
+    await demo.eventually('the current webhook admits a change', () =>
+      api('PATCH', cluster, change).then(Boolean, () => false),
+    );
+    const user = `${OURS}/mysqlusers/orders`;
+    await api('PATCH', user, { spec: { limits: { maxUserConnections: 99 } } });
+    const limits = 'SELECT @@max_connections AS server, @@max_user_connections AS account';
+    const orders = await account('orders');
+    await demo.eventually('both changes are applied', async () => {
+      const [{ server, account }] = await query(orders, limits);
+      return server === 201 && account === 99 && (await isReady(cluster));
+    });
+    const { conditions } = (await api('GET', cluster)).status;
+    assert.equal(conditions.find(({ type }) => type === 'PendingRestart').status, 'False');
+    await moreWrites();
+    assert.deepEqual(await agents(), earlier);
+  });
+
+  it('switches over from a released agent to a current one', async () => {
+    await writeFile(
+      join(demo.data, 'programs/agent.mjs'),
+      `(await import('node:fs')).writeFileSync(${JSON.stringify(markerOf(''))} + process.pid, '');
+       await import(${JSON.stringify(pathToFileURL(programs.agent))});`,
+    );
+    use(CURRENT_ROOT);
+    const replica = (await agents()).find(({ role }) => role === 'replica');
+    await crash(replica);
+    await demo.eventually('the cluster is Ready', () => isReady(`${OURS}/mysqlclusters/demo`));
+    assert.equal((await primary()).version, 'released');
+    await demo.ok('switchover', 'demo', '--to', replica.member);
+    await moreWrites();
+    assert.equal((await primary()).version, 'current');
+  });
+
+  it('fails over from a current agent to a released one', async () => {
+    await crash(await primary());
+    assert.equal((await primary()).version, 'released');
+  });
+
+  it('fails over from a released agent with one voter of each version left', async () => {
+    await crash(await primary());
+    const versions = (await agents()).map(({ version }) => version);
+    assert.deepEqual(versions.toSorted(), ['current', 'current', 'released']);
+  });
+
+  it('has every acknowledged row on every member', async () => {
+    const { acknowledged } = await writer.stop();
+    assert.ok(acknowledged.length >= 250);
+    await demo.whole();
+    const { members } = await demo.status();
+    assert.equal(members.length, 3);
+    for (const { name, local } of members) {
+      const [host, port] = local.mysqlAddress.split(':');
+      const rows = await query({ host, port: Number(port) }, 'SELECT n FROM steady');
+      const present = new Set(rows.map(({ n }) => n));
+      const lost = acknowledged.filter((n) => !present.has(n));
+      assert.deepEqual(lost, [], `${name} lacks acknowledged rows`);
+    }
+  });
+}
+
+/** The process that runs a program in this test's own folder. */
+async function pidOf(program) {
+  for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
+    const command = await readFile(`/proc/${pid}/cmdline`, 'utf8').catch(() => '');
+    if (command.split('\0').includes(program)) return Number(pid);
+  }
+  assert.fail(`no process runs ${program}`);
+}
