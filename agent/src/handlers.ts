@@ -7,9 +7,9 @@ import type {
   SwitchoverRequest,
 } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol/members';
-import { Accounts } from './accounts/accounts.ts';
-import { checkPassword } from './accounts/check-password.ts';
-import { NotPrimaryError } from './accounts/errors.ts';
+import { Accounts } from '@radondb/mysql/accounts/accounts';
+import { checkPassword } from '@radondb/mysql/accounts/check-password';
+import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';

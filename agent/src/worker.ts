@@ -1,10 +1,10 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
+import { runWorker } from '@radondb/runtime/workers/worker-side';
 /**
  * `worker.mjs NAME`: the agent's child processes and the programs of Jobs. They are a separate
  * bundle so that their libraries cost the agent no memory.
  */
 import { WORKERS } from './workers/table.ts';
-import { runWorker } from './workers/worker-side.ts';
 
 const load = WORKERS.get(process.argv[2] ?? '');
 if (load === undefined) {

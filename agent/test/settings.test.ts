@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
+import { DAMAGED, IN_USE } from '@radondb/mysql/server/log-tail';
+import { MysqldStartError } from '@radondb/mysql/server/start-error';
 import { CheckedConfig } from '../src/config/checked-config.ts';
 import {
   Settings,
@@ -8,12 +11,6 @@ import {
   settingChanges,
   withSettings,
 } from '../src/config/settings.ts';
-import {
-  MysqldStartError,
-  MysqlStatementError,
-  MysqlUnreachableError,
-} from '../src/mysqld/errors.ts';
-import { DAMAGED, IN_USE } from '../src/mysqld/log-tail.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {

@@ -2,11 +2,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { readLogIndex } from '@radondb/agent/binlog/index';
-import type { Session } from '@radondb/agent/mysqld/sessions';
 import { replaySpans } from '@radondb/agent/restore/replay';
 import { withRestoredData } from '@radondb/agent/restore/restore-data';
 import { readPlan } from '@radondb/agent/restore/source';
+import { readLogIndex } from '@radondb/mysql/binlog/index';
+import type { Session } from '@radondb/mysql/client/sessions';
 
 import { openBackedUpServer } from '../../test/support/backed-up-server.ts';
 import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';

@@ -11,9 +11,9 @@ import {
   MysqldStateError,
 } from '@radondb/agent/mysqld/index';
 import { BASE_FILE } from '@radondb/agent/mysqld/layout';
-import { MYSQLD_NICENESS } from '@radondb/agent/mysqld/mysqld-process';
 import { RelayWriteback } from '@radondb/agent/mysqld/relay-writeback';
 import { isEmptyGtids, parseGtidSet } from '@radondb/api';
+import { MYSQLD_NICENESS } from '@radondb/mysql/server/mysqld-process';
 import {
   eventually,
   findRealMysqld,

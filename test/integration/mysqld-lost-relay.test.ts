@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { readLogIndex } from '@radondb/agent/binlog/index';
 import { formatGtidSet, type GtidSet, gapsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
+import { readLogIndex } from '@radondb/mysql/binlog/index';
 import type { Connection } from 'mysql2/promise';
 import {
   DEADLINE_MS,

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { type BinlogTransaction, scanBinlog } from '@radondb/agent/binlog/index';
 import { containsGtids, countGtids, equalGtids, subtractGtids } from '@radondb/api';
+import { type BinlogTransaction, scanBinlog } from '@radondb/mysql/binlog/index';
 import {
   DEADLINE_MS,
   eventually,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { compareServers } from '@radondb/agent/rows/compare-servers';
 import { verifyAccount } from '@radondb/agent/verify/account';
 import { GainedKeys } from '@radondb/agent/verify/gained-keys';
 import { startWorker } from '@radondb/agent/workers/start-worker';
+import { compareServers } from '@radondb/mysql/rows/compare-servers';
 import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
 import { openSingleServer } from '../support/single-server.ts';
 

@@ -12,10 +12,10 @@ import { prepareCopy } from '@radondb/agent/backup/job/prepare-copy';
 import { publish } from '@radondb/agent/backup/job/publish';
 import { takeBackup } from '@radondb/agent/backup/job/take-backup';
 import { verifyBackup } from '@radondb/agent/backup/job/verify';
-import { withPrivateServer } from '@radondb/agent/backup/private-server';
 import { VolumeStore } from '@radondb/agent/backup/store/volume-store';
 import { unpackBackup } from '@radondb/agent/backup/unpack-backup';
 import { backupFolder } from '@radondb/api/backup/layout';
+import { withPrivateServer } from '@radondb/mysql/server/private-server';
 import { findOnPath } from '@radondb/scripts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
 

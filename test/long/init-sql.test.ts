@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { readProgress } from '@radondb/agent/init-sql/progress';
 import { runScript } from '@radondb/agent/init-sql/run-script';
-import { Sessions, type SessionTarget } from '@radondb/agent/mysqld/sessions';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
 import type { Connection } from 'mysql2/promise';
 import {
   findRealMysqld,

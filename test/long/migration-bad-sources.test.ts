@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
 import { checkSource } from '@radondb/agent/migration/check/check-source';
 import { copySource } from '@radondb/agent/migration/copy/copy-source';
-import { compareServers } from '@radondb/agent/rows/compare-servers';
+import { compareServers } from '@radondb/mysql/rows/compare-servers';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../support/bare-server.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';
 import { eventually, NEVER } from '../support/mysqld-sandbox.ts';

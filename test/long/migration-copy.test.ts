@@ -4,7 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { readAccounts } from '@radondb/agent/migration/accounts/read-accounts';
 import { checkSource } from '@radondb/agent/migration/check/check-source';
 import { copySource } from '@radondb/agent/migration/copy/copy-source';
-import { compareServers } from '@radondb/agent/rows/compare-servers';
+import { compareServers } from '@radondb/mysql/rows/compare-servers';
 import fc from 'fast-check';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../support/bare-server.ts';
 import { name, TYPES } from '../support/column-values.ts';

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { after, before, describe, it } from 'node:test';
 import { mysqldLayout } from '@radondb/agent/mysqld/layout';
-import { spawnMysqld } from '@radondb/agent/mysqld/mysqld-process';
 import { startArgs } from '@radondb/agent/mysqld/server-args';
 import {
   containsGtids,
@@ -14,6 +13,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
+import { spawnMysqld } from '@radondb/mysql/server/mysqld-process';
 import type { Connection } from 'mysql2/promise';
 import {
   DEADLINE_MS,

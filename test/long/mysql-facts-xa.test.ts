@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { countGtids, parseGtidSet } from '@radondb/api';
 import {
   type BinlogTransaction,
   readLogIndex,
   scanLogFile,
   TransactionTracker,
   xaInPayload,
-} from '@radondb/agent/binlog/index';
-import { countGtids, parseGtidSet } from '@radondb/api';
+} from '@radondb/mysql/binlog/index';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import {
   DEADLINE_MS,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { Sessions } from '@radondb/agent/mysqld/sessions';
 import { primaryKeys, tablesWithoutKey } from '@radondb/agent/tasks/primary-keys';
+import { Sessions } from '@radondb/mysql/client/sessions';
 import { accountsOnServers, skip } from '../support/accounts-on-servers.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../support/mysqld-sandbox.ts';
 

@@ -1,9 +1,9 @@
 /** The agent's engine for accounts and schemas on a real primary that has a replica. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before } from 'node:test';
-import { Accounts } from '@radondb/agent/accounts/accounts';
-import type { Logger } from '@radondb/agent/ports';
 import type { AccountsAnswer, AccountsRequest, EnsureAccountRequest } from '@radondb/api';
+import { Accounts } from '@radondb/mysql/accounts/accounts';
+import type { Logger } from '@radondb/runtime/ports';
 import mysql, { type Connection } from 'mysql2/promise';
 import {
   findRealMysqld,

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SOURCE_PRIVILEGES } from '@radondb/agent/migration/check/server-rules';
-import type { ServerLogin } from '@radondb/agent/sql/login';
+import type { ServerLogin } from '@radondb/mysql/client/login';
 import type { MysqlInstallation } from '@radondb/scripts';
 import mysql, { type Connection } from 'mysql2/promise';
 import { eventually } from './mysqld-sandbox.ts';

@@ -12,7 +12,8 @@ import {
   HA_TIMES,
 } from '@radondb/agent/config/agent-config';
 import { createMysqldServer } from '@radondb/agent/mysqld/index';
-import type { Logger, MysqldServer, ReplicationSource } from '@radondb/agent/ports';
+import type { MysqldServer, ReplicationSource } from '@radondb/agent/ports';
+import type { Logger } from '@radondb/runtime/ports';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/scripts';
 import mysql, { type Connection } from 'mysql2/promise';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';

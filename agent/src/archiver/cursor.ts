@@ -10,9 +10,12 @@ import {
   singleGtid,
   unionGtids,
 } from '@radondb/api/gtid';
-import { readLogIndex, readPreviousGtids } from '../binlog/index.ts';
-import { type ScannedTransaction, TransactionScanner } from '../binlog/transaction-scanner.ts';
-import { BINLOG_INDEX } from '../mysqld/layout.ts';
+import { readLogIndex, readPreviousGtids } from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import {
+  type ScannedTransaction,
+  TransactionScanner,
+} from '@radondb/mysql/binlog/transaction-scanner';
 import { digestOf, type SegmentHeader } from './format.ts';
 
 const CHUNK_BYTES = 256 * 1024;

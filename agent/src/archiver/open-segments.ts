@@ -1,9 +1,12 @@
 /** Downloads segments as binlog files, and checks them. */
 import { equalGtids, GtidSetBuilder } from '@radondb/api/gtid';
+import { BinlogCorruptError } from '@radondb/mysql/binlog/errors';
+import {
+  type ScannedTransaction,
+  TransactionScanner,
+} from '@radondb/mysql/binlog/transaction-scanner';
 import { decodeObject } from '../backup/codec.ts';
 import { type Chunks, isNotFound, type Store, type StoreCall } from '../backup/store/store.ts';
-import { BinlogCorruptError } from '../binlog/errors.ts';
-import { type ScannedTransaction, TransactionScanner } from '../binlog/transaction-scanner.ts';
 import { listSegments, openSegment } from './catalog.ts';
 import { ArchiveDamagedError, keyBefore, type SegmentHeader, type SegmentRef } from './format.ts';
 

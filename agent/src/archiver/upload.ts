@@ -1,8 +1,8 @@
 /** Stores a cut of a local binlog file as a segment. */
 import { createReadStream } from 'node:fs';
+import { binlogHead } from '@radondb/mysql/binlog/file-head';
 import { encodeObject } from '../backup/codec.ts';
 import type { Chunks, Store } from '../backup/store/store.ts';
-import { binlogHead } from '../binlog/file-head.ts';
 import type { Cut } from './cursor.ts';
 import { type ArchiveWriter, encodeSegmentHeader, type SegmentHeader } from './format.ts';
 

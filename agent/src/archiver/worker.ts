@@ -2,9 +2,9 @@
 import { timelineFolder } from '@radondb/api/backup/layout';
 import { storeMounts } from '@radondb/api/backup/store';
 import { parseGtidSet } from '@radondb/api/gtid';
+import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
 import { listBackups } from '../backup/catalog.ts';
 import { openStore } from '../backup/store/open-store.ts';
-import type { WorkerMain } from '../workers/worker-side.ts';
 import { Archiver, type ArchiverParts } from './archiver.ts';
 import { archiveGtids } from './fill.ts';
 import type { ArchiverInput, WatermarkMessage } from './messages.ts';

@@ -1,6 +1,6 @@
 /** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
 import { createHash, createHmac } from 'node:crypto';
-import { quote, quoteAccount } from '../mysqld/quote.ts';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
 
 const USER = 'radondb_backup';
 

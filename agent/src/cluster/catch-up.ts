@@ -1,4 +1,5 @@
-import type { Logger, RaftNode } from '../ports.ts';
+import type { Logger } from '@radondb/runtime/ports';
+import type { RaftNode } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 
 /** X7, X8: nothing is acted on until the log is caught up to a leader's commit. */

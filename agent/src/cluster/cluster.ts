@@ -2,6 +2,7 @@
 
 import type { Finding } from '@radondb/api';
 import { type Capability, membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import {
   applyEntry,
   type ClusterEntry,
@@ -16,7 +17,7 @@ import {
   encodeState,
 } from '../core/entry-codec.ts';
 import type { SiteChange } from '../core/site.ts';
-import type { Clock, Logger, RaftNode } from '../ports.ts';
+import type { RaftNode } from '../ports.ts';
 import type { HealthTable } from './health-table.ts';
 
 /** An entry was not proposed, because it would end the agents that cannot read it. */

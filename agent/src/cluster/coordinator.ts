@@ -1,5 +1,7 @@
 /** The raft leader's shell: keeps sight of the members, collects promises while an epoch is revoked, acts on core/coordinate.ts. */
 import { containsGtids, formatGtidSet, type PromiseAnswer, parseGtidSet } from '@radondb/api';
+import { aborted } from '@radondb/runtime/aborted';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { choosePrimary, type Promised } from '../core/choose.ts';
 import {
@@ -16,8 +18,7 @@ import {
 import { Lateness, ProcessorTime } from '../core/lateness.ts';
 import type { SiteIdentity } from '../core/site.ts';
 import { isDraining } from '../core/time-to-open.ts';
-import type { Clock, Logger, Peers, RaftNode } from '../ports.ts';
-import { aborted } from '../runtime/aborted.ts';
+import type { Peers, RaftNode } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';
 

@@ -3,8 +3,9 @@
  * peer; the newest follows. Each costs both sides a millisecond, and most changes come while a primary is being elected.
  */
 import type { MemberHealth } from '@radondb/api';
-import type { Logger, Peers } from '../ports.ts';
-import { aborted } from '../runtime/aborted.ts';
+import { aborted } from '@radondb/runtime/aborted';
+import type { Logger } from '@radondb/runtime/ports';
+import type { Peers } from '../ports.ts';
 import type { HealthTable } from './health-table.ts';
 
 const INTERVAL_MS = 400;

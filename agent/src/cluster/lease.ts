@@ -3,8 +3,9 @@
  * by a quorum after that moment, has answered. It bounds stale reads; no write's safety depends on it.
  */
 
-import type { Clock, RaftNode } from '../ports.ts';
-import { Bell } from '../runtime/turn.ts';
+import type { Clock } from '@radondb/runtime/ports';
+import { Bell } from '@radondb/runtime/turn';
+import type { RaftNode } from '../ports.ts';
 
 /** More cannot help: an answer older than a lease renews nothing. */
 const QUESTIONS_UNDER_WAY = 5;

@@ -1,9 +1,9 @@
 /** Keeps connections to the other members open, and tracks where they are and which are silent. */
 import type { Socket } from 'node:net';
 import type { MemberHealth } from '@radondb/api';
+import { aborted } from '@radondb/runtime/aborted';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import type { AgentConfig, PeerConfig } from '../config/agent-config.ts';
-import type { Clock, Logger } from '../ports.ts';
-import { aborted } from '../runtime/aborted.ts';
 import type { AddressBook } from './address-book.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';

@@ -3,10 +3,10 @@ import type { LookupFunction } from 'node:net';
 import { join } from 'node:path';
 import { Raft, type StateMachine } from '@radondb/raft';
 import { FileLog, FileLogError, TcpTransport, type TlsIdentity } from '@radondb/raft/node';
+import type { Logger } from '@radondb/runtime/ports';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { TlsFiles } from '../http/tls-files.ts';
 import { setRaftAside } from '../mysqld/earlier-disk.ts';
-import type { Logger } from '../ports.ts';
 import { spokenFrom } from './local-address.ts';
 
 /**

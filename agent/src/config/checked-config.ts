@@ -6,8 +6,8 @@
 import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
 import { readVariableName } from '@radondb/api/my-cnf/variable-name';
 import { configText } from '@radondb/api/my-cnf/variable-value';
-import { MysqldStartError } from '../mysqld/errors.ts';
-import { IN_USE } from '../mysqld/log-tail.ts';
+import { IN_USE } from '@radondb/mysql/server/log-tail';
+import { MysqldStartError } from '@radondb/mysql/server/start-error';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { LastGood } from './last-good.ts';
 

@@ -3,7 +3,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
 import { USER_SECTION } from '@radondb/api/my-cnf/render';
-import { exists, readJson, writeJsonDurably } from '../mysqld/durable-files.ts';
+import { exists, readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 
 export interface LastGood {

@@ -1,8 +1,8 @@
 /** Connects `Settings` to the files of a pod and to its mysqld. */
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Logger } from '@radondb/runtime/ports';
 import { validateConfig } from '../mysqld/validate-config.ts';
-import type { Logger } from '../ports.ts';
 import type { AgentConfig } from './agent-config.ts';
 import { CheckedConfig } from './checked-config.ts';
 import { readLastGood, saveLastGood } from './last-good.ts';

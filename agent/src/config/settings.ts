@@ -11,7 +11,7 @@ import {
   splitConfig,
 } from '@radondb/api/my-cnf/dynamic-variables';
 import { settingsRejected } from '@radondb/api/status/rejected-settings';
-import { MysqlStatementError } from '../mysqld/errors.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { AgentConfig } from './agent-config.ts';
 import { type CheckedConfig, isSameConfig } from './checked-config.ts';

@@ -5,12 +5,13 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MemberReport } from '@radondb/api';
 import { TLS_FILES } from '@radondb/api/tls';
+import { MysqlUnreachableError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { Sessions } from '@radondb/mysql/client/sessions';
+import type { Logger } from '@radondb/runtime/ports';
 import type { TlsFiles } from '../http/tls-files.ts';
-import { MysqlUnreachableError } from '../mysqld/errors.ts';
-import { quote } from '../mysqld/quote.ts';
-import { Sessions } from '../mysqld/sessions.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { Logger, MysqldServer } from '../ports.ts';
+import type { MysqldServer } from '../ports.ts';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 
 const INTERVAL_MS = 1_000;

@@ -1,8 +1,9 @@
 /** Decides which binlog files a member purges (B5). */
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import { containsGtids, type GtidSet } from '@radondb/api/gtid';
+import type { DiskSpace } from '@radondb/runtime/files/disk-space';
 import { type ClusterState, readersOf, wantedVoters } from './cluster-log.ts';
-import { type DiskSpace, judgeSpace, stopsBelowBytes } from './disk-space.ts';
+import { judgeSpace, stopsBelowBytes } from './disk-space.ts';
 
 export interface ClosedBinlog {
   readonly bytes: number;

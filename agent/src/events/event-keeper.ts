@@ -6,9 +6,9 @@
  * events that predate the table).
  */
 import type { EventState, EventStatus } from '@radondb/api/agent-protocol/events';
-import { isPassing } from '../accounts/errors.ts';
-import type { WriteSession } from '../accounts/observe.ts';
-import { MysqlStatementError } from '../mysqld/errors.ts';
+import { isPassing } from '@radondb/mysql/accounts/errors';
+import type { WriteSession } from '@radondb/mysql/accounts/observe';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
 import {
   createRecordTable,
   deleteRecords,

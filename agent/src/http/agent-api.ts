@@ -6,6 +6,7 @@ import type { ApiError } from '@radondb/api';
 import type { AnswerOf, EndpointName, RequestOf } from '@radondb/api/agent-protocol/client';
 import type { Endpoint } from '@radondb/api/agent-protocol/endpoint';
 import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import type { EventLog } from '@radondb/runtime/event-log';
 import express, {
   type Express,
   type NextFunction,
@@ -14,7 +15,6 @@ import express, {
   type Response,
 } from 'express';
 import type { RouteSource } from '../proxy/route-table.ts';
-import type { EventLog } from '../runtime/event-log.ts';
 import { ApiFailureError, describeFailure } from './api-failure.ts';
 import { type Caller, callerOf } from './caller.ts';
 import { prepareParsers } from './prepare-parsers.ts';

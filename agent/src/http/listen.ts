@@ -1,7 +1,7 @@
 /** Listeners for the agent's apps. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { EventLog } from '../runtime/event-log.ts';
+import type { EventLog } from '@radondb/runtime/event-log';
 import { openTlsFiles, type TlsSource } from './tls-files.ts';
 
 export interface ListenOptions {

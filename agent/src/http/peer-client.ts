@@ -8,8 +8,8 @@ import {
   createAgentClient,
 } from '@radondb/api/agent-protocol/client';
 import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import type { EventLog } from '@radondb/runtime/event-log';
 import type { CallOptions } from '../ports.ts';
-import type { EventLog } from '../runtime/event-log.ts';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
 import { prepareParsers } from './prepare-parsers.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { readFile, stat } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
-import type { EventLog } from '../runtime/event-log.ts';
+import type { EventLog } from '@radondb/runtime/event-log';
 
 export interface TlsFilePaths {
   readonly caFile: string;

@@ -6,9 +6,9 @@
  * has started. Only that one is in doubt after a failover, and MySQL's DDL is atomic.
  */
 import { createHash } from 'node:crypto';
-import { MysqlStatementError } from '../mysqld/errors.ts';
-import type { Session } from '../mysqld/sessions.ts';
-import { InputError } from '../sql/input-error.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import type { Session } from '@radondb/mysql/client/sessions';
+import { InputError } from '@radondb/mysql/sql/input-error';
 import {
   CREATE_PROGRESS,
   PROGRESS,

@@ -1,7 +1,7 @@
 /** Reads the script of `spec.initSql`, and decides how an interrupted run continues. Pure. */
 import { createHash } from 'node:crypto';
-import { InputError } from '../sql/input-error.ts';
-import { rejectClientCommand, Splitter } from '../sql/splitter.ts';
+import { InputError } from '@radondb/mysql/sql/input-error';
+import { rejectClientCommand, Splitter } from '@radondb/mysql/sql/splitter';
 
 export interface Statement {
   readonly text: string;

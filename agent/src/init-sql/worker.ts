@@ -1,7 +1,7 @@
 /** Runs `spec.initSql` on the client port, so the fence applies to it as to any application. */
-import { quoteName } from '../mysqld/quote.ts';
-import { Sessions } from '../mysqld/sessions.ts';
-import type { WorkerMain } from '../workers/worker-side.ts';
+import { quoteName } from '@radondb/mysql/client/quote';
+import { Sessions } from '@radondb/mysql/client/sessions';
+import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
 import { runScript } from './run-script.ts';
 
 export interface InitSqlInput {

@@ -4,10 +4,10 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ROLE_LABEL, type Route } from '@radondb/api';
+import type { Logger } from '@radondb/runtime/ports';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { PodIdentity } from '../config/pod-settings.ts';
 import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';
-import type { Logger } from '../ports.ts';
 import type { RouteTable } from '../proxy/route-table.ts';
 import { patchPod } from './patch-pod.ts';
 

@@ -4,8 +4,8 @@
  * says otherwise at once, and is right.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Logger } from '@radondb/runtime/ports';
 import type { PodIdentity } from '../config/pod-settings.ts';
-import type { Logger } from '../ports.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 
 const LOOK_EVERY_MS = 500;

@@ -3,14 +3,14 @@ import { readFile } from 'node:fs/promises';
 import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
 import { type StoreSettings, storeMounts } from '@radondb/api/backup/store';
 import { isEmptyGtids } from '@radondb/api/gtid';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
+import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
 import { readArchive } from '../archiver/catalog.ts';
 import { readMarker } from '../archiver/markers.ts';
 import { parseIdentities } from '../backup/encryption.ts';
 import { openStore } from '../backup/store/open-store.ts';
-import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
 import { executedGtids } from '../restore/applier.ts';
 import { replaySpans } from '../restore/replay.ts';
-import type { WorkerMain } from '../workers/worker-side.ts';
 import { planCatchUp } from './archive-plan.ts';
 import { replayServer } from './replay-server.ts';
 

@@ -15,8 +15,8 @@ import {
   isEmptyGtids,
   parseGtidSet,
 } from '@radondb/api';
-import { quote } from '../mysqld/quote.ts';
-import { only, type Session, type Sessions } from '../mysqld/sessions.ts';
+import { quote } from '@radondb/mysql/client/quote';
+import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
 import type { MysqlAddress } from '../ports.ts';
 import type { TunnelEnd } from '../site-ports.ts';
 

@@ -18,12 +18,13 @@ import {
   type SiteWriter,
 } from '@radondb/api/agent-protocol/sites';
 import { splitAddress } from '@radondb/api/sites';
+import { Sessions } from '@radondb/mysql/client/sessions';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import type { AddressBook } from '../cluster/address-book.ts';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { Sessions } from '../mysqld/sessions.ts';
-import type { Clock, Logger, ReplicationSource } from '../ports.ts';
+import type { ReplicationSource } from '../ports.ts';
 import { linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
 import type { MemberView } from '../tasks/task.ts';
 import { ArchiveFallback } from './archive-fallback.ts';

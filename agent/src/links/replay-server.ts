@@ -1,4 +1,4 @@
-import type { Sessions } from '../mysqld/sessions.ts';
+import type { Sessions } from '@radondb/mysql/client/sessions';
 import type { ReplayServer } from '../restore/applier.ts';
 
 /** STOP REPLICA waits for the transaction that is being applied. */

@@ -5,8 +5,8 @@ import { createServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { LINK_REASONS, parseWriterId } from '@radondb/api/agent-protocol/link';
+import type { Logger } from '@radondb/runtime/ports';
 import type { ListenAddress } from '../config/agent-config.ts';
-import type { Logger } from '../ports.ts';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
 import {

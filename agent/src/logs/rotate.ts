@@ -2,8 +2,8 @@
 import { link, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs/settings';
-import { MysqlStatementError, MysqlUnreachableError } from '../mysqld/errors.ts';
-import { only, type Session } from '../mysqld/sessions.ts';
+import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
+import { only, type Session } from '@radondb/mysql/client/sessions';
 import type { BackgroundTask } from '../tasks/task.ts';
 import { statIfExists } from './file-tail.ts';
 import { type LogTable, tableFiles } from './log-files.ts';

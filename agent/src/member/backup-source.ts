@@ -8,7 +8,7 @@ import {
   DONOR_WAIT_MS,
 } from '@radondb/api/agent-protocol/backup';
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { NotPrimaryError } from '../accounts/errors.ts';
+import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
 import { ensureBackupAccount } from '../backup/account.ts';
 import { BackupError } from '../backup/errors.ts';
 import { chooseDonor, settlement } from '../core/backup-source.ts';

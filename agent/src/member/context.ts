@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import type { Finding, GtidSet } from '@radondb/api';
 import type { ForceApplyReport } from '@radondb/api/agent-protocol/force-apply';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
@@ -20,14 +21,7 @@ import { CommitDelay } from '../mysqld/commit-delay.ts';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type {
-  Clock,
-  Logger,
-  MysqldServer,
-  MysqlObservation,
-  Peers,
-  ReplicationSource,
-} from '../ports.ts';
+import type { MysqldServer, MysqlObservation, Peers, ReplicationSource } from '../ports.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
 import { MigrationMemory } from './migration/memory.ts';

@@ -10,10 +10,10 @@ import type {
 import { formatGtidSet } from '@radondb/api';
 import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
 import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
+import { Bell, Turn } from '@radondb/runtime/turn';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isStandby } from '../core/site.ts';
-import { Bell, Turn } from '../runtime/turn.ts';
 import { letClientsLeave } from './clients-leave.ts';
 import { holdsNow, type MemberContext, report, startServer } from './context.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';

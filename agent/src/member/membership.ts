@@ -5,6 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberReport } from '@radondb/api';
+import { Bell } from '@radondb/runtime/turn';
 import type { MemberAddress, SettingsEntry } from '../core/cluster-log.ts';
 import { type Reader, readersOf, wantedVoters } from '../core/cluster-log.ts';
 import {
@@ -17,7 +18,6 @@ import {
 import { isStandby } from '../core/site.ts';
 import type { VoterChange } from '../core/voter-change.ts';
 import type { RaftNode } from '../ports.ts';
-import { Bell } from '../runtime/turn.ts';
 import { holdsNow, isLeading, type MemberContext, peerNamed, report, settle } from './context.ts';
 import type { Member } from './member.ts';
 import { areReceiving } from './others-first.ts';

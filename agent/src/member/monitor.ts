@@ -2,6 +2,7 @@
 
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol/link';
+import type { TaskStatus } from '@radondb/runtime/supervisor';
 import type { Settings } from '../config/settings.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
 import { createSiteMetrics } from '../links/metrics.ts';
@@ -12,7 +13,6 @@ import { createMigrationMetrics } from '../migration/metrics.ts';
 import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
-import type { TaskStatus } from '../runtime/supervisor.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import type { MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';

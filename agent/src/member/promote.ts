@@ -9,9 +9,9 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
+import { everyOne } from '@radondb/runtime/every-one';
 import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
-import { everyOne } from '../runtime/every-one.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
 import { withForceApply } from './force-apply.ts';
 import { importChangedAccounts } from './migration/import-accounts.ts';

@@ -3,8 +3,8 @@
  * that is slow: a process that is stopped, or whose connections break, counts at once; one that runs gets longer; a disk that stands still, longest.
  */
 
+import { aborted } from '@radondb/runtime/aborted';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { aborted } from '../runtime/aborted.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 
 const ANSWER_EVERY_MS = 250;

@@ -1,9 +1,9 @@
 /** What a member does and reports about MySQL series. The decisions are in core/series.ts. */
 import type { MemberReport } from '@radondb/api';
 import { seriesDiffer, seriesOf } from '@radondb/api/series';
+import { Sessions } from '@radondb/mysql/client/sessions';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { neededSeries, whyNotSwitchTo } from '../core/series.ts';
-import { Sessions } from '../mysqld/sessions.ts';
 import { UpgradeChecks } from '../upgrade/checks.ts';
 import type { MemberContext } from './context.ts';
 

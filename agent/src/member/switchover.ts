@@ -13,8 +13,8 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { rankOf } from '@radondb/api/agent-protocol/roles';
+import { everyOne } from '@radondb/runtime/every-one';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { everyOne } from '../runtime/every-one.ts';
 import { holdsNow, type MemberContext, shutOut } from './context.ts';
 import { beginBinlog } from './promote.ts';
 import { seriesObjections } from './series.ts';

@@ -4,9 +4,9 @@
  * left out: they keep a garbage collection observer and a second event loop histogram running.
  */
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
+import type { TaskStatus } from '@radondb/runtime/supervisor';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { ProxyCounters } from '../proxy/proxy.ts';
-import type { TaskStatus } from '../runtime/supervisor.ts';
 import { METRICS, type MetricKey } from './names.ts';
 
 /** What the report does not say. What is left out or null is not exported. */

@@ -5,12 +5,13 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isMissing, readLogIndex } from '../binlog/log-index.ts';
+import { BINLOG_INDEX, isMissing, readLogIndex } from '@radondb/mysql/binlog/log-index';
+import { INNODB_NOW } from '@radondb/mysql/sql/literals';
+import { spaceOf } from '@radondb/runtime/files/disk-space';
+import type { Logger } from '@radondb/runtime/ports';
 import type { AgentConfig } from '../config/agent-config.ts';
-import { spaceOf } from '../disk/disk-space.ts';
-import { INNODB_NOW } from '../mysqld/fence.ts';
-import { BINLOG_INDEX, mysqldLayout } from '../mysqld/layout.ts';
-import type { Logger, MysqldSql } from '../ports.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import type { MysqldSql } from '../ports.ts';
 import { statusSamples, type Variables, variableSamples } from './exporter-names.ts';
 import { exposition, type Sample } from './exposition.ts';
 import { METRICS, type MetricKey } from './names.ts';

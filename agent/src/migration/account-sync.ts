@@ -3,12 +3,12 @@
  * which clones take along. The cutover imports those that have changed since, and drops the table.
  */
 import { createHash } from 'node:crypto';
-import { migratedOwner } from '../accounts/migrated-owner.ts';
-import type { WriteSession } from '../accounts/observe.ts';
-import { CLAIMS_TABLE, renderStatement } from '../accounts/render.ts';
-import { MysqlStatementError } from '../mysqld/errors.ts';
-import { quote, quoteAccount } from '../mysqld/quote.ts';
-import { SYSTEM_SCHEMAS } from '../sql/names.ts';
+import { migratedOwner } from '@radondb/mysql/accounts/migrated-owner';
+import type { WriteSession } from '@radondb/mysql/accounts/observe';
+import { CLAIMS_TABLE, renderStatement } from '@radondb/mysql/accounts/render';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql/names';
 
 const TABLE = 'radondb.migrated_accounts';
 /** A grant names a column, table or routine that is newer than the copy. The cutover repeats it. */

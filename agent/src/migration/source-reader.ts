@@ -1,11 +1,11 @@
 /** The lead's own read-only session on the source (M1). It reconnects after any failure. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
+import type { ByteConnection } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { MYSQL_8, openReader, seriesOf } from '@radondb/mysql/rows/session';
+import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql/names';
 import type { SourceFacts } from '../core/migration.ts';
 import { parseOwned } from '../links/gate.ts';
-import { MYSQL_8, openReader, seriesOf } from '../rows/session.ts';
-import type { ByteConnection } from '../sql/connection.ts';
-import type { ServerLogin } from '../sql/login.ts';
-import { SYSTEM_SCHEMAS } from '../sql/names.ts';
 import type { SourceAccount } from './account-sync.ts';
 import { readAccounts } from './accounts/read-accounts.ts';
 

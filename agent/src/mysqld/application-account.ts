@@ -1,6 +1,6 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { quote, quoteAccount, quoteName } from './quote.ts';
-import type { Session } from './sessions.ts';
+import { quote, quoteAccount, quoteName } from '@radondb/mysql/client/quote';
+import type { Session } from '@radondb/mysql/client/sessions';
 
 /** Grows when the grants below change: then they are given anew. */
 const GRANTS_VERSION = 1;

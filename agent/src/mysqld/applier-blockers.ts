@@ -2,8 +2,9 @@
  * Clients of a replica can block its applier indefinitely with FLUSH TABLES WITH READ LOCK, LOCK
  * TABLES or an open transaction. That only causes lag, until a change of primary needs the applier.
  */
+
+import type { Session } from '@radondb/mysql/client/sessions';
 import { isClient } from './observe.ts';
-import type { Session } from './sessions.ts';
 
 /** Metadata locks that conflict with a row change. SHARED is the global read lock. */
 const STRONG_LOCKS = `'SHARED', 'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE', 'EXCLUSIVE'`;

@@ -1,8 +1,8 @@
 /** What the server says of the one replication channel there is. */
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { only, type Session } from '@radondb/mysql/client/sessions';
 import type { RowDataPacket } from 'mysql2/promise';
 import { isOn, text } from './observe.ts';
-import { only, type Session } from './sessions.ts';
 
 export interface ChannelState {
   readonly source: { readonly host: string; readonly port: number } | null;

@@ -1,6 +1,7 @@
 /** Raises `binlog_group_commit_sync_delay` above its configured value, and restores it. */
+
+import { Turn } from '@radondb/runtime/turn';
 import type { GroupCommit, MysqldServer } from '../ports.ts';
-import { Turn } from '../runtime/turn.ts';
 
 export class CommitDelay {
   readonly #turn = new Turn();

@@ -1,15 +1,15 @@
 /** Work on a member's folders while its mysqld is down. */
 import { mkdir, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
+import { killServersOf } from '@radondb/mysql/server/leftover';
+import { exists, renameDurably, syncTree } from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import type { Logger } from '../ports.ts';
 import { removeUnfinished } from './clone.ts';
 import { finishSwap } from './data-swap.ts';
-import { exists, renameDurably, syncTree } from './durable-files.ts';
 import { MysqldStateError } from './errors.ts';
 import { createEmptyServer } from './initialise.ts';
 import type { MysqldLayout } from './layout.ts';
-import { killServersOf } from './leftover.ts';
 
 const KILL_MS = 10_000;
 

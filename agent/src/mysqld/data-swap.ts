@@ -6,7 +6,7 @@ import {
   removeDurably,
   renameDurably,
   writeJsonDurably,
-} from './durable-files.ts';
+} from '@radondb/runtime/files/durable-files';
 import { type MysqldLayout, PREVIOUS_PREFIX } from './layout.ts';
 
 /**

@@ -15,10 +15,11 @@ import {
   scanLogFile,
   scanRelayLogs,
   TransactionTracker,
-} from '../binlog/index.ts';
+} from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
 import type { DiskContent } from '../ports.ts';
-import { readJson, writeJsonDurably } from './durable-files.ts';
-import { BASE_FILE, BINLOG_INDEX, RELAY_LOG_INDEX } from './layout.ts';
+import { BASE_FILE } from './layout.ts';
 
 /**
  * What a binlog never tells: transactions that came with the data (a clone, a restore's gtid_purged) stand in the table

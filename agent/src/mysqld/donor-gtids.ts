@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { OWN_DEFAULTS, only, Sessions } from '@radondb/mysql/client/sessions';
 import type { ReplicationSource } from '../ports.ts';
 import { text } from './observe.ts';
-import { OWN_DEFAULTS, only, Sessions } from './sessions.ts';
 
 const DEADLINE_MS = 30_000;
 

@@ -7,11 +7,12 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatGtidSet, unionGtids } from '@radondb/api';
 import type { ClusterRecovery } from '@radondb/api/cluster-config';
+import { exists, renameDurably } from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
 import type { RecoveredHistory } from '../core/cluster-log.ts';
 import type { MemberRecord } from '../disk/member-file.ts';
-import type { Logger, MysqldServer } from '../ports.ts';
+import type { MysqldServer } from '../ports.ts';
 import { swapRestored } from '../restore/folders.ts';
-import { exists, renameDurably } from './durable-files.ts';
 import { mysqldLayout } from './layout.ts';
 import { renewServerUuid } from './rewind.ts';
 

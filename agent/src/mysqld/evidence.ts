@@ -7,15 +7,16 @@ import {
   readLogIndex,
   scanLogFile,
   TransactionTracker,
-} from '../binlog/index.ts';
+} from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
 import {
   readJson,
   removeDurably,
   syncFolder,
   syncTree,
   writeJsonDurably,
-} from './durable-files.ts';
-import { BINLOG_INDEX, type MysqldLayout, RELAY_LOG_INDEX } from './layout.ts';
+} from '@radondb/runtime/files/durable-files';
+import type { MysqldLayout } from './layout.ts';
 
 const COPY_BYTES = 1024 * 1024;
 const MANIFEST = 'manifest.json';

@@ -1,12 +1,14 @@
 import { equalGtids, parseGtidSet, unionGtids } from '@radondb/api/gtid';
+import { BinlogTail } from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
+import { INNODB_NOW } from '@radondb/mysql/sql/literals';
 import type { RowDataPacket } from 'mysql2/promise';
-import { BinlogTail } from '../binlog/index.ts';
 import { readBase } from './disk-content.ts';
-import { MysqlStatementError, MysqlUnreachableError, UnsafeServerError } from './errors.ts';
-import { BINLOG_INDEX } from './layout.ts';
+import { UnsafeServerError } from './errors.ts';
 import { isClient, isOn, text } from './observe.ts';
-import { quote } from './quote.ts';
-import { only, type Session, type Sessions } from './sessions.ts';
 import { waitFor } from './wait-for.ts';
 
 const STATEMENT_MS = 5_000;
@@ -247,9 +249,6 @@ export function bypassQuery(ownUsers: readonly string[]): string {
       JOIN mysql.user u ON u.USER = p.user AND u.HOST = p.host
       WHERE u.account_locked = 'N' AND u.USER NOT IN (${ownUsers.map(quote).join(', ')}) ORDER BY account`;
 }
-
-/** `innodb_trx.trx_started` is in the time zone of the operating system, not of the session. */
-export const INNODB_NOW = "CONVERT_TZ(UTC_TIMESTAMP(6), '+00:00', 'SYSTEM')";
 
 /**
  * Transactions and DDL that run for longer than that, and clones. A transaction that waits for

@@ -1,12 +1,10 @@
 /** The agent's mysqld: its process, its files and what is said to it. */
 export {
   CloneError,
-  MysqldStartError,
-  MysqldStateError,
   MysqlStatementError,
   MysqlUnreachableError,
-  RewindFailedError,
-  UnsafeServerError,
-} from './errors.ts';
+} from '@radondb/mysql/client/errors';
+export { MysqldStartError } from '@radondb/mysql/server/start-error';
+export { MysqldStateError, RewindFailedError, UnsafeServerError } from './errors.ts';
 export { type MysqldLayout, mysqldLayout } from './layout.ts';
 export { createMysqldServer } from './mysqld-server.ts';

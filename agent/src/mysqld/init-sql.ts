@@ -1,7 +1,7 @@
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
 import type { AgentCredentials } from '../config/agent-config.ts';
-import { quote, quoteAccount } from './quote.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
-import { OWN_DEFAULTS } from './sessions.ts';
 
 /** The agent comes over loopback; with and without skip_name_resolve one of these is its name. */
 export const AGENT_HOSTS = ['localhost', '127.0.0.1', '::1'];

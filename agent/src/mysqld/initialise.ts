@@ -1,10 +1,10 @@
 import { mkdir, open, rm } from 'node:fs/promises';
 import path from 'node:path';
+import { logSize, readLogTail } from '@radondb/mysql/server/log-tail';
+import { type MysqldProcess, spawnMysqld } from '@radondb/mysql/server/mysqld-process';
+import { MysqldStartError } from '@radondb/mysql/server/start-error';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import { MysqldStartError } from './errors.ts';
 import { initFileContent } from './init-sql.ts';
-import { logSize, readLogTail } from './log-tail.ts';
-import { type MysqldProcess, spawnMysqld } from './mysqld-process.ts';
 import { initialiseArgs } from './server-args.ts';
 
 /**

@@ -19,8 +19,6 @@ export interface MysqldLayout {
   readonly swapFile: string;
 }
 
-export const BINLOG_INDEX = 'binlog.index';
-export const RELAY_LOG_INDEX = 'relay-log.index';
 /** GTIDs of the data that stand in no binlog; written by the agent into the data folder, so that it moves with the data. */
 export const BASE_FILE = 'radondb-base.json';
 /** A rewind that was begun and is not yet verified; beside the binlog that it cuts, so that it moves with the data. */

@@ -1,11 +1,12 @@
 /** Builds a data folder from statements, where a clone is not possible. */
 import { equalGtids, formatGtidSet } from '@radondb/api/gtid';
-import type { Loader, Logger } from '../ports.ts';
+import { quote } from '@radondb/mysql/client/quote';
+import { syncTree } from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
+import type { Loader } from '../ports.ts';
 import { type CloneContext, removeUnfinished, withServer } from './clone.ts';
 import { recordBase } from './disk-content.ts';
-import { syncTree } from './durable-files.ts';
 import { createEmptyServer } from './initialise.ts';
-import { quote } from './quote.ts';
 import { prepareTimeZones } from './time-zones.ts';
 
 /** After a crash the load starts again, so nothing has to be durable before the end. */

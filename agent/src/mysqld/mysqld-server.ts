@@ -1,14 +1,19 @@
 import { constants, copyFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
-import { readLogIndex } from '../binlog/index.ts';
+import { readLogIndex } from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { DAMAGED, logSize, readLogTail } from '@radondb/mysql/server/log-tail';
+import type { MysqldProcess } from '@radondb/mysql/server/mysqld-process';
+import { runServer } from '@radondb/mysql/server/run-server';
+import { exists, removeDurably, syncTree } from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
 import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { logArgs, repairLogTables } from '../logs/before-start.ts';
 import type {
   DiskContent,
   Loader,
-  Logger,
   MysqldServer,
   MysqldSql,
   RecoveryFindings,
@@ -20,15 +25,12 @@ import { fetchClone } from './clone.ts';
 import { createDataFolder, emptyTemporary, takeOverFolders } from './data-folders.ts';
 import { previousFolders, setAside, swapIn } from './data-swap.ts';
 import { readDiskContent } from './disk-content.ts';
-import { exists, removeDurably, syncTree } from './durable-files.ts';
 import { MysqldStateError, RewindFailedError } from './errors.ts';
 import { saveEvidence } from './evidence.ts';
 import { isClosing } from './foreign-end.ts';
-import { BINLOG_INDEX, type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
+import { type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
 import { loadData } from './load.ts';
 import { withLocalAccounts } from './local-accounts.ts';
-import { DAMAGED, logSize, readLogTail } from './log-tail.ts';
-import type { MysqldProcess } from './mysqld-process.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { isEndingProcess, isStoppedProcess } from './process-state.ts';
 import { RelayWriteback } from './relay-writeback.ts';
@@ -41,7 +43,6 @@ import {
   rewindBinlog,
 } from './rewind.ts';
 import { checkRewound } from './rewind-check.ts';
-import { runServer } from './run-server.ts';
 import { startArgs } from './server-args.ts';
 import { newestRelayed, reportRecovery } from './start-checks.ts';
 import { type StartGuard, UNGUARDED } from './start-guard.ts';

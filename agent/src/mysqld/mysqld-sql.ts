@@ -1,4 +1,6 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { quote, quoteName } from '@radondb/mysql/client/quote';
+import { only, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
 import type { SettingChange } from '../config/settings.ts';
 import type {
   MysqldSql,
@@ -12,11 +14,9 @@ import { type ApplicationAccount, ensureApplicationAccount } from './application
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
 import { ping } from './ping.ts';
-import { quote, quoteName } from './quote.ts';
 import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';
 import { SemiSync } from './semi-sync.ts';
-import { only, type Session, Sessions, type SessionTarget } from './sessions.ts';
 import { pastSuperReadOnly } from './site-accounts.ts';
 
 const OBSERVE_MS = 2_000;

@@ -1,8 +1,8 @@
 import { parseGtidSet } from '@radondb/api/gtid';
 import { isRecord } from '@radondb/api/record';
+import { quote } from '@radondb/mysql/client/quote';
 import type { RowDataPacket } from 'mysql2/promise';
 import type { MysqlObservation } from '../ports.ts';
-import { quote } from './quote.ts';
 
 /** Names and values that I1, I5 and the scanner rest on; anything else is reported as unsafe. */
 const DEMANDED: readonly (readonly [name: string, value: string])[] = [

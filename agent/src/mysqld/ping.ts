@@ -1,7 +1,7 @@
 /** The liveness write: it fails when the disk stalls, and not when a client holds a lock. */
-import { MysqlStatementError } from './errors.ts';
-import { quote } from './quote.ts';
-import { LOCK_WAITS, type Session } from './sessions.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { LOCK_WAITS, type Session } from '@radondb/mysql/client/sessions';
 
 const PING = 'UPDATE radondb.ping SET pings = pings + 1 WHERE id = 1';
 /** The minimum that MySQL allows, and well below the deadline of the write. */

@@ -6,9 +6,10 @@ import {
   type XaChange,
   XidOrder,
   xaInPayload,
-} from '../binlog/index.ts';
+} from '@radondb/mysql/binlog/index';
+import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
-import { preparedXids, rolledBackSince } from './rewind-check.ts';
+import { preparedXids } from './rewind-check.ts';
 
 /**
  * Why the rows of a server that has just recovered may not be what its GTIDs say; null: they are. XA transactions that were under way are rolled back

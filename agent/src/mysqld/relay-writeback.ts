@@ -1,7 +1,7 @@
 import { open, stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing, readLogIndex } from '../binlog/index.ts';
-import { RELAY_LOG_INDEX } from './layout.ts';
+import { isMissing, readLogIndex } from '@radondb/mysql/binlog/index';
+import { RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
 
 const LOOK_MS = 250;
 /** Less than that is on a disk in no time. */

@@ -8,13 +8,14 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { MysqlUnreachableError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
 import type { ReplicationSource } from '../ports.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
-import { MysqlUnreachableError, UnsafeServerError } from './errors.ts';
+import { UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';
-import { quote } from './quote.ts';
-import { only, type Session, type Sessions } from './sessions.ts';
 import { waitFor } from './wait-for.ts';
 
 const STATEMENT_MS = 10_000;

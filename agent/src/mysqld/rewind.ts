@@ -19,19 +19,20 @@ import {
   type BinlogTransaction,
   readLogIndex,
   scanBinlog,
-} from '../binlog/index.ts';
-import { decideRewind, type RewindDecision, type RewindFacts } from '../core/rewind.ts';
-import { readBase } from './disk-content.ts';
+} from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { logSize } from '@radondb/mysql/server/log-tail';
 import {
   readJson,
   removeDurably,
   syncFolder,
   writeFileDurably,
   writeJsonDurably,
-} from './durable-files.ts';
+} from '@radondb/runtime/files/durable-files';
+import { decideRewind, type RewindDecision, type RewindFacts } from '../core/rewind.ts';
+import { readBase } from './disk-content.ts';
 import { saveTail } from './evidence.ts';
-import { BINLOG_INDEX, type MysqldLayout, REWIND_FILE } from './layout.ts';
-import { logSize } from './log-tail.ts';
+import { type MysqldLayout, REWIND_FILE } from './layout.ts';
 import type { StartMarker } from './start-marker.ts';
 
 type Cut = Extract<RewindDecision, { kind: 'cut' }>;

@@ -1,8 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
 import type { RowDataPacket } from 'mysql2/promise';
 import { UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';
-import { only, type Session, type Sessions } from './sessions.ts';
 
 const STATEMENT_MS = 5_000;
 /** It only saves time. */

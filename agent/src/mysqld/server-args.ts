@@ -1,5 +1,6 @@
+import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
 import type { AgentConfig } from '../config/agent-config.ts';
-import { BINLOG_INDEX, mysqldLayout, PID_FILE, RELAY_LOG_INDEX, SOCKET_FILE } from './layout.ts';
+import { mysqldLayout, PID_FILE, SOCKET_FILE } from './layout.ts';
 import { mysqlTlsPaths } from './tls-paths.ts';
 
 /** What is not negotiable, whatever my.cnf says: I1, I5 and what reading the files of a stopped server needs. */

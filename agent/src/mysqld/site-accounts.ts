@@ -1,11 +1,11 @@
 /** The accounts that a second site needs. None of these statements is written to the binlog. */
-import type { WriteSession } from '../accounts/observe.ts';
+import type { WriteSession } from '@radondb/mysql/accounts/observe';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
 import type { AgentCredentials } from '../config/agent-config.ts';
-import { MysqlStatementError } from './errors.ts';
 import { AGENT_HOSTS } from './init-sql.ts';
-import { quote, quoteAccount } from './quote.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
-import { OWN_DEFAULTS } from './sessions.ts';
 
 const OPTION_PREVENTS_STATEMENT = 1290;
 

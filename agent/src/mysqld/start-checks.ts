@@ -6,7 +6,8 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import type { Logger, RecoveryFindings } from '../ports.ts';
+import type { Logger } from '@radondb/runtime/ports';
+import type { RecoveryFindings } from '../ports.ts';
 import { readNewestRelayed, recordBase } from './disk-content.ts';
 import type { MysqldLayout } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { readJson, writeJsonDurably } from './durable-files.ts';
+import { readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
 
 const UNKNOWN = 'unknown';
 

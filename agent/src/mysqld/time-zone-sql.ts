@@ -3,9 +3,9 @@
  * members have the same rules, whatever their image or host provides.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { quote } from '@radondb/mysql/client/quote';
+import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
 import timeZonePackage from 'moment-timezone/package.json' with { type: 'json' };
-import { quote } from './quote.ts';
-import { OWN_DEFAULTS } from './sessions.ts';
 
 /** Changes whenever the statements would. Known without reading the data. */
 export const TIME_ZONE_DATA_VERSION: string = timeZonePackage.version;

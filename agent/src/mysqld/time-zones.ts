@@ -5,12 +5,13 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { Logger } from '../ports.ts';
-import { writeFileDurably } from './durable-files.ts';
-import { MysqldStartError, MysqlStatementError } from './errors.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import { writeFileDurably } from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
 import type { MysqldLayout } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
-import { quote } from './quote.ts';
 import { WITHOUT_NAMED_TIME_ZONE } from './server-args.ts';
 import { TIME_ZONE_DATA_VERSION, timeZoneSql } from './time-zone-sql.ts';
 

@@ -1,7 +1,7 @@
+import { logSize, readLogTail } from '@radondb/mysql/server/log-tail';
+import { spawnMysqld } from '@radondb/mysql/server/mysqld-process';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { mysqldLayout } from './layout.ts';
-import { logSize, readLogTail } from './log-tail.ts';
-import { spawnMysqld } from './mysqld-process.ts';
 import { startArgs } from './server-args.ts';
 
 const DEADLINE_MS = 30_000;

@@ -1,8 +1,8 @@
 /** A member's two proxies: one to the primary, one to the replicas. */
 import { readFile } from 'node:fs/promises';
+import type { EventLog } from '@radondb/runtime/event-log';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { EventLog } from '../runtime/event-log.ts';
 import type { KnownAccounts } from './known-accounts.ts';
 import { createProxy, type TcpProxy } from './proxy.ts';
 import type { RouteTable } from './route-table.ts';

@@ -5,8 +5,8 @@
 
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
+import type { EventLog } from '@radondb/runtime/event-log';
 import { MIGRATING } from '../core/migration.ts';
-import type { EventLog } from '../runtime/event-log.ts';
 import {
   type Backend,
   backendKey,

@@ -2,12 +2,12 @@
 import type { FindAnswer, FindRequest, FoundStatement } from '@radondb/api/agent-protocol/restore';
 import { singleGtid } from '@radondb/api/gtid';
 import { formatTimeUs } from '@radondb/api/restore-point';
+import { BinlogEventReader } from '@radondb/mysql/binlog/event-reader';
+import { EVENT_TYPE } from '@radondb/mysql/binlog/event-types';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import { codeOf, messageOf } from '../backup/errors.ts';
 import type { Store } from '../backup/store/store.ts';
-import { BinlogEventReader } from '../binlog/event-reader.ts';
-import { EVENT_TYPE } from '../binlog/event-types.ts';
 import type { TimelineContent } from './plan.ts';
 
 const SHOWN_CHARACTERS = 500;

@@ -2,7 +2,12 @@
 import { join } from 'node:path';
 import { parseRestoreReport, type RestoreReport } from '@radondb/api/agent-protocol/restore';
 import type { ClusterRecovery } from '@radondb/api/cluster-config';
-import { exists, readJson, renameDurably, writeJsonDurably } from '../mysqld/durable-files.ts';
+import {
+  exists,
+  readJson,
+  renameDurably,
+  writeJsonDurably,
+} from '@radondb/runtime/files/durable-files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 
 export interface RestoreLayout {

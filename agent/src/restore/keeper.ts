@@ -8,12 +8,17 @@ import type {
   StageRestoreRequest,
 } from '@radondb/api/agent-protocol/restore';
 import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';
+import { killServersOf } from '@radondb/mysql/server/leftover';
+import {
+  exists,
+  removeDurably,
+  renameDurably,
+  writeJsonDurably,
+} from '@radondb/runtime/files/durable-files';
+import type { Logger } from '@radondb/runtime/ports';
+import { Turn } from '@radondb/runtime/turn';
 import { messageOf } from '../backup/errors.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import { exists, removeDurably, renameDurably, writeJsonDurably } from '../mysqld/durable-files.ts';
-import { killServersOf } from '../mysqld/leftover.ts';
-import type { Logger } from '../ports.ts';
-import { Turn } from '../runtime/turn.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import { failureOf } from './errors.ts';
 import { type RestoreLayout, readRestoreRecord, restoreLayout } from './folders.ts';

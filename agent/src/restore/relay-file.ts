@@ -9,11 +9,11 @@ import {
   unionGtids,
 } from '@radondb/api/gtid';
 import type { RestorePoint } from '@radondb/api/restore-point';
+import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import type { ScannedTransaction } from '@radondb/mysql/binlog/transaction-scanner';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import type { Store } from '../backup/store/store.ts';
-import { binlogHead } from '../binlog/file-head.ts';
-import type { ScannedTransaction } from '../binlog/transaction-scanner.ts';
 
 const COPY_BYTES = 1024 ** 2;
 

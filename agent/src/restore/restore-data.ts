@@ -2,17 +2,17 @@
 import { mkdir } from 'node:fs/promises';
 import type { BackupManifest } from '@radondb/api/backup/manifest';
 import { equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { BackupError, formatBytes } from '../backup/errors.ts';
+import type { Session } from '@radondb/mysql/client/sessions';
 import {
   REPLAY_SETTINGS,
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '../backup/private-server.ts';
+} from '@radondb/mysql/server/private-server';
+import { spaceOf } from '@radondb/runtime/files/disk-space';
+import { BackupError, formatBytes } from '../backup/errors.ts';
 import type { Store } from '../backup/store/store.ts';
 import { unpackBackup } from '../backup/unpack-backup.ts';
-import { spaceOf } from '../disk/disk-space.ts';
-import type { Session } from '../mysqld/sessions.ts';
 import { executedGtids, type ReplayServer } from './applier.ts';
 import { RestoreError } from './errors.ts';
 import type { RestorePlan } from './plan.ts';

@@ -4,8 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { type BinlogFile, BinlogFiles } from '../binlog/binlog-files.ts';
-import { isMissing } from '../binlog/index.ts';
+import { type BinlogFile, BinlogFiles } from '@radondb/mysql/binlog/binlog-files';
+import { isMissing } from '@radondb/mysql/binlog/index';
+import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote } from '@radondb/mysql/client/quote';
+import { spaceOf } from '@radondb/runtime/files/disk-space';
+import { nameList } from '@radondb/runtime/name-list';
 import {
   type BinlogConsumer,
   type ClosedBinlog,
@@ -14,11 +19,7 @@ import {
   planPurge,
   replicatingMembers,
 } from '../core/binlog-purge.ts';
-import { spaceOf } from '../disk/disk-space.ts';
-import { MysqlStatementError } from '../mysqld/errors.ts';
-import { BINLOG_INDEX, mysqldLayout } from '../mysqld/layout.ts';
-import { quote } from '../mysqld/quote.ts';
-import { nameList } from '../runtime/name-list.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
 import { archiverInput, primaryArchive } from './archive-input.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 

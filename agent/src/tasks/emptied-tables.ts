@@ -1,8 +1,8 @@
 /** Reports tables that this member's clone left empty, until another clone replaces its data. */
 import { once } from 'node:events';
+import { nameList } from '@radondb/runtime/name-list';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
-import { nameList } from '../runtime/name-list.ts';
 import type { BackgroundTask } from './task.ts';
 
 export const emptiedTables: BackgroundTask = {

@@ -1,12 +1,12 @@
 /** Keeps scheduled events enabled or disabled, as their owners left them, on every new primary. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
-import { isPassing } from '../accounts/errors.ts';
+import { isPassing } from '@radondb/mysql/accounts/errors';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { nameList } from '@radondb/runtime/name-list';
 import { EventKeeper, type EventSources, type UnrestoredEvent } from '../events/event-keeper.ts';
 import { loggedStatements } from '../events/logged-statements.ts';
-import { MysqlStatementError } from '../mysqld/errors.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
-import { nameList } from '../runtime/name-list.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 
 const INTERVAL_MS = 2_000;

@@ -1,12 +1,12 @@
 /** Has the primary run `spec.initSql`, and reports the result. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { aborted } from '@radondb/runtime/aborted';
 import { spokenFrom } from '../cluster/local-address.ts';
 import { podPlace, readCredentials } from '../config/pod-settings.ts';
 import { readProgress } from '../init-sql/progress.ts';
 import { digestOf } from '../init-sql/run-script.ts';
 import type { InitSqlInput } from '../init-sql/worker.ts';
-import { aborted } from '../runtime/aborted.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 

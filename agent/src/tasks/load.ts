@@ -1,9 +1,9 @@
 /** Measures the load of a replica while the cluster has `spec.readers.autoscale`. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { only } from '@radondb/mysql/client/sessions';
 import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../core/load.ts';
 import { isClient } from '../mysqld/observe.ts';
-import { only } from '../mysqld/sessions.ts';
 import type { BackgroundTask } from './task.ts';
 
 const INTERVAL_MS = 1_000;

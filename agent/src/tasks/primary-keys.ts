@@ -5,8 +5,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
-import { only, type Session } from '../mysqld/sessions.ts';
-import { nameList } from '../runtime/name-list.ts';
+import { only, type Session } from '@radondb/mysql/client/sessions';
+import { nameList } from '@radondb/runtime/name-list';
 import { GainedKeys } from '../verify/gained-keys.ts';
 import type { BackgroundTask } from './task.ts';
 

@@ -1,8 +1,8 @@
 /** Gives each run of a background task its context, and collects the findings of all tasks. */
 import type { Finding } from '@radondb/api';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
+import type { Task, TaskStatus } from '@radondb/runtime/supervisor';
 import { Counter, Gauge, type Registry } from 'prom-client';
-import { Sessions, type SessionTarget } from '../mysqld/sessions.ts';
-import type { Task, TaskStatus } from '../runtime/supervisor.ts';
 import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task.ts';
 
 export interface TaskHostParts

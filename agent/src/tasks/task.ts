@@ -5,13 +5,14 @@ import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
 import type { Load } from '@radondb/api/agent-protocol/roles';
 import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
+import type { Sessions } from '@radondb/mysql/client/sessions';
+import type { Named } from '@radondb/mysql/rows/catalog';
+import type { Clock, Logger } from '@radondb/runtime/ports';
+import type { Role, Task } from '@radondb/runtime/supervisor';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
-import type { Sessions } from '../mysqld/sessions.ts';
-import type { Clock, Logger, MysqlObservation, Peers } from '../ports.ts';
-import type { Named } from '../rows/catalog.ts';
-import type { Role, Task } from '../runtime/supervisor.ts';
+import type { MysqlObservation, Peers } from '../ports.ts';
 import type { HeardSite } from '../site-ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */

@@ -2,8 +2,8 @@
 import { lstat, opendir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing } from '../binlog/log-index.ts';
-import { spaceOf } from '../disk/disk-space.ts';
+import { isMissing } from '@radondb/mysql/binlog/log-index';
+import { spaceOf } from '@radondb/runtime/files/disk-space';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 

@@ -6,8 +6,8 @@ import type {
   UpgradeCheckRequest,
   UpgradeFinding,
 } from '@radondb/api/agent-protocol/upgrade';
-import type { Session } from '../mysqld/sessions.ts';
-import type { Clock } from '../ports.ts';
+import type { Session } from '@radondb/mysql/client/sessions';
+import type { Clock } from '@radondb/runtime/ports';
 import { openTables } from './open-tables.ts';
 import { precheck } from './precheck.ts';
 

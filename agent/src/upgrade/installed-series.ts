@@ -4,9 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { isNewerSeries, newestSeries, seriesOf } from '@radondb/api/series';
-import { MysqldStartError } from '../mysqld/errors.ts';
+import type { MysqldProgram } from '@radondb/mysql/server/mysqld-process';
+import { MysqldStartError } from '@radondb/mysql/server/start-error';
 import { mysqldLayout } from '../mysqld/layout.ts';
-import type { MysqldProgram } from '../mysqld/mysqld-process.ts';
 
 const VERSION_MS = 10_000;
 

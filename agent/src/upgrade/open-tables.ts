@@ -1,8 +1,8 @@
 /** U1: mysqld can report a successful upgrade and still be unable to open a table. */
 import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
-import { MysqlStatementError } from '../mysqld/errors.ts';
-import { quoteName } from '../mysqld/quote.ts';
-import type { Session } from '../mysqld/sessions.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quoteName } from '@radondb/mysql/client/quote';
+import type { Session } from '@radondb/mysql/client/sessions';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES
   WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA <> 'performance_schema' ORDER BY 1, 2`;

@@ -1,8 +1,8 @@
 /** U1: finds on a server of MySQL 8.4 what an upgrade to 9.7 would break. It only reads. */
 import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
-import { MysqlStatementError } from '../mysqld/errors.ts';
-import { quoteAccount, quoteName } from '../mysqld/quote.ts';
-import type { Session } from '../mysqld/sessions.ts';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quoteAccount, quoteName } from '@radondb/mysql/client/quote';
+import type { Session } from '@radondb/mysql/client/sessions';
 import { removedFunctionsIn, reservedWordsIn, splitProgram } from './sql-text.ts';
 
 const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";

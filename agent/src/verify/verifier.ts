@@ -10,15 +10,15 @@ import {
   type VerifyRun,
 } from '@radondb/api/agent-protocol/verify';
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
-import { NotPrimaryError } from '../accounts/errors.ts';
+import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import type { Named } from '@radondb/mysql/rows/catalog';
+import { printable } from '@radondb/mysql/sql/names';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { currentPrimaryship, readersOf } from '../core/cluster-log.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { Clock, Logger } from '../ports.ts';
-import type { Named } from '../rows/catalog.ts';
-import type { ServerLogin } from '../sql/login.ts';
-import { printable } from '../sql/names.ts';
 import type { MemberView } from '../tasks/task.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import { verifyAccount } from './account.ts';

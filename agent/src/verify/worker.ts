@@ -1,10 +1,10 @@
 /** Compares one member after the other with the source, in a process of its own. */
 import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
 import type { MemberResult } from '@radondb/api/agent-protocol/verify';
-import type { Named } from '../rows/catalog.ts';
-import { compareServers } from '../rows/compare-servers.ts';
-import type { ServerLogin } from '../sql/login.ts';
-import type { WorkerContext } from '../workers/worker-side.ts';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import type { Named } from '@radondb/mysql/rows/catalog';
+import { compareServers } from '@radondb/mysql/rows/compare-servers';
+import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
 
 export interface VerifyInput {
   readonly source: ServerLogin;

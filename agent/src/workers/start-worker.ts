@@ -1,8 +1,8 @@
 /** Runs heavy work in a child process, where it cannot delay raft, the lease or the proxies. */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { yieldToAgent } from '../mysqld/mysqld-process.ts';
-import type { FromWorker, ToWorker } from './protocol.ts';
+import { yieldToAgent } from '@radondb/mysql/server/mysqld-process';
+import type { FromWorker, ToWorker } from '@radondb/runtime/workers/protocol';
 
 const IS_SOURCE = import.meta.url.endsWith('.ts');
 /** In a bundle, this module is part of agent.mjs, and worker.mjs lies beside it. */

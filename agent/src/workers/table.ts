@@ -1,4 +1,4 @@
-import type { WorkerMain } from './worker-side.ts';
+import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
 
 /** Each module exports `main`. Only the one that runs is loaded. */
 export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([

@@ -3,11 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_GTIDS, parseGtidSet, unionGtids } from '@radondb/api/gtid';
+import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { archiveGtids } from '../../src/archiver/fill.ts';
 import { openSegments } from '../../src/archiver/open-segments.ts';
 import { VolumeStore } from '../../src/backup/store/volume-store.ts';
-import { binlogHead } from '../../src/binlog/file-head.ts';
-import { LogBuilder, UUID } from '../binlog/log-builder.ts';
 
 export const TIMELINE = { namespace: 'shop', name: 'demo', clusterId: 'c1' };
 export const FOLDER = 'shop/demo/c1/';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { EMPTY_GTIDS, GtidSetBuilder, unionGtids } from '@radondb/api/gtid';
+import { commitOrderOf } from '@radondb/mysql/binlog/commit-time';
+import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import { TransactionScanner } from '@radondb/mysql/binlog/transaction-scanner';
 import fc from 'fast-check';
+import { LogBuilder, OTHER_UUID, UUID, varlen } from '../../../mysql/test/binlog/log-builder.ts';
 import { BinlogCursor } from '../../src/archiver/cursor.ts';
-import { commitOrderOf } from '../../src/binlog/commit-time.ts';
-import { binlogHead } from '../../src/binlog/file-head.ts';
-import { TransactionScanner } from '../../src/binlog/transaction-scanner.ts';
-import { LogBuilder, OTHER_UUID, UUID, varlen } from '../binlog/log-builder.ts';
 import { aMember, aTransaction, commitMsOf, gtids } from './an-archive.ts';
 
 const SEED = Number(process.env['SEED'] ?? 24);

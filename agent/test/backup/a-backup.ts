@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { publish } from '../../src/backup/job/publish.ts';
 import { VolumeStore } from '../../src/backup/store/volume-store.ts';
 import { TIMELINE } from '../archiver/an-archive.ts';
-import { UUID } from '../binlog/log-builder.ts';
 import { aFolder } from './chunks.ts';
 
 export const HOUR_MS = 3_600_000;

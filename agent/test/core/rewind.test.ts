@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { after, before, suite, test } from 'node:test';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
+import { LogBuilder, OTHER_UUID, UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { decideRewind, type RewindDecision, whyNotRewound } from '../../src/core/rewind.ts';
 import { mysqldLayout } from '../../src/mysqld/layout.ts';
 import { lookAtTail } from '../../src/mysqld/rewind.ts';
 import { StartMarker } from '../../src/mysqld/start-marker.ts';
-import { LogBuilder, OTHER_UUID, UUID } from '../binlog/log-builder.ts';
 
 let root: string;
 before(async () => {

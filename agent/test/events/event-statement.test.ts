@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { quoteName } from '@radondb/mysql/client/quote';
 import fc from 'fast-check';
 import { parseEventStatement } from '../../src/events/event-statement.ts';
-import { quoteName } from '../../src/mysqld/quote.ts';
 
 const SEED = { seed: 22, numRuns: 300 };
 

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import type { PromiseAnswer } from '@radondb/api';
+import type { Clock } from '@radondb/runtime/ports';
 import { Cluster } from '../../src/cluster/cluster.ts';
 import { Coordinator, type CoordinatorDeps } from '../../src/cluster/coordinator.ts';
 import { HealthTable } from '../../src/cluster/health-table.ts';
 import type { ClusterEntry } from '../../src/core/cluster-log.ts';
-import type { Clock, Peers } from '../../src/ports.ts';
+import type { Peers } from '../../src/ports.ts';
 import { aHealth, elect, found, gtids, open, revoke, uuid } from '../core/builders.ts';
 import {
   aConfig,

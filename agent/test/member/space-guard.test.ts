@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
+import type { DiskSpace } from '@radondb/runtime/files/disk-space';
 import { Lease } from '../../src/cluster/lease.ts';
-import type { DiskSpace } from '../../src/core/disk-space.ts';
 import { SpaceGuard } from '../../src/member/space-guard.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';

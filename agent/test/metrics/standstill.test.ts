@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Logger } from '@radondb/runtime/ports';
 import { watchStandstills } from '../../src/metrics/standstill.ts';
-import type { Logger } from '../../src/ports.ts';
 
 function logInto(lines: object[]): Logger {
   const ignore = (): void => undefined;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planSchema } from '../../src/accounts/plan-schema.ts';
+import { planSchema } from '@radondb/mysql/accounts/plan-schema';
+import { MysqlStatementError } from '@radondb/mysql/client/errors';
 import { cutOverStatements, importAccounts } from '../../src/migration/account-sync.ts';
-import { MysqlStatementError } from '../../src/mysqld/errors.ts';
 
 const account = (user: string, ...statements: string[]) => ({ user, host: '%', statements });
 

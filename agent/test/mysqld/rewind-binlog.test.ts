@@ -4,7 +4,9 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
-import { scanBinlog } from '../../src/binlog/index.ts';
+import { scanBinlog } from '@radondb/mysql/binlog/index';
+import { rolledBackIn } from '@radondb/mysql/server/rolled-back';
+import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
 import {
   failRewind,
@@ -12,9 +14,7 @@ import {
   recordOfCut,
   rewindBinlog,
 } from '../../src/mysqld/rewind.ts';
-import { rolledBackIn } from '../../src/mysqld/rewind-check.ts';
 import { StartMarker } from '../../src/mysqld/start-marker.ts';
-import { LogBuilder, UUID } from '../binlog/log-builder.ts';
 
 const STAGES: readonly RewindStage[] = ['evidence', 'intent', 'uuid', 'truncated', 'cut'];
 const HAPPENED = parseGtidSet(`${UUID}:1-2`);

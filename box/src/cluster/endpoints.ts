@@ -1,7 +1,7 @@
 import type { KnownAccounts } from '@radondb/agent/proxy/known-accounts';
 import { createProxy, type TcpProxy } from '@radondb/agent/proxy/proxy';
 import type { RouteSource } from '@radondb/agent/proxy/route-table';
-import type { EventLog } from '@radondb/agent/runtime/event-log';
+import type { EventLog } from '@radondb/runtime/event-log';
 import { PortInUseError, systemCode } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import type { ClusterPorts } from '../ports/port-plan.ts';

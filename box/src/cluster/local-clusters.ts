@@ -1,7 +1,6 @@
 /** Follows the MysqlClusters of the API and keeps a LocalCluster for each. */
 
 import { mkdir } from 'node:fs/promises';
-import { Turn } from '@radondb/agent/runtime/turn';
 import {
   CLUSTER_LABEL,
   configMapName,
@@ -18,6 +17,7 @@ import {
   Reflector,
 } from '@radondb/controller/runtime/index';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
+import { Turn } from '@radondb/runtime/turn';
 import type { Logger } from 'pino';
 import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';

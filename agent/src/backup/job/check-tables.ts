@@ -1,5 +1,5 @@
-import { quoteName } from '../../mysqld/quote.ts';
-import type { Session } from '../../mysqld/sessions.ts';
+import { quoteName } from '@radondb/mysql/client/quote';
+import type { Session } from '@radondb/mysql/client/sessions';
 import { BackupError, messageOf } from '../errors.ts';
 import type { Report } from './progress.ts';
 

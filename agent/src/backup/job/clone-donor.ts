@@ -2,10 +2,9 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CloneError, MysqlStatementError } from '../../mysqld/errors.ts';
-import { quote, quoteAccount } from '../../mysqld/quote.ts';
-import { OWN_DEFAULTS, only, Sessions } from '../../mysqld/sessions.ts';
-import { BackupError, messageOf } from '../errors.ts';
+import { CloneError, MysqlStatementError } from '@radondb/mysql/client/errors';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { OWN_DEFAULTS, only, Sessions } from '@radondb/mysql/client/sessions';
 import {
   DATA_SETTINGS,
   initializeServer,
@@ -14,7 +13,8 @@ import {
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '../private-server.ts';
+} from '@radondb/mysql/server/private-server';
+import { BackupError, messageOf } from '../errors.ts';
 import type { BackupSource, Donor, Job } from './job.ts';
 
 /** A recipient needs every plugin that is active on the donor. */

@@ -2,12 +2,12 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseClusterConfig } from '@radondb/api/cluster-config';
+import type { EventLog } from '@radondb/runtime/event-log';
 import { type PodPlace, podAgentConfig } from '../../config/pod-config.ts';
 import { createPeerClient } from '../../http/peer-client.ts';
 import { PeerRefusedError } from '../../http/peer-errors.ts';
 import type { PeerEndpoint } from '../../http/peer-request.ts';
 import { mysqlTlsPaths } from '../../mysqld/tls-paths.ts';
-import type { EventLog } from '../../runtime/event-log.ts';
 import { BackupError, codeOf, messageOf } from '../errors.ts';
 import type { BackupSource } from './job.ts';
 

@@ -15,8 +15,8 @@ import {
 } from '@radondb/api/backup/job';
 import { storeMounts } from '@radondb/api/backup/store';
 import { listenHostOf } from '@radondb/api/ip';
+import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
 import { type Logger, pino } from 'pino';
-import type { WorkerContext } from '../../workers/worker-side.ts';
 import { BackupError, messageOf } from '../errors.ts';
 import { openStore } from '../store/open-store.ts';
 import { failureOf } from './failure.ts';

@@ -1,16 +1,16 @@
 /** Turns the files of a clone into a cleanly stopped data directory, and learns what it contains. */
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { logSize } from '../../mysqld/log-tail.ts';
-import { rolledBackSince } from '../../mysqld/rewind-check.ts';
-import { only } from '../../mysqld/sessions.ts';
-import { BackupError } from '../errors.ts';
+import { only } from '@radondb/mysql/client/sessions';
+import { logSize } from '@radondb/mysql/server/log-tail';
 import {
   logFileOf,
   type ServerOptions,
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '../private-server.ts';
+} from '@radondb/mysql/server/private-server';
+import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
+import { BackupError } from '../errors.ts';
 
 /** MEMORY tables are empty after every restart, so a backup loses nothing that a restart keeps. */
 const NOT_CLONED = `SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, ' (', ENGINE, ')') AS name

@@ -2,6 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unionGtids } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { Bell } from '@radondb/runtime/turn';
 import { messageOf } from '../../backup/errors.ts';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
@@ -9,8 +11,6 @@ import { addressOf } from '../../migration/channel.ts';
 import { problemOfChannel, problemOfHistory } from '../../migration/problems.ts';
 import { SourceLag } from '../../migration/source-lag.ts';
 import { SourceReader } from '../../migration/source-reader.ts';
-import { Bell } from '../../runtime/turn.ts';
-import type { ServerLogin } from '../../sql/login.ts';
 import { isLeading, type MemberContext } from '../context.ts';
 import type { Member } from '../member.ts';
 import { SupersededError } from '../superseded-error.ts';

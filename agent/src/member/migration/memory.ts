@@ -3,7 +3,7 @@ import type {
   MigrationProblem,
   MigrationSettings,
 } from '@radondb/api/agent-protocol/migration';
-import { Bell } from '../../runtime/turn.ts';
+import { Bell } from '@radondb/runtime/turn';
 
 /** What a member knows about its cluster's migration. It is lost with the agent. */
 export class MigrationMemory {

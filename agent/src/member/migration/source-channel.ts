@@ -1,8 +1,8 @@
 /** The lead's replication from the source. Every function here runs in the member's turn. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ServerLogin } from '@radondb/mysql/client/login';
 import { createChannel, restartReceiver } from '../../migration/channel.ts';
-import type { ServerLogin } from '../../sql/login.ts';
 import type { MemberContext } from '../context.ts';
 
 const STATEMENTS_MS = 10_000;

@@ -2,11 +2,11 @@
 
 import { type Finding, intersectGtids, isEmptyGtids, parseGtidSet } from '@radondb/api';
 import type { SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol/sites';
+import { Bell } from '@radondb/runtime/turn';
 import { MIGRATING } from '../../core/migration.ts';
 import type { SiteIdentity } from '../../core/site.ts';
 import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.ts';
 import { foundingSite, nextSiteStep, type SiteStep, type SiteView } from '../../core/site-step.ts';
-import { Bell } from '../../runtime/turn.ts';
 import type { HeardSite, SiteHost, SiteLink, TunnelEnd, WriterId } from '../../site-ports.ts';
 import { holdsNow, isLead, isLeading, type MemberContext, report, settle } from '../context.ts';
 import type { Member } from '../member.ts';

@@ -4,10 +4,10 @@ import {
   SCHEMA_PRIVILEGES,
   SYSTEM_SCHEMA_PRIVILEGES,
 } from '@radondb/api/v1/privileges';
-import { GRANT_OPTION, restrictionsOf } from '../../accounts/desired-grants.ts';
-import { uniqueGrants } from '../../accounts/grant-set.ts';
-import type { Grant } from '../../accounts/types.ts';
-import { isSystemSchema } from '../../sql/names.ts';
+import { GRANT_OPTION, restrictionsOf } from '@radondb/mysql/accounts/desired-grants';
+import { uniqueGrants } from '@radondb/mysql/accounts/grant-set';
+import type { Grant } from '@radondb/mysql/accounts/types';
+import { isSystemSchema } from '@radondb/mysql/sql/names';
 import { objectKey, type SourceAccounts } from './source-accounts.ts';
 
 export interface AllowedGrants {

@@ -2,12 +2,12 @@
 import { hash } from 'node:crypto';
 import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
 import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1/identifiers';
-import { GRANT_OPTION } from '../../accounts/desired-grants.ts';
-import { groupByScope } from '../../accounts/grant-set.ts';
-import { renderStatement } from '../../accounts/render.ts';
-import type { AccountName, Grant } from '../../accounts/types.ts';
-import { quote, quoteAccount } from '../../mysqld/quote.ts';
-import { inDependencyOrder } from '../../sql/dependency-order.ts';
+import { GRANT_OPTION } from '@radondb/mysql/accounts/desired-grants';
+import { groupByScope } from '@radondb/mysql/accounts/grant-set';
+import { renderStatement } from '@radondb/mysql/accounts/render';
+import type { AccountName, Grant } from '@radondb/mysql/accounts/types';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { inDependencyOrder } from '@radondb/mysql/sql/dependency-order';
 import { type AccountNote, accountFindings } from './account-findings.ts';
 import { allowedGrants } from './allowed-grants.ts';
 import { accountKey, type SourceAccount, type SourceAccounts } from './source-accounts.ts';

@@ -1,5 +1,5 @@
-import { openReader, withSessions } from '../../rows/session.ts';
-import type { ServerLogin } from '../../sql/login.ts';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { openReader, withSessions } from '@radondb/mysql/rows/session';
 import { type AccountPlan, planSourceAccounts } from './plan-accounts.ts';
 import { readSourceAccounts } from './source-accounts.ts';
 

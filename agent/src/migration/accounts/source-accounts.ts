@@ -1,8 +1,8 @@
 /** Reads the accounts of a source from its grant tables. */
-import { nameOf, parseAccount, type Row } from '../../accounts/parse-rows.ts';
-import type { AccountName, ObservedAccount } from '../../accounts/types.ts';
-import { MYSQL_8, seriesOf } from '../../rows/session.ts';
-import type { ByteConnection } from '../../sql/connection.ts';
+import { nameOf, parseAccount, type Row } from '@radondb/mysql/accounts/parse-rows';
+import type { AccountName, ObservedAccount } from '@radondb/mysql/accounts/types';
+import type { ByteConnection } from '@radondb/mysql/client/connection';
+import { MYSQL_8, seriesOf } from '@radondb/mysql/rows/session';
 import { readDefiners } from '../copy/source-schema.ts';
 
 export interface SourceAccount extends ObservedAccount {

@@ -1,8 +1,8 @@
 /** Finds what prevents a migration, and what will not come along. It only reads from the source. */
 import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { openReader, seriesOf, withSessions } from '../../rows/session.ts';
-import { type ByteConnection, SqlError } from '../../sql/connection.ts';
-import type { ServerLogin } from '../../sql/login.ts';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows/session';
 import { planSourceAccounts } from '../accounts/plan-accounts.ts';
 import type { AccountTarget } from '../accounts/read-accounts.ts';
 import { readSourceAccounts } from '../accounts/source-accounts.ts';

@@ -1,6 +1,6 @@
 import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { nameList } from '../../runtime/name-list.ts';
-import { printable } from '../../sql/names.ts';
+import { printable } from '@radondb/mysql/sql/names';
+import { nameList } from '@radondb/runtime/name-list';
 
 export function error(reason: string, message: string, fix: string): SourceFinding {
   return { severity: 'error', reason, message, fix };

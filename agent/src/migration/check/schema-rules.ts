@@ -1,11 +1,11 @@
 /** What the tables, views and stored programs of a source must be like. Pure. */
 import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { PRINTED } from '../../rows/canonical-sql.ts';
-import { type Column, displayName, type Named } from '../../rows/catalog.ts';
-import { MYSQL_8, MYSQL_9 } from '../../rows/session.ts';
-import { printable, quoteName } from '../../sql/names.ts';
-import { VIEW_INVALID } from '../../sql/programs.ts';
-import { readStatement } from '../../sql/statement.ts';
+import { VIEW_INVALID } from '@radondb/mysql/client/programs';
+import { PRINTED } from '@radondb/mysql/rows/canonical-sql';
+import { type Column, displayName, type Named } from '@radondb/mysql/rows/catalog';
+import { MYSQL_8, MYSQL_9 } from '@radondb/mysql/rows/session';
+import { printable, quoteName } from '@radondb/mysql/sql/names';
+import { readStatement } from '@radondb/mysql/sql/statement';
 import { removedFunctionsIn, reservedWordsIn, splitProgram } from '../../upgrade/sql-text.ts';
 import type { SourceSchema, SourceTable } from '../copy/source-schema.ts';
 import { storageEdits } from '../copy/target-statements.ts';

@@ -1,12 +1,12 @@
 /** Copies ranges of rows from a snapshot to the target. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { displayName, showCreateTable, withoutCounter } from '../../rows/catalog.ts';
-import type { TableScan } from '../../rows/table-scan.ts';
-import type { Visitor } from '../../rows/table-walk.ts';
-import { type ByteConnection, SqlError } from '../../sql/connection.ts';
-import { rowCodec } from '../../sql/literals.ts';
-import { noteGarbage } from '../../sql/memory.ts';
-import { quoteName, textLiteral, toBytes } from '../../sql/names.ts';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import { displayName, showCreateTable, withoutCounter } from '@radondb/mysql/rows/catalog';
+import type { TableScan } from '@radondb/mysql/rows/table-scan';
+import type { Visitor } from '@radondb/mysql/rows/table-walk';
+import { rowCodec } from '@radondb/mysql/sql/literals';
+import { noteGarbage } from '@radondb/mysql/sql/memory';
+import { quoteName, textLiteral, toBytes } from '@radondb/mysql/sql/names';
 import { CopyError, sourceChanged } from './copy-error.ts';
 import type { SourceTable } from './source-schema.ts';
 import type { WasTruncated } from './truncation.ts';

@@ -3,14 +3,14 @@
  * from the source. Run it in a worker process. See docs/design/row-copy.md.
  */
 import type { CopyProgress } from '@radondb/api/agent-protocol/data-copy';
-import { isDropped } from '../../rows/definitions.ts';
-import { openReader, withSessions } from '../../rows/session.ts';
-import { TableWalk } from '../../rows/table-walk.ts';
-import { type ByteConnection, SqlError } from '../../sql/connection.ts';
-import { findCorrections } from '../../sql/exact-columns.ts';
-import type { ServerLogin } from '../../sql/login.ts';
-import { limitGarbage } from '../../sql/memory.ts';
-import { quoteName } from '../../sql/names.ts';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { isDropped } from '@radondb/mysql/rows/definitions';
+import { openReader, withSessions } from '@radondb/mysql/rows/session';
+import { TableWalk } from '@radondb/mysql/rows/table-walk';
+import { findCorrections } from '@radondb/mysql/sql/exact-columns';
+import { limitGarbage } from '@radondb/mysql/sql/memory';
+import { quoteName } from '@radondb/mysql/sql/names';
 import { CopyError, sourceChanged } from './copy-error.ts';
 import { type CopyLimits, RowCopy } from './copy-rows.ts';
 import { openSnapshot } from './snapshot.ts';

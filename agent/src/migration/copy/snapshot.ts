@@ -3,12 +3,12 @@
  * SUPER or RELOAD. See docs/design/row-copy.md.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { Named } from '../../rows/catalog.ts';
-import { executedGtids } from '../../rows/session.ts';
-import { nameList } from '../../runtime/name-list.ts';
-import { ByteConnection, SqlError } from '../../sql/connection.ts';
-import type { ServerLogin } from '../../sql/login.ts';
-import { quoteName } from '../../sql/names.ts';
+import { ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import type { Named } from '@radondb/mysql/rows/catalog';
+import { executedGtids } from '@radondb/mysql/rows/session';
+import { quoteName } from '@radondb/mysql/sql/names';
+import { nameList } from '@radondb/runtime/name-list';
 import { CopyError } from './copy-error.ts';
 import { countPreparedXa, longWriters, usesXa } from './source-activity.ts';
 

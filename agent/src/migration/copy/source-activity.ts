@@ -1,7 +1,8 @@
 /** The transactions of a source that can keep a snapshot from being taken. */
-import { INNODB_NOW } from '../../mysqld/fence.ts';
-import { type ByteConnection, SqlError } from '../../sql/connection.ts';
-import { printable } from '../../sql/names.ts';
+
+import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import { INNODB_NOW } from '@radondb/mysql/sql/literals';
+import { printable } from '@radondb/mysql/sql/names';
 
 /** Describes each transaction that has been writing for longer than `seconds`. */
 export async function longWriters(source: ByteConnection, seconds: number): Promise<string[]> {

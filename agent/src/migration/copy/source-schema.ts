@@ -1,15 +1,16 @@
 /** Every definition that a copy creates. Statements are byte strings. */
+
+import type { ByteConnection } from '@radondb/mysql/client/connection';
+import { listPrograms, listTriggers, showProgram, showView } from '@radondb/mysql/client/programs';
 import {
   type Named,
   readTables,
   showCreateTable,
   type Table,
   withoutCounter,
-} from '../../rows/catalog.ts';
-import { seriesOf } from '../../rows/session.ts';
-import type { ByteConnection } from '../../sql/connection.ts';
-import { isUserSchema } from '../../sql/names.ts';
-import { listPrograms, listTriggers, showProgram, showView } from '../../sql/programs.ts';
+} from '@radondb/mysql/rows/catalog';
+import { seriesOf } from '@radondb/mysql/rows/session';
+import { isUserSchema } from '@radondb/mysql/sql/names';
 
 export interface SourceTable extends Table {
   readonly create: string;

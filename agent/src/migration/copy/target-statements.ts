@@ -1,10 +1,10 @@
 /** Adapts the source's definitions to the target. Pure; byte strings. */
-import { PRINTED } from '../../rows/canonical-sql.ts';
-import { MYSQL_8 } from '../../rows/session.ts';
-import { nameDefaultCollation } from '../../sql/collation-rules.ts';
-import { convertTables } from '../../sql/definition-rules.ts';
-import { readStatement, type Statement } from '../../sql/statement.ts';
-import { applyEdits, type Edit, matches, remove } from '../../sql/tokens.ts';
+import { PRINTED } from '@radondb/mysql/rows/canonical-sql';
+import { MYSQL_8 } from '@radondb/mysql/rows/session';
+import { nameDefaultCollation } from '@radondb/mysql/sql/collation-rules';
+import { convertTables } from '@radondb/mysql/sql/definition-rules';
+import { readStatement, type Statement } from '@radondb/mysql/sql/statement';
+import { applyEdits, type Edit, matches, remove } from '@radondb/mysql/sql/tokens';
 import type { Program } from './source-schema.ts';
 
 /** The edits that remove tablespaces, directories and encryption from an InnoDB table. */

@@ -1,13 +1,13 @@
 /** Creates the source's definitions on the target. Nothing is written to its binlog. */
-import type { AccountName } from '../../accounts/types.ts';
-import { quote, quoteAccount } from '../../mysqld/quote.ts';
-import { displayName, type Named } from '../../rows/catalog.ts';
-import { executedGtids } from '../../rows/session.ts';
-import { ByteConnection, SqlError } from '../../sql/connection.ts';
-import type { Correction } from '../../sql/exact-columns.ts';
-import type { ServerLogin } from '../../sql/login.ts';
-import { isUserSchema, quoteName } from '../../sql/names.ts';
-import { withoutObsoleteModes } from '../../sql/sql-modes.ts';
+import type { AccountName } from '@radondb/mysql/accounts/types';
+import { ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { displayName, type Named } from '@radondb/mysql/rows/catalog';
+import { executedGtids } from '@radondb/mysql/rows/session';
+import type { Correction } from '@radondb/mysql/sql/exact-columns';
+import { isUserSchema, quoteName } from '@radondb/mysql/sql/names';
+import { withoutObsoleteModes } from '@radondb/mysql/sql/sql-modes';
 import { CopyError } from './copy-error.ts';
 import type { Program, SourceSchema, View } from './source-schema.ts';
 import { createProgram, createTable } from './target-statements.ts';

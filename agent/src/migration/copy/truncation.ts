@@ -2,9 +2,10 @@
  * On MySQL 5.7, a snapshot reads a table that was truncated after it began as empty, without an
  * error. TRUNCATE gives the table a new InnoDB ID, and these IDs only grow.
  */
-import type { Named } from '../../rows/catalog.ts';
-import { MYSQL_8 } from '../../rows/session.ts';
-import type { ByteConnection } from '../../sql/connection.ts';
+
+import type { ByteConnection } from '@radondb/mysql/client/connection';
+import type { Named } from '@radondb/mysql/rows/catalog';
+import { MYSQL_8 } from '@radondb/mysql/rows/session';
 
 const NEWEST_ID = 'SELECT MAX(TABLE_ID) FROM information_schema.INNODB_SYS_TABLES';
 

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
+import type { Clock, Logger } from '@radondb/runtime/ports';
 import { Cluster } from '../../../src/cluster/cluster.ts';
 import { Lease } from '../../../src/cluster/lease.ts';
 import { type AgentConfig, HA_TIMES } from '../../../src/config/agent-config.ts';
@@ -13,7 +14,7 @@ import { MemberFile, type MemberRecord } from '../../../src/disk/member-file.ts'
 import { type MemberContext, MemberMemory } from '../../../src/member/context.ts';
 import { describeHealth } from '../../../src/member/describe.ts';
 import { Member } from '../../../src/member/member.ts';
-import type { Clock, Logger, Peers, RaftNode, RaftStatus } from '../../../src/ports.ts';
+import type { Peers, RaftNode, RaftStatus } from '../../../src/ports.ts';
 import { elect, found, gtids, open, revoke, uuid } from '../../core/builders.ts';
 import { FakeServer } from './fake-server.ts';
 

@@ -8,6 +8,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
+import { aborted } from '@radondb/runtime/aborted';
 import type {
   DiskContent,
   MysqldServer,
@@ -17,7 +18,6 @@ import type {
   ReplicationSource,
   RewindOutcome,
 } from '../../../src/ports.ts';
-import { aborted } from '../../../src/runtime/aborted.ts';
 
 type Exit = {
   readonly code: number | null;

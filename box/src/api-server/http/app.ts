@@ -1,4 +1,4 @@
-import type { EventLog } from '@radondb/agent/runtime/event-log';
+import type { EventLog } from '@radondb/runtime/event-log';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import { aggregated, group, groupList, resourceList } from '../discovery/discovery.ts';
 import { NOT_SERVED, notServed } from '../kinds/registry.ts';

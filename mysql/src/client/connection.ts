@@ -1,0 +1,204 @@
+/** A MySQL session that sends and receives bytes without converting them. */
+import { addAbortListener } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import mysql, {
+  type Connection,
+  type FieldPacket,
+  type QueryError,
+  type ResultSetHeader,
+} from 'mysql2';
+import { printable, toBytes } from '../sql/names.ts';
+import type { ServerLogin } from './login.ts';
+
+export type Row = readonly (Buffer | null)[];
+
+export interface Outcome {
+  readonly affectedRows: number;
+  readonly hasWarnings: boolean;
+  /** Null when the reply does not say. */
+  readonly isInTransaction: boolean | null;
+}
+
+/** The server has rejected a statement, or the connection has ended before its reply. */
+export class SqlError extends Error {
+  override readonly name = 'SqlError';
+  readonly code = 'sql';
+  /** MySQL's error number; null if the connection was lost and the outcome is unknown. */
+  readonly errno: number | null;
+
+  constructor(message: string, errno: number | null) {
+    super(message);
+    this.errno = errno;
+  }
+}
+
+/** Shutdown, killed query and killed session: the statement may have committed before that. */
+const INTERRUPTIONS = [1053, 1317, 3169];
+const MAX_FRAME = 0xff_ff_ff;
+/** A proxy holds a new connection for up to 10 seconds during a failover. */
+const CONNECT_TIMEOUT_MS = 20_000;
+const KEEP_ALIVE = { keepAlive: true, keepAliveInitialDelay: 20_000 };
+const YEAR_SECONDS = 31_536_000;
+
+export class ByteConnection {
+  readonly #connection: Connection;
+  readonly #socket: Socket;
+  #loss: SqlError | null = null;
+  readonly #abortListener: Disposable | undefined;
+  readonly #waiting = new Set<(error: SqlError) => void>();
+
+  private constructor(connection: Connection, socket: Socket, signal: AbortSignal | undefined) {
+    this.#connection = connection;
+    this.#socket = socket;
+    this.#abortListener = signal && addAbortListener(signal, () => this.close());
+    connection.on('error', (error) => this.#lose(toSqlError(error).message));
+  }
+
+  /**
+   * @param signal closes the connection when it aborts
+   * @throws SqlError
+   */
+  static async open(login: ServerLogin, signal?: AbortSignal): Promise<ByteConnection> {
+    signal?.throwIfAborted();
+    const { host, port } = login;
+    const socket = connect({ host, port, noDelay: true, ...KEEP_ALIVE });
+    // The driver names no server for an IP address. Node then checks the certificate against this.
+    Object.assign(socket, { _host: host });
+    const connection = mysql.createConnection({
+      stream: socket,
+      host,
+      user: toBytes(login.user),
+      password: login.password,
+      ...tlsOptions(login.tls),
+      connectTimeout: CONNECT_TIMEOUT_MS,
+      // The driver encodes as latin1, which maps characters to bytes one to one. Without session
+      // tracking it keeps doing so after SET NAMES.
+      charset: 'LATIN1_BIN',
+      flags: ['-SESSION_TRACK', '-LOCAL_FILES', '-IGNORE_SPACE', '-FOUND_ROWS'],
+      queryFormat: (sql) => sql,
+      typeCast: false,
+      rowsAsArray: true,
+    });
+    const session = new ByteConnection(connection, socket, signal);
+    try {
+      // The other end of a pipe may pause for a long time.
+      await session.run(
+        `SET NAMES utf8mb4, autocommit = 1, completion_type = 0, max_execution_time = 0, sql_select_limit = 18446744073709551615, sql_big_selects = 1, wait_timeout = ${YEAR_SECONDS}, net_write_timeout = ${YEAR_SECONDS}`,
+      );
+      return session;
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+  }
+
+  /**
+   * Sends a byte string once. While a promise from `onRow` is pending, no more rows are read.
+   *
+   * @throws SqlError
+   */
+  run(
+    sql: string,
+    onRow: (row: Row) => Promise<void> | undefined = () => undefined,
+    onFields?: (fields: FieldPacket[]) => void,
+  ) {
+    return new Promise<Outcome>((resolve, reject) => {
+      if (this.#loss !== null) return reject(this.#loss);
+      this.#waiting.add(reject);
+      let outcome: Outcome = { affectedRows: 0, hasWarnings: false, isInTransaction: null };
+      this.#connection
+        .query(avoidFrameEdge(sql))
+        .on('error', (error) => reject(toSqlError(error)))
+        .on('fields', (fields?: FieldPacket[]) => onFields?.(fields ?? []))
+        .on('end', () => {
+          this.#waiting.delete(reject);
+          resolve(outcome);
+        })
+        .on('result', (result: unknown) => {
+          if (!Array.isArray(result)) {
+            outcome = toOutcome(result as ResultSetHeader);
+            return;
+          }
+          const drained = onRow(result);
+          if (drained === undefined) return;
+          this.#connection.pause();
+          drained.then(() => this.#connection.resume(), reject);
+        });
+    });
+  }
+
+  /** Runs a query that is given as text. NULL is returned as the empty string. */
+  async rows(query: string, encoding: BufferEncoding = 'utf8'): Promise<string[][]> {
+    const rows: string[][] = [];
+    await this.run(toBytes(query), (row) => {
+      rows.push(row.map((value) => value?.toString(encoding) ?? ''));
+    });
+    return rows;
+  }
+
+  /** Like `rows`, with each row as an object by column name. NULL stays null. */
+  async records(query: string): Promise<Record<string, string | null>[]> {
+    const records: Record<string, string | null>[] = [];
+    let names: string[] = [];
+    await this.run(
+      toBytes(query),
+      (row) => {
+        const values = names.map((name, at) => [name, row[at]?.toString() ?? null]);
+        records.push(Object.fromEntries(values));
+      },
+      (fields) => {
+        names = fields.map(({ name }) => name);
+      },
+    );
+    return records;
+  }
+
+  /** The first column of the first row, or the empty string. */
+  async value(query: string): Promise<string> {
+    return (await this.rows(query))[0]?.[0] ?? '';
+  }
+
+  /** Disconnects at once. A statement in progress fails with an unknown outcome. */
+  close(): void {
+    this.#lose('the connection was closed');
+    this.#abortListener?.[Symbol.dispose]();
+    this.#connection.destroy();
+    this.#socket.destroy();
+  }
+
+  /** Says goodbye first, so that the server does not count an aborted connection. */
+  async end(): Promise<void> {
+    if (this.#loss === null) await new Promise((resolve) => this.#connection.end(resolve));
+    this.close();
+  }
+
+  #lose(message: string): void {
+    this.#loss ??= new SqlError(message, null);
+    for (const reject of this.#waiting) reject(this.#loss);
+    this.#waiting.clear();
+  }
+}
+
+function tlsOptions({ mode, ca }: ServerLogin['tls']) {
+  if (mode === 'Disabled') return {};
+  if (mode === 'Required') return { ssl: { rejectUnauthorized: false } };
+  const roots = ca === undefined ? {} : { ca };
+  return { ssl: { ...roots, rejectUnauthorized: true, verifyIdentity: mode === 'VerifyIdentity' } };
+}
+
+/** mysql2 sends a stray empty frame after a packet that is just short of a multiple of 16 MiB. */
+function avoidFrameEdge(sql: string): string {
+  return sql.length % MAX_FRAME > MAX_FRAME - 16 ? `${sql}\n${' '.repeat(16)}` : sql;
+}
+
+function toOutcome({ affectedRows, warningStatus, serverStatus }: ResultSetHeader): Outcome {
+  return { affectedRows, hasWarnings: warningStatus > 0, isInTransaction: serverStatus % 2 === 1 };
+}
+
+function toSqlError(error: QueryError): SqlError {
+  const message = printable(Buffer.from(error.message, 'latin1').toString()).replace(/\.$/, '');
+  const errno = error.errno ?? -1;
+  if (errno <= 0) return new SqlError(message, null);
+  const isUnknown = error.fatal || INTERRUPTIONS.includes(errno);
+  return new SqlError(`MySQL error ${errno}: ${message}`, isUnknown ? null : errno);
+}

@@ -1,0 +1,70 @@
+/** Reads the definitions of views and stored programs. Statements are byte strings. */
+
+import { quoteName, textLiteral } from '../sql/names.ts';
+import { type ByteConnection, SqlError } from './connection.ts';
+
+export const VIEW_INVALID = 1356;
+
+interface Named {
+  readonly schema: string;
+  readonly name: string;
+}
+
+/** Routines and events, as [kind, name]. */
+export async function listPrograms(connection: ByteConnection, schema: string) {
+  const name = textLiteral(schema);
+  return [
+    ...(await connection.rows(
+      `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ${name} ORDER BY 1, 2`,
+    )),
+    ...(await connection.rows(
+      `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${name} ORDER BY 2`,
+    )),
+  ];
+}
+
+/** Triggers in the order in which they fire, as [kind, name, table]. */
+export async function listTriggers(connection: ByteConnection, schema: string) {
+  return await connection.rows(
+    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${textLiteral(schema)} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
+  );
+}
+
+/**
+ * A routine, trigger or event, with the session settings that it was created under. `create` is
+ * empty if the account may not read it.
+ */
+export async function showProgram(
+  connection: ByteConnection,
+  { kind, schema, name }: Named & { readonly kind: string },
+) {
+  const [[, mode = '', ...rest] = []] = await connection.rows(
+    `SHOW CREATE ${kind} ${quoteName(schema, name)}`,
+    'latin1',
+  );
+  const zone = (kind === 'EVENT' ? rest.shift() : undefined) ?? '+00:00';
+  const [create = '', charset = '', collation = '', schemaCollation = ''] = rest;
+  return { create, mode, zone, charset, collation, schemaCollation };
+}
+
+/** Changes the session's current schema. `errno` is that of `viewError`. */
+export async function showView(connection: ByteConnection, view: Named) {
+  // The server omits the current schema from names, which lets a dump load under another name.
+  await connection.rows(`USE ${quoteName(view.schema)}`);
+  const [[, create = '', charset = '', collation = ''] = []] = await connection.rows(
+    `SHOW CREATE VIEW ${quoteName(view.name)}`,
+    'latin1',
+  );
+  return { create, charset, collation, errno: await viewError(connection, view) };
+}
+
+/** The error number that a query of a view or table fails with, or null if it succeeds. */
+export async function viewError(connection: ByteConnection, { schema, name }: Named) {
+  try {
+    await connection.rows(`SELECT 1 FROM ${quoteName(schema, name)} LIMIT 0`);
+    return null;
+  } catch (error) {
+    if (error instanceof SqlError && error.errno !== null) return error.errno;
+    throw error;
+  }
+}

@@ -1,0 +1,41 @@
+/** Compares the databases, tables, views and stored programs of a source and its replica. */
+import type { Difference } from '@radondb/api/agent-protocol/comparison';
+import { nameList } from '@radondb/runtime/name-list';
+import { viewError } from '../client/programs.ts';
+import { printable } from '../sql/names.ts';
+import { displayName } from './catalog.ts';
+import { type DefinitionScope, partKey, partOf, readDefinitions } from './definitions.ts';
+import type { ServerPair } from './server-pair.ts';
+import { settle } from './settle.ts';
+
+const ROUNDS = 3;
+
+export async function compareDefinitions(pair: ServerPair, scope: DefinitionScope) {
+  const { different, changing, source, target } = await settle(
+    {
+      read: (side) => pair.timed(() => readDefinitions(pair[side], scope)),
+      catchUp: (side) => pair.catchUp(side),
+    },
+    ROUNDS,
+  );
+  const partsByObject = new Map<string, string[]>();
+  for (const part of different.map(partOf)) {
+    const key = partKey({ ...part, part: '' });
+    partsByObject.set(key, [...(partsByObject.get(key) ?? []), part.part]);
+  }
+  const differences: Difference[] = [];
+  for (const [key, parts] of partsByObject) {
+    const object = partOf(key);
+    const { kind } = object;
+    const name = kind === 'database' ? printable(object.schema) : displayName(object);
+    if (!source.has(key))
+      differences.push({ kind, name, problem: 'extra', detail: 'exists only on the replica' });
+    else if (target.has(key)) {
+      const detail = printable(`differs in ${nameList(parts)}`);
+      differences.push({ kind, name, problem: 'definition', detail });
+      // A copy leaves out a view that cannot be queried and therefore cannot be created.
+    } else if (kind !== 'view' || (await viewError(pair.source, object)) === null)
+      differences.push({ kind, name, problem: 'missing', detail: 'is missing on the replica' });
+  }
+  return { differences, changing: new Set(changing.map((key) => displayName(partOf(key)))) };
+}

@@ -1,0 +1,82 @@
+/** Compares the rows of a source and its replica, range by range. */
+import { SqlError } from '../client/connection.ts';
+import { viewError } from '../client/programs.ts';
+import type { Table } from './catalog.ts';
+import { isDropped } from './definitions.ts';
+import { RowHash } from './row-hash.ts';
+import type { ServerPair, Side } from './server-pair.ts';
+import { ROUNDS_FOR_ROWS, settle } from './settle.ts';
+import { rangeKey, type TableScan } from './table-scan.ts';
+import type { Visitor } from './table-walk.ts';
+
+const RANGE_BYTES = 1024 * 1024;
+const QUERY_TIMEOUT = 3024;
+
+export interface RowOptions {
+  readonly hasMysql57: boolean;
+  /** Each update overwrites the whole row on the replica, so a row that keeps changing is equal. */
+  readonly hasFullRowImages: boolean;
+  readonly rangeBytes?: number | undefined;
+  onDifference(table: Table, detail: string): void;
+  onSkip(table: Table, cause: string): void;
+}
+
+/** A table is given up at its first range that differs. */
+export function rowComparer(pair: ServerPair, options: RowOptions): Visitor {
+  return {
+    async visit(scan) {
+      try {
+        await compareRange(pair, scan, options);
+      } catch (error) {
+        if (!(error instanceof SqlError) || error.errno === null) throw error;
+        scan.isExhausted = true;
+        if (!isDropped(await viewError(pair.source, scan.table)))
+          options.onSkip(scan.table, causeOf(error, scan.table));
+      }
+      await pair.rest();
+    },
+  };
+}
+
+async function compareRange(pair: ServerPair, scan: TableScan, options: RowOptions): Promise<void> {
+  const { table } = scan;
+  const range = await pair.timed(() =>
+    scan.nextRange(pair.source, options.rangeBytes ?? RANGE_BYTES),
+  );
+  if (range === null) return;
+  const hash = new RowHash(table, options.hasMysql57);
+  const [[ours = []], [theirs = []]] = await pair.timed(() =>
+    Promise.all([pair.source.rows(hash.total(range)), pair.target.rows(hash.total(range))]),
+  );
+  scan.rows += Number(ours[0]);
+  if (ours.join() === theirs.join()) return;
+  const size = Math.max(Number(ours[0]), Number(theirs[0]));
+  const read = async (side: Side, only: readonly string[] | null) => {
+    const rows = await pair.timed(() => pair[side].rows(hash.byRow(range, size, only)));
+    return new Map(rows.map(([item = '', count, sum]) => [item, `${count} ${sum}`]));
+  };
+  const catchUp = async (side: Side): Promise<string> => {
+    if (side === 'source') await pair.rest();
+    return await pair.catchUp(side);
+  };
+  const { different, changing, source } = await settle({ read, catchUp }, ROUNDS_FOR_ROWS);
+  const isOverwritten = (item: string): boolean =>
+    options.hasFullRowImages && Number.parseInt(source.get(item) ?? '0', 10) <= 1;
+  if (different.length > 0) {
+    scan.isExhausted = true;
+    const rows = different.length === 1 || table.primaryKey.length === 0 ? 1 : different.length;
+    options.onDifference(
+      table,
+      rows === 1 ? 'at least 1 row differs' : `at least ${rows} rows differ`,
+    );
+  } else if (!changing.every(isOverwritten))
+    options.onSkip(table, 'some rows changed too often to be compared');
+}
+
+function causeOf(error: SqlError, table: Table): string {
+  // The server's message could quote a row.
+  if (error.errno !== QUERY_TIMEOUT) return `MySQL error ${error.errno}, for example after DDL`;
+  return rangeKey(table).length === 0
+    ? 'it is too large to read at once and has no primary key that divides it'
+    : 'a query took too long';
+}

@@ -1,0 +1,86 @@
+/**
+ * Compares the definitions and rows of a source and its replica while both keep running. It takes
+ * no lock, holds no snapshot and writes nothing. Run it in a worker process.
+ */
+import { type Comparison, MAX_LISTED } from '@radondb/api/agent-protocol/comparison';
+import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
+import type { ServerLogin } from '../client/login.ts';
+import { displayName, type Named, readTables } from './catalog.ts';
+import { compareDefinitions } from './compare-definitions.ts';
+import { type RowOptions, rowComparer } from './compare-rows.ts';
+import { type PairOptions, ServerPair, type Side } from './server-pair.ts';
+import { executedGtids, MYSQL_8, seriesOf, withSessions } from './session.ts';
+import { TableWalk } from './table-walk.ts';
+
+export interface CompareOptions extends PairOptions {
+  /** Each has a session on both servers. Default: 2. */
+  readonly threads?: number | undefined;
+  /** Compares these tables and nothing else. */
+  readonly only?: readonly Named[] | undefined;
+  readonly rangeBytes?: number | undefined;
+  readonly onProgress?: ((progress: TableProgress) => void) | undefined;
+}
+
+const FULL_ROW_IMAGES = `SELECT @@GLOBAL.binlog_row_image <> 'MINIMAL' AND @@GLOBAL.binlog_row_image <> 'NOBLOB'
+  /*!80003 AND @@GLOBAL.binlog_row_value_options = '' */`;
+
+/** @throws CatchUpError, or SqlError if a connection fails */
+export async function compareServers(
+  logins: Record<Side, ServerLogin>,
+  options: CompareOptions,
+): Promise<Comparison> {
+  return await withSessions(options.signal, async (signal) => {
+    const open = (): Promise<ServerPair> => ServerPair.open(logins, { ...options, signal });
+    const first = await open();
+    const others = Array.from({ length: (options.threads ?? 2) - 1 }, open);
+    const pairs = [first, ...(await Promise.all(others))];
+    const comparison = await compare(first, pairs, options);
+    await Promise.all(pairs.flatMap(({ source, target }) => [source.end(), target.end()]));
+    return comparison;
+  });
+}
+
+async function compare(
+  first: ServerPair,
+  pairs: readonly ServerPair[],
+  { only, rangeBytes, onProgress = () => {} }: CompareOptions,
+): Promise<Comparison> {
+  const gtids = await first.catchUp('target');
+  const sourceSeries = seriesOf(await first.source.value('SELECT @@version'));
+  const targetSeries = seriesOf(await first.target.value('SELECT @@version'));
+  const includes = ({ schema, name }: Named): boolean =>
+    only?.some((it) => it.schema === schema && it.name === name) ?? true;
+  const isSameSeries = sourceSeries === targetSeries;
+  const { differences, changing } = await compareDefinitions(first, { isSameSeries, includes });
+  const skipped = new Map([...changing].map((name) => [name, 'its definition kept changing']));
+  const reported = new Set(differences.map(({ name }) => name));
+  const tables = (await readTables(first.source)).filter(includes);
+  const rowOptions: RowOptions = {
+    hasMysql57: Math.min(sourceSeries, targetSeries) < MYSQL_8,
+    hasFullRowImages: (await first.source.value(FULL_ROW_IMAGES)) === '1',
+    rangeBytes,
+    onDifference(table, detail) {
+      const name = displayName(table);
+      if (!reported.has(name)) differences.push({ kind: 'table', name, problem: 'rows', detail });
+      reported.add(name);
+    },
+    onSkip: (table, cause) => void skipped.set(displayName(table), cause),
+  };
+  for (const pair of pairs) await pair.limitStatements();
+  const walk = new TableWalk(tables.filter((table) => !reported.has(displayName(table))));
+  await walk.run(
+    pairs.map((pair) => rowComparer(pair, rowOptions)),
+    onProgress,
+  );
+  const otherwise = skipped.size > 0 ? 'incomplete' : 'equal';
+  return {
+    verdict: differences.length > 0 ? 'different' : otherwise,
+    tables: tables.length,
+    rows: walk.progress().rows,
+    differenceCount: differences.length,
+    differences: differences.toSorted((a, b) => a.name.localeCompare(b.name)).slice(0, MAX_LISTED),
+    skippedCount: skipped.size,
+    skipped: [...skipped].slice(0, MAX_LISTED).map(([name, cause]) => ({ name, cause })),
+    gtids: (await executedGtids(first.source)) === gtids ? gtids : null,
+  };
+}

@@ -1,0 +1,121 @@
+/** Reads the definitions of a server in a form that can be compared with another server's. */
+import { hash } from 'node:crypto';
+import { type ByteConnection, SqlError } from '../client/connection.ts';
+import { isUserSchema, toBytes } from '../sql/names.ts';
+import { withoutObsoleteModes } from '../sql/sql-modes.ts';
+import { asciiOnly, canonicalQuery, canonicalTable } from './canonical-sql.ts';
+import { type Named, readTables, showCreateTable, type Table } from './catalog.ts';
+
+/** `part` is empty for the object's existence. */
+export interface DefinitionPart extends Named {
+  readonly kind: string;
+  readonly part: string;
+}
+
+export function partKey({ kind, schema, name, part }: DefinitionPart): string {
+  return [kind, schema, name, part].join('\0');
+}
+
+export function partOf(key: string): DefinitionPart {
+  const [kind = '', schema = '', name = '', part = ''] = key.split('\0');
+  return { kind, schema, name, part };
+}
+
+const NO_SUCH_TABLE = [1049, 1146];
+
+/**
+ * Each query returns the kind, schema and name, and then one column for each part. The status of
+ * an event differs between a primary and its replicas by design, and an event that is about to
+ * expire may already be gone from one server.
+ */
+const OBJECTS = [
+  `SELECT 'database' AS kind, SCHEMA_NAME AS db, '' AS name, DEFAULT_COLLATION_NAME AS 'collation'
+    FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')}`,
+  `SELECT 'view' AS kind, TABLE_SCHEMA AS db, TABLE_NAME AS name, VIEW_DEFINITION AS 'query',
+      DEFINER AS 'definer', SECURITY_TYPE AS 'SQL SECURITY', CHECK_OPTION AS 'CHECK OPTION'
+    FROM information_schema.VIEWS WHERE ${isUserSchema('TABLE_SCHEMA')}`,
+  `SELECT LOWER(ROUTINE_TYPE) AS kind, ROUTINE_SCHEMA AS db, ROUTINE_NAME AS name,
+      ROUTINE_DEFINITION AS 'body', DEFINER AS 'definer', SECURITY_TYPE AS 'SQL SECURITY',
+      SQL_MODE AS 'sql_mode', CONCAT_WS(' ', IS_DETERMINISTIC, SQL_DATA_ACCESS) AS 'characteristics'
+    FROM information_schema.ROUTINES WHERE ${isUserSchema('ROUTINE_SCHEMA')}`,
+  `SELECT LOWER(ROUTINE_TYPE) AS kind, SPECIFIC_SCHEMA AS db, SPECIFIC_NAME AS name,
+      SUM(CRC32(CONCAT_WS(' ', ORDINAL_POSITION, PARAMETER_MODE, PARAMETER_NAME, DATA_TYPE))) AS 'parameters'
+    FROM information_schema.PARAMETERS WHERE ${isUserSchema('SPECIFIC_SCHEMA')} GROUP BY 1, 2, 3`,
+  `SELECT 'trigger' AS kind, TRIGGER_SCHEMA AS db, TRIGGER_NAME AS name, ACTION_STATEMENT AS 'body',
+      DEFINER AS 'definer', SQL_MODE AS 'sql_mode', EVENT_OBJECT_TABLE AS 'table',
+      EVENT_MANIPULATION AS 'event', ACTION_TIMING AS 'timing', ACTION_ORDER AS 'order'
+    FROM information_schema.TRIGGERS WHERE ${isUserSchema('TRIGGER_SCHEMA')}`,
+  `SELECT 'event' AS kind, EVENT_SCHEMA AS db, EVENT_NAME AS name, EVENT_DEFINITION AS 'body',
+      DEFINER AS 'definer', SQL_MODE AS 'sql_mode', TIME_ZONE AS 'time zone',
+      CONCAT_WS(' ', EXECUTE_AT, INTERVAL_VALUE, INTERVAL_FIELD, ENDS) AS 'schedule'
+    FROM information_schema.EVENTS WHERE ${isUserSchema('EVENT_SCHEMA')}
+      AND (ON_COMPLETION = 'PRESERVE' OR IFNULL(COALESCE(EXECUTE_AT, ENDS) > NOW() + INTERVAL 1 DAY, 1))`,
+];
+
+export interface DefinitionScope {
+  readonly isSameSeries: boolean;
+  /** Called for each object; the name of a database is empty. */
+  includes(object: Named): boolean;
+}
+
+/** A digest for each `partKey`. */
+export async function readDefinitions(
+  connection: ByteConnection,
+  { isSameSeries, includes }: DefinitionScope,
+): Promise<Map<string, string>> {
+  const digests = new Map<string, string>();
+  const add = (kind: string, object: Named, parts: Iterable<readonly [string, string]>): void => {
+    for (const [part, text] of [['', ''] as const, ...parts])
+      digests.set(partKey({ ...object, kind, part }), hash('sha256', text, 'base64'));
+  };
+  for (const table of (await readTables(connection)).filter(includes)) {
+    const create = await showCreateTable(connection, table).catch(nullIfDropped);
+    if (create !== null) add('table', table, tableParts(table, create, isSameSeries));
+  }
+  for (const query of OBJECTS) {
+    for (const { kind, db, name, ...parts } of await connection.records(query)) {
+      const object = { schema: db ?? '', name: name ?? '' };
+      if (!includes(object)) continue;
+      const canonical = Object.entries(parts).map(
+        ([part, text]) => [part, canonicalPart(part, text ?? '', isSameSeries)] as const,
+      );
+      add(kind ?? '', object, canonical);
+    }
+  }
+  return digests;
+}
+
+export function isDropped(errno: number | null): boolean {
+  return NO_SUCH_TABLE.includes(errno ?? 0);
+}
+
+function nullIfDropped(error: unknown): null {
+  if (error instanceof SqlError && isDropped(error.errno)) return null;
+  throw error;
+}
+
+function tableParts(table: Table, create: string, isSameSeries: boolean): Map<string, string> {
+  const parts = canonicalTable(create, isSameSeries);
+  for (const { name, collation } of table.columns)
+    parts.set(`column ${name}`, `${parts.get(`column ${name}`)} ${modernName(collation)}`);
+  return parts
+    .set('engine', table.engine)
+    .set('collation', modernName(table.collation))
+    .set('comment', asciiOnly(table.comment));
+}
+
+function canonicalPart(part: string, text: string, isSameSeries: boolean): string {
+  if (part === 'query') return canonicalQuery(toBytes(text), isSameSeries);
+  if (part === 'collation') return modernName(text);
+  if (part === 'sql_mode') return withoutObsoleteModes(text);
+  if (part !== 'body') return text;
+  // The copy names the collation that was the default in MySQL 5.7.
+  const named = text.replaceAll(' COLLATE utf8mb4_general_ci', '').trim();
+  // A program that was created by a multi-statement query keeps its semicolon, and its copy does not.
+  const body = named.replace(/\s*;$/, '');
+  return isSameSeries ? body : asciiOnly(body);
+}
+
+function modernName(collation: string): string {
+  return collation.replace(/^utf8_/, 'utf8mb3_');
+}

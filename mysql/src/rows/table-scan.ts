@@ -1,0 +1,103 @@
+/** Divides a table into ranges of its primary key, so that each is read by a short statement. */
+import type { ByteConnection } from '../client/connection.ts';
+import { quoteName, toBytes } from '../sql/names.ts';
+import { type Column, displayName, type Table } from './catalog.ts';
+
+/** ENUM, SET, BIT and floating-point keys are not searched by range in the order of their index. */
+const NUMBER = /^((tiny|small|medium|big)?int|decimal|year)$/;
+const TEMPORAL = /^(date|time)/;
+const STRING = /^(var)?(char|binary)$/;
+const MAX_RANGE_ROWS = 20_000;
+
+/** The leading columns of the primary key by which a table can be divided. */
+export function rangeKey({ primaryKey }: Table): Column[] {
+  const unusable = primaryKey.findIndex(
+    ({ column, isWholeAndAscending }) =>
+      !isWholeAndAscending || ![NUMBER, TEMPORAL, STRING].some((it) => it.test(column.type)),
+  );
+  return primaryKey.slice(0, unusable < 0 ? undefined : unusable).map(({ column }) => column);
+}
+
+export class TableScan {
+  readonly table: Table;
+  /** The rows that have been processed. */
+  rows = 0;
+  /** There are no more ranges to hand out. Set it to give up the rest of the table. */
+  isExhausted = false;
+  /** The size of a row, by which ranges are sized. A reader may correct the estimate. */
+  rowBytes: number;
+  readonly #key: readonly Column[];
+  /** The condition for the rows after the last range. */
+  #rest = 'TRUE';
+  #queue: Promise<unknown> = Promise.resolve();
+
+  constructor(table: Table) {
+    this.table = table;
+    this.rowBytes = table.bytes / Math.max(1, table.rows);
+    this.#key = rangeKey(table);
+  }
+
+  /**
+   * The next range as `table WHERE condition`, or null at the end. The ranges cover all possible
+   * keys, so they also divide the rows of another server.
+   */
+  nextRange(
+    connection: ByteConnection,
+    bytes: number,
+    maxRows = MAX_RANGE_ROWS,
+  ): Promise<string | null> {
+    const next = this.#queue.then(() => this.#next(connection, bytes, maxRows));
+    this.#queue = next.catch(() => {});
+    return next;
+  }
+
+  async #next(connection: ByteConnection, bytes: number, maxRows: number): Promise<string | null> {
+    if (this.isExhausted) return null;
+    const name = quoteName(this.table.schema, this.table.name);
+    const key = this.#key;
+    if (key.length === 0) {
+      this.isExhausted = true;
+      return `${name} WHERE TRUE`;
+    }
+    const rest = `${name} FORCE INDEX (PRIMARY) WHERE (${this.#rest})`;
+    const list = key.map((column) => quoteName(column.name)).join(', ');
+    const rows = Math.min(maxRows, Math.ceil(bytes / Math.max(1, this.rowBytes)));
+    let last: string[] = [];
+    await connection.run(
+      toBytes(`SELECT ${list} FROM ${rest} ORDER BY ${list} LIMIT 1 OFFSET ${rows - 1}`),
+      (row) => {
+        last = key.map((column, at) => keyLiteral(column, row[at] ?? Buffer.alloc(0)));
+      },
+    );
+    if (last.length === 0) {
+      this.isExhausted = true;
+      return rest;
+    }
+    const after = keyCondition(key, last, '>');
+    if (after === this.#rest)
+      throw new Error(
+        `The primary key of ${displayName(this.table)} does not return rows in order`,
+      );
+    this.#rest = after;
+    return `${rest} AND (${keyCondition(key, last, '<=')})`;
+  }
+}
+
+function keyLiteral({ type, charset }: Column, value: Buffer): string {
+  if (NUMBER.test(type)) return value.toString('latin1').replaceAll(/[^\d.-]/g, '');
+  if (TEMPORAL.test(type)) return `'${value.toString('latin1').replaceAll(/[^\d.: -]/g, '')}'`;
+  return `_${charset || 'binary'} X'${value.toString('hex')}'`;
+}
+
+/** Written out, because MySQL does not use an index for `(a, b) > (1, 2)`. */
+function keyCondition(key: readonly Column[], values: readonly string[], operator: '>' | '<=') {
+  const test = (at: number, sign: string): string =>
+    `${quoteName(key[at]?.name ?? '')} ${sign} ${values[at]}`;
+  return key
+    .map((_, at) => {
+      const equal = key.slice(0, at).map((_column, earlier) => test(earlier, '='));
+      const sign = at === key.length - 1 ? operator : operator.charAt(0);
+      return [...equal, test(at, sign)].join(' AND ');
+    })
+    .join(' OR ');
+}

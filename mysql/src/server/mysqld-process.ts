@@ -1,0 +1,103 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { open } from 'node:fs/promises';
+import { setPriority } from 'node:os';
+
+/** What starting mysqld needs. An AgentConfig is one. */
+export interface MysqldProgram {
+  readonly directory: string;
+  readonly mysqld: {
+    readonly command: { readonly file: string; readonly args: readonly string[] };
+    readonly setpriv: string | null;
+  };
+}
+
+/** How a mysqld ended. */
+export interface ProcessExit {
+  readonly code: number | null;
+  readonly signal: string | null;
+}
+
+/**
+ * In a container, busy mysqld threads by the dozen would leave the agent, one thread, a small part of what both may use, and an agent that is late is a
+ * failover (docs/design/adr/0052). Its threads begin with the niceness of the one that makes them.
+ */
+export const MYSQLD_NICENESS = 10;
+
+/** A running mysqld that is this process's child. */
+export interface MysqldProcess {
+  readonly pid: number;
+  /** Resolves when the kernel has reported its end and it is reaped. Never rejects. */
+  readonly exited: Promise<ProcessExit>;
+  readonly ended: boolean;
+  signal(signal: 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT'): void;
+}
+
+/**
+ * Starts mysqld in a session of its own, so that a Ctrl-C in a terminal reaches the agent only, with its output appended to the log.
+ * With `setpriv` it dies when the thread that spawned it ends: call this from the main thread only.
+ * @throws when the program cannot be started.
+ */
+export async function spawnMysqld(
+  config: MysqldProgram,
+  args: readonly string[],
+  logFile: string,
+): Promise<MysqldProcess> {
+  const { command, setpriv } = config.mysqld;
+  const own = [...command.args, ...args];
+  const log = await open(logFile, 'a', 0o640);
+  try {
+    const child =
+      setpriv === null
+        ? spawn(command.file, own, {
+            detached: true,
+            stdio: ['ignore', log.fd, log.fd],
+            cwd: config.directory,
+          })
+        : spawn(setpriv, ['--pdeathsig', 'KILL', command.file, ...own], {
+            detached: true,
+            stdio: ['ignore', log.fd, log.fd],
+            cwd: config.directory,
+          });
+    // At once, before it has threads.
+    if (child.pid !== undefined) yieldToAgent(child.pid);
+    return await watch(child);
+  } finally {
+    await log.close();
+  }
+}
+
+async function watch(child: ChildProcess): Promise<MysqldProcess> {
+  let ended = false;
+  const exited = new Promise<ProcessExit>((resolve) => {
+    child.once('exit', (code, signal) => {
+      ended = true;
+      resolve({ code, signal });
+    });
+  });
+  await new Promise<void>((resolve, reject) => {
+    child.once('spawn', () => resolve());
+    child.once('error', reject);
+  });
+  // A failing kill() reports here too; without a listener it would end the agent.
+  child.on('error', () => {});
+  const pid = child.pid;
+  if (pid === undefined) throw new Error('a spawned mysqld has no pid');
+  return {
+    pid,
+    exited,
+    get ended() {
+      return ended;
+    },
+    signal: (signal) => {
+      if (!ended) child.kill(signal);
+    },
+  };
+}
+
+export function yieldToAgent(pid: number): void {
+  try {
+    setPriority(pid, MYSQLD_NICENESS);
+  } catch {
+    // It has ended already, which is told elsewhere.
+  }
+}

@@ -1,0 +1,154 @@
+/** A mysqld that only this process can reach: no network, and a socket in a private folder. */
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { Sessions } from '../client/sessions.ts';
+import { logSize, readLogTail } from './log-tail.ts';
+import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
+import { runServer } from './run-server.ts';
+import { MysqldStartError } from './start-error.ts';
+
+/** The longest timer. A clone, a recovery or a check of terabytes takes hours. */
+export const UNLIMITED_MS = 2_147_000_000;
+
+/** A clone's recipient, and a server that starts on its files, must have the donor's values. */
+export const DATA_SETTINGS = [
+  'lower_case_table_names',
+  'innodb_page_size',
+  'innodb_data_file_path',
+  'character_set_server',
+  'collation_server',
+  'character_set_filesystem',
+] as const;
+
+/** A replay must create tables and fill full-text indexes as the cluster did. */
+export const REPLAY_SETTINGS = [
+  'disabled_storage_engines',
+  'innodb_default_row_format',
+  'innodb_strict_mode',
+  'innodb_ft_min_token_size',
+  'innodb_ft_max_token_size',
+  'innodb_ft_enable_stopword',
+  'ngram_token_size',
+] as const;
+
+export interface Workplace extends MysqldProgram {
+  /** What this installation of mysqld needs at every start. */
+  readonly serverArgs: readonly string[];
+}
+
+export interface ServerOptions {
+  readonly folder: string;
+  readonly settings: Readonly<Record<string, string>>;
+  readonly args?: readonly string[];
+  readonly signal: AbortSignal;
+}
+
+export interface PrivateServer {
+  readonly sql: Pick<Sessions, 'use'>;
+  /** Shuts down cleanly. Without this call, the server is killed when the work ends. */
+  stop(): Promise<void>;
+}
+
+export function logFileOf({ directory }: Workplace): string {
+  return join(directory, 'mysqld.log');
+}
+
+/** @throws MysqldStartError */
+export async function initializeServer(place: Workplace, options: ServerOptions): Promise<void> {
+  const logStart = await logSize(logFileOf(place));
+  const args = [...argsOf(place, options), '--initialize-insecure', '--skip-log-bin'];
+  const child = await spawnMysqld(place, args, logFileOf(place));
+  await requireCleanExit(child, place, logStart, options.signal);
+}
+
+/** Grants are skipped, so that no account of the data is needed or changed. */
+export async function withPrivateServer<T>(
+  place: Workplace,
+  options: ServerOptions,
+  work: (server: PrivateServer) => Promise<T>,
+): Promise<T> {
+  const { signal } = options;
+  // The path of a socket is limited to 107 bytes, so it cannot be below the data.
+  const socketFolder = await mkdtemp(join(tmpdir(), 'radondb-'));
+  const socketPath = join(socketFolder, 'mysqld.sock');
+  const target = { host: 'localhost', port: 0, user: 'root', password: '', socketPath };
+  const sql = new Sessions(target);
+  let child: MysqldProcess | undefined;
+  try {
+    const logStart = await logSize(logFileOf(place));
+    const running = await runServer({
+      config: place,
+      args: [
+        ...argsOf(place, options),
+        '--skip-grant-tables',
+        '--skip-networking',
+        '--skip-replica-start',
+        '--gtid-mode=ON',
+        '--enforce-gtid-consistency=ON',
+        '--log-bin=binlog',
+        '--relay-log=relay-log',
+        '--pid-file=mysqld.pid',
+        `--socket=${socketPath}`,
+      ],
+      logFile: logFileOf(place),
+      deadlineMs: UNLIMITED_MS,
+      signal,
+      connect: (deadlineMs) => sql.warm(deadlineMs),
+    });
+    child = running;
+    const stop = async (): Promise<void> => {
+      // mysqld waits two seconds for a client that is still connected.
+      sql.close();
+      running.signal('SIGTERM');
+      await requireCleanExit(running, place, logStart, signal);
+    };
+    return await work({ sql, stop });
+  } finally {
+    sql.close();
+    child?.signal('SIGKILL');
+    await child?.exited;
+    await rm(socketFolder, { recursive: true, force: true });
+  }
+}
+
+function argsOf(place: Workplace, { folder, settings, args = [] }: ServerOptions): string[] {
+  return [
+    '--no-defaults',
+    ...place.serverArgs,
+    ...(process.getuid?.() === 0 ? ['--user=root'] : []),
+    `--datadir=${folder}`,
+    `--tmpdir=${place.directory}`,
+    `--log-error=${logFileOf(place)}`,
+    // What recovery has rolled back is reported only at this level.
+    '--log-error-verbosity=3',
+    '--mysqlx=0',
+    '--secure-file-priv=NULL',
+    '--persisted-globals-load=OFF',
+    '--partial-revokes=ON',
+    '--auto-generate-certs=OFF',
+    '--loose-sha256-password-auto-generate-rsa-keys=OFF',
+    '--caching-sha2-password-auto-generate-rsa-keys=OFF',
+    '--innodb-redo-log-capacity=32M',
+    '--innodb-buffer-pool-load-at-startup=OFF',
+    ...DATA_SETTINGS.flatMap((name) => (name in settings ? [`--${name}=${settings[name]}`] : [])),
+    ...args,
+  ];
+}
+
+async function requireCleanExit(
+  child: MysqldProcess,
+  place: Workplace,
+  logStart: number,
+  signal: AbortSignal,
+): Promise<void> {
+  const kill = (): void => child.signal('SIGKILL');
+  signal.addEventListener('abort', kill, { once: true });
+  if (signal.aborted) kill();
+  const exit = await child.exited;
+  signal.removeEventListener('abort', kill);
+  signal.throwIfAborted();
+  if (exit.code === 0) return;
+  const { lines, hint } = await readLogTail(logFileOf(place), logStart);
+  throw new MysqldStartError(`mysqld failed (${exit.signal ?? `code ${exit.code}`})`, hint, lines);
+}

@@ -1,0 +1,19 @@
+import { DAMAGED } from './log-tail.ts';
+
+/** mysqld did not come up. `logTail` is the end of its log, `hint` what a person can do, when it is known. */
+export class MysqldStartError extends Error {
+  readonly code = 'MYSQLD_START';
+  readonly hint: string | null;
+  readonly logTail: readonly string[];
+  /** The files are damaged: only a clone helps. */
+  readonly damaged: boolean;
+
+  constructor(what: string, hint: string | null, logTail: readonly string[]) {
+    const parts = [what, ...(hint === null ? [] : [hint]), ...logTail];
+    super(parts.join('\n  '));
+    this.name = 'MysqldStartError';
+    this.hint = hint;
+    this.logTail = logTail;
+    this.damaged = hint === DAMAGED;
+  }
+}
