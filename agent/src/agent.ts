@@ -2,6 +2,8 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createPeerClient, type PeerClient } from '@radondb/agent-client/peer-client';
+import type { TlsFiles } from '@radondb/agent-client/tls-files';
 import type { Finding } from '@radondb/api';
 import type { Raft } from '@radondb/raft';
 import { spaceOf } from '@radondb/runtime/files/disk-space';
@@ -28,9 +30,7 @@ import { createHandlers } from './handlers.ts';
 import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
 import { createMetricsApp } from './http/metrics-app.ts';
-import { createPeerClient, type PeerClient } from './http/peer-client.ts';
 import { peersOf } from './http/peers-of.ts';
-import type { TlsFiles } from './http/tls-files.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { Link } from './links/link.ts';

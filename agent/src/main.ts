@@ -2,6 +2,7 @@
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { TlsFiles } from '@radondb/agent-client/tls-files';
 import { lockDirectory } from '@radondb/raft/node';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
@@ -13,7 +14,6 @@ import { ConfigError, dropMallocSettings, readSettings, type Settings } from './
 import { openSettings } from './config/open-settings.ts';
 import { withSettings } from './config/settings.ts';
 import { MemberFile } from './disk/member-file.ts';
-import { TlsFiles } from './http/tls-files.ts';
 import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';

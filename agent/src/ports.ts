@@ -2,6 +2,8 @@
  * What the agent's decisions need from the world, in the domain's words. Adapters implement these; the core and the
  * member's steps know nothing else. Every wait takes an AbortSignal or has a deadline of its own.
  */
+
+import type { CallOptions } from '@radondb/agent-client/peer-client';
 import type { GtidSet } from '@radondb/api';
 import type { AgentClient } from '@radondb/api/agent-protocol/client';
 import type { SettingChange } from './config/settings.ts';
@@ -407,12 +409,6 @@ export interface RaftStatus {
     readonly gone?: boolean;
   }[];
   readonly fsync: { readonly p50Ms: number; readonly p99Ms: number; readonly count: number };
-}
-
-export interface CallOptions {
-  readonly signal?: AbortSignal;
-  /** Milliseconds for connection, request and answer together. @default the endpoint's */
-  readonly timeoutMs?: number;
 }
 
 /** The other members' endpoints, called by member name. */

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { CheckedConfig } from '../src/config/checked-config.ts';
 import { UpgradeChecks } from '../src/upgrade/checks.ts';
 import { InstalledSeries } from '../src/upgrade/installed-series.ts';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '../src/upgrade/sql-text.ts';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
 
 const codeOf = (text, mode = '') => splitProgram(text, mode).code;
 

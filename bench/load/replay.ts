@@ -2,9 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { replaySpans } from '@radondb/agent/restore/replay';
-import { withRestoredData } from '@radondb/agent/restore/restore-data';
-import { readPlan } from '@radondb/agent/restore/source';
+import { replaySpans } from '@radondb/backup/restore/replay';
+import { withRestoredData } from '@radondb/backup/restore/restore-data';
+import { readPlan } from '@radondb/backup/restore/source';
 import { readLogIndex } from '@radondb/mysql/binlog/index';
 import type { Session } from '@radondb/mysql/client/sessions';
 

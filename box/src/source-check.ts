@@ -1,2 +1,2 @@
 /** The agent's check of a migration's source, which `radondb migrate check` runs on this machine. */
-export { checkSource } from '@radondb/agent/migration/check/check-source';
+export { checkSource } from '@radondb/migration/check/check-source';

@@ -1,6 +1,7 @@
 /** The controller's work while it leads: reconcilers over shared caches. */
+
+import { createMemberClient } from '@radondb/agent-client/member-client';
 import type { Logger } from 'pino';
-import { createMemberClient } from './agent-client/member-client.ts';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import { KINDS } from './kinds/table.ts';
 import { createEventRecorder } from './runtime/events/event-recorder.ts';

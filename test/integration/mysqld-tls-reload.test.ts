@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import mysql from 'mysql2/promise';
 import { TlsReloader } from '../../agent/src/config/tls-reloader.ts';
-import { TlsFiles } from '../../agent/src/http/tls-files.ts';
+import { TlsFiles } from '../../agent-client/src/tls-files.ts';
 import { checkServerCertificate } from '../../controller/src/certificates/server-certificate.ts';
 import { corporateCertificate } from '../support/corporate-ca.ts';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';

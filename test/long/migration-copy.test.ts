@@ -1,9 +1,9 @@
 /** Check, copy, accounts and comparison against a real source of each series. SEED=n varies the rows. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { readAccounts } from '@radondb/agent/migration/accounts/read-accounts';
-import { checkSource } from '@radondb/agent/migration/check/check-source';
-import { copySource } from '@radondb/agent/migration/copy/copy-source';
+import { readAccounts } from '@radondb/migration/accounts/read-accounts';
+import { checkSource } from '@radondb/migration/check/check-source';
+import { copySource } from '@radondb/migration/copy/copy-source';
 import { compareServers } from '@radondb/mysql/rows/compare-servers';
 import fc from 'fast-check';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../support/bare-server.ts';

@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { verifyBackup } from '@radondb/agent/backup/job/verify';
-import { findStatements } from '@radondb/agent/restore/find';
-import { withRestoredData } from '@radondb/agent/restore/restore-data';
-import { readPlan, readTimeline } from '@radondb/agent/restore/source';
 import { stageData } from '@radondb/agent/restore/stage';
 import { subtractGtids } from '@radondb/api/gtid';
 import { restorePointOf } from '@radondb/api/restore-point';
+import { verifyBackup } from '@radondb/backup/job/verify';
+import { findStatements } from '@radondb/backup/restore/find';
+import { withRestoredData } from '@radondb/backup/restore/restore-data';
+import { readPlan, readTimeline } from '@radondb/backup/restore/source';
 // biome-ignore lint/correctness/noUndeclaredDependencies: the agent's library makes the test's keys
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { openBackedUpServer } from '../support/backed-up-server.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { archiveGtids } from '@radondb/agent/archiver/fill';
-import { openStore } from '@radondb/agent/backup/store/open-store';
 import { containsGtids, EMPTY_GTIDS } from '@radondb/api';
+import { archiveGtids } from '@radondb/backup/archiver/fill';
+import { openStore } from '@radondb/backup/store/open-store';
 import type { Connection } from 'mysql2/promise';
 import { linkedSites, serveTunnels, WRITER } from '../support/linked-sites.ts';
 import {

@@ -1,12 +1,12 @@
 /** One real mysqld with a store, on which a test takes backups and archives binlogs by hand. */
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { archiveGtids } from '@radondb/agent/archiver/fill';
-import { ensureBackupAccount } from '@radondb/agent/backup/account';
-import { takeBackup } from '@radondb/agent/backup/job/take-backup';
-import { VolumeStore } from '@radondb/agent/backup/store/volume-store';
+import { ensureBackupAccount } from '@radondb/agent/mysqld/backup-account';
 import { timelineFolder } from '@radondb/api/backup/layout';
 import { EMPTY_GTIDS, subtractGtids } from '@radondb/api/gtid';
+import { archiveGtids } from '@radondb/backup/archiver/fill';
+import { takeBackup } from '@radondb/backup/job/take-backup';
+import { VolumeStore } from '@radondb/backup/store/volume-store';
 import { NEVER, openMysqldSandbox } from './mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: 300_000, signal: NEVER };

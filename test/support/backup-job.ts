@@ -4,7 +4,7 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openClusterSource } from '@radondb/agent/backup/job/cluster-source';
+import { openClusterSource } from '@radondb/agent/backup-job/cluster-source';
 import { podPlace } from '@radondb/agent/config/pod-settings';
 import {
   JOB_NODE_ARGS,

@@ -6,7 +6,7 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { SOURCE_PRIVILEGES } from '@radondb/agent/migration/check/server-rules';
+import { SOURCE_PRIVILEGES } from '@radondb/migration/check/server-rules';
 import type { ServerLogin } from '@radondb/mysql/client/login';
 import type { MysqlInstallation } from '@radondb/scripts';
 import mysql, { type Connection } from 'mysql2/promise';

@@ -2,6 +2,9 @@
  * Serves `AGENT_ENDPOINTS` to peers and operators. It knows HTTP; the handlers do the work. Serve
  * it with `listenHttps`: every request without a client certificate is refused.
  */
+
+import { type Caller, callerOf } from '@radondb/agent-client/caller';
+import { prepareParsers } from '@radondb/agent-client/prepare-parsers';
 import type { ApiError } from '@radondb/api';
 import type { AnswerOf, EndpointName, RequestOf } from '@radondb/api/agent-protocol/client';
 import type { Endpoint } from '@radondb/api/agent-protocol/endpoint';
@@ -16,8 +19,6 @@ import express, {
 } from 'express';
 import type { RouteSource } from '../proxy/route-table.ts';
 import { ApiFailureError, describeFailure } from './api-failure.ts';
-import { type Caller, callerOf } from './caller.ts';
-import { prepareParsers } from './prepare-parsers.ts';
 import { streamRoutes } from './route-stream.ts';
 
 export interface Call {

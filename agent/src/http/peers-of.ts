@@ -1,8 +1,9 @@
 /** The other members by name, wherever they are now. */
+
+import type { PeerClient } from '@radondb/agent-client/peer-client';
 import { endpointsFor } from '@radondb/api/agent-protocol/client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { Peers } from '../ports.ts';
-import type { PeerClient } from './peer-client.ts';
 
 /** A call rejects, and never throws, when the member has left the configuration. */
 export function peersOf(config: Pick<AgentConfig, 'peers'>, client: PeerClient): Peers {

@@ -1,9 +1,7 @@
 /** The body of `GET /v1/route`: NDJSON, the current route at once, then each change, and an empty line as a heartbeat. */
 import type { ServerResponse } from 'node:http';
+import { ROUTE_HEARTBEAT_MS } from '@radondb/agent-client/peer-route';
 import type { RouteSource } from '../proxy/route-table.ts';
-
-/** Milliseconds between heartbeats, so that a reader tells a quiet cluster from a dead member. */
-export const ROUTE_HEARTBEAT_MS = 1_000;
 
 /** Writes until the reader goes away. A slow reader gets the newest route when it has caught up, not every one. */
 export function streamRoutes(response: ServerResponse, routes: RouteSource): void {

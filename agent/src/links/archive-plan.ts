@@ -1,7 +1,7 @@
 /** Which part of the active site's archive a standby may apply. Pure. */
 import { containsGtids, type GtidSet, gtidsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import { type Archive, followArchive, type Span } from '../archiver/chain.ts';
+import { type Archive, followArchive, type Span } from '@radondb/backup/archiver/chain';
 
 export interface CatchUp {
   /** In the order of replay. */

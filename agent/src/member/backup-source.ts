@@ -8,11 +8,11 @@ import {
   DONOR_WAIT_MS,
 } from '@radondb/api/agent-protocol/backup';
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { BackupError } from '@radondb/backup/errors';
 import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
-import { ensureBackupAccount } from '../backup/account.ts';
-import { BackupError } from '../backup/errors.ts';
 import { chooseDonor, settlement } from '../core/backup-source.ts';
 import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
+import { ensureBackupAccount } from '../mysqld/backup-account.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import { readWatermark } from './watermark.ts';
 

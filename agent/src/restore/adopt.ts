@@ -3,13 +3,13 @@ import type { BackupManifest } from '@radondb/api/backup/manifest';
 import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
 import { FIXED_SETTINGS } from '@radondb/api/restore-point';
 import type { Restored } from '@radondb/api/v1/restore-status';
+import { RestoreError } from '@radondb/backup/restore/errors';
 import { CLAIMS_TABLE } from '@radondb/mysql/accounts/render';
 import { quote, quoteAccount } from '@radondb/mysql/client/quote';
 import type { Session } from '@radondb/mysql/client/sessions';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from '../mysqld/init-sql.ts';
 import { accountStatements, replicaAccounts } from '../mysqld/replica-accounts.ts';
-import { RestoreError } from './errors.ts';
 
 const LISTED = 20;
 

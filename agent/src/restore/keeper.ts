@@ -8,6 +8,8 @@ import type {
   StageRestoreRequest,
 } from '@radondb/api/agent-protocol/restore';
 import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';
+import { messageOf } from '@radondb/backup/errors';
+import { failureOf } from '@radondb/backup/restore/errors';
 import { killServersOf } from '@radondb/mysql/server/leftover';
 import {
   exists,
@@ -17,10 +19,8 @@ import {
 } from '@radondb/runtime/files/durable-files';
 import type { Logger } from '@radondb/runtime/ports';
 import { Turn } from '@radondb/runtime/turn';
-import { messageOf } from '../backup/errors.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { startWorker } from '../workers/start-worker.ts';
-import { failureOf } from './errors.ts';
 import { type RestoreLayout, readRestoreRecord, restoreLayout } from './folders.ts';
 import type { RestoreInput } from './worker.ts';
 

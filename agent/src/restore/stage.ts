@@ -3,14 +3,14 @@ import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatTimeUs } from '@radondb/api/restore-point';
 import type { Restored } from '@radondb/api/v1/restore-status';
+import { withHold } from '@radondb/backup/backups/hold';
+import type { RestorePlan } from '@radondb/backup/restore/plan';
+import { type RestoreOptions, withRestoredData } from '@radondb/backup/restore/restore-data';
+import type { Store } from '@radondb/backup/store/store';
 import { syncTree } from '@radondb/runtime/files/durable-files';
-import { withHold } from '../backup/hold.ts';
-import type { Store } from '../backup/store/store.ts';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { recordBase } from '../mysqld/disk-content.ts';
 import { moveOwners, readLeftovers, resetInternalAccounts } from './adopt.ts';
-import type { RestorePlan } from './plan.ts';
-import { type RestoreOptions, withRestoredData } from './restore-data.ts';
 
 /** What the temporary server created for itself. */
 const LEFTOVERS = /^(auto\.cnf|relay-log.*\.(index|\d+))$/;

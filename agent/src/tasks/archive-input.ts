@@ -1,7 +1,7 @@
 /** What the tasks of the binlog archive share. */
 
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
-import type { ArchiverInput } from '../archiver/messages.ts';
+import type { ArchiverInput } from '@radondb/backup/archiver/messages';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';

@@ -2,9 +2,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
-import { ArchiveHealth, NO_STATE } from '../archiver/health.ts';
-import type { ArchiverInput, ArchiverState, WatermarkMessage } from '../archiver/messages.ts';
-import { messageOf } from '../backup/errors.ts';
+import { ArchiveHealth, NO_STATE } from '@radondb/backup/archiver/health';
+import type {
+  ArchiverInput,
+  ArchiverState,
+  WatermarkMessage,
+} from '@radondb/backup/archiver/messages';
+import { messageOf } from '@radondb/backup/errors';
 import { type RunningWorker, startWorker } from '../workers/start-worker.ts';
 import { archiverInput } from './archive-input.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';

@@ -3,7 +3,7 @@ import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
 import { MysqlStatementError } from '@radondb/mysql/client/errors';
 import { quoteAccount, quoteName } from '@radondb/mysql/client/quote';
 import type { Session } from '@radondb/mysql/client/sessions';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from './sql-text.ts';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
 
 const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
 const USE_SHA2 = 'Use SHA2(), or compute the hash in the application.';

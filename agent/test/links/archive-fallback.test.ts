@@ -4,8 +4,8 @@ import { mkdirSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { aFolder } from '../../../backup/test/archiver/an-archive.ts';
 import { ArchiveFallback } from '../../src/links/archive-fallback.ts';
-import { aFolder } from '../archiver/an-archive.ts';
 
 const WRITER = { clusterId: 'east', term: 1, epoch: 1, uuid: '', base: '' };
 

@@ -1,2 +1,2 @@
 /** For commands that read the local store when no member is left to do it. */
-export { inspectPlan, inspectStatements } from '@radondb/agent/restore/inspect';
+export { inspectPlan, inspectStatements } from '@radondb/backup/restore/inspect';

@@ -1,10 +1,10 @@
 /** What a cluster of the API looks like from this machine: endpoints on the loopback, and what its members say, every moment. */
 
 import { readFile } from 'node:fs/promises';
-import { createPeerClient, type PeerClient } from '@radondb/agent/http/peer-client';
-import type { PeerEndpoint } from '@radondb/agent/http/peer-request';
 import type { KnownAccounts } from '@radondb/agent/proxy/known-accounts';
 import { RouteTable } from '@radondb/agent/proxy/route-table';
+import { createPeerClient, type PeerClient } from '@radondb/agent-client/peer-client';
+import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
 import {
   computeStatus,
   type MysqlCluster,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PeerClient } from '@radondb/agent/http/peer-client';
-import type { PeerEndpoint } from '@radondb/agent/http/peer-request';
+import type { PeerClient } from '@radondb/agent-client/peer-client';
+import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
 import type { MemberReport } from '@radondb/api';
 
 const EVERY_MS = 500;

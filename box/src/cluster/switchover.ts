@@ -1,6 +1,6 @@
-import type { PeerClient } from '@radondb/agent/http/peer-client';
-import { PeerRefusedError, PeerUnreachableError } from '@radondb/agent/http/peer-errors';
-import type { PeerEndpoint } from '@radondb/agent/http/peer-request';
+import type { PeerClient } from '@radondb/agent-client/peer-client';
+import { PeerRefusedError, PeerUnreachableError } from '@radondb/agent-client/peer-errors';
+import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
 import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
 import { BoxFailedError, NotFoundError } from '../errors.ts';
 

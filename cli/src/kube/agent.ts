@@ -1,12 +1,13 @@
 /** Calls a member's agent as the operator does: directly on this machine, else by port-forwarding. */
-import { type MysqlCluster, tlsSecretName } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+
 import {
   createMemberClient,
   type MemberClient,
   MemberError,
   type MemberTarget,
-} from '@radondb/controller/agent-client/member-client';
+} from '@radondb/agent-client/member-client';
+import { type MysqlCluster, tlsSecretName } from '@radondb/api';
+import { MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { objectKey } from '@radondb/controller/kinds/cluster/observation';
 import { targetOf } from '@radondb/controller/kinds/cluster/observe';
 import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';

@@ -1,4 +1,10 @@
 /** Finds the backups of a cluster, and asks questions about them. */
+
+import type {
+  MemberCallOptions,
+  MemberClient,
+  MemberTarget,
+} from '@radondb/agent-client/member-client';
 import type { MysqlCluster } from '@radondb/api';
 import type {
   FindAnswer,
@@ -10,11 +16,6 @@ import { isBackupId } from '@radondb/api/backup/layout';
 import { LOCAL_STORE, LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
 import type { RestoreFrom, RestoreTo } from '@radondb/api/v1/restore-source';
 import { NotFoundError } from '@radondb/box';
-import type {
-  MemberCallOptions,
-  MemberClient,
-  MemberTarget,
-} from '@radondb/controller/agent-client/member-client';
 import {
   type ResolvedSource,
   resolveSource,

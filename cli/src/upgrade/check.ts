@@ -1,9 +1,10 @@
 /** `radondb upgrade check`: the precheck that the operator runs before an upgrade. */
+
+import { MemberError } from '@radondb/agent-client/member-client';
 import { checkConfig, type MysqlCluster } from '@radondb/api';
 import type { UpgradeCheck, UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
 import { escapeControls } from '@radondb/api/logs/safe-text';
 import { isNewerSeries, seriesOf } from '@radondb/api/series';
-import { MemberError } from '@radondb/controller/agent-client/member-client';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import { getCluster } from '../kube/clusters.ts';

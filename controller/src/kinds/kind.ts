@@ -1,5 +1,5 @@
 /** What the controller needs to know about a kind. See docs/development/extending.md. */
-import type { MemberClient } from '../agent-client/member-client.ts';
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { KeySource } from '../runtime/keys-from.ts';
 import type { KubeObject, Resource } from '../runtime/kube-object.ts';
 import type { EventRecorder, KubeClient, Reconcile, Source } from '../runtime/ports.ts';

@@ -1,6 +1,7 @@
 /** A fake API server with one cluster, and members whose agents answer what a test says. */
+
+import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
 import { type AccountsAnswer, type AccountsRequest, tlsSecretName } from '@radondb/api';
-import { MemberError, type MemberTarget } from '../../src/agent-client/member-client.ts';
 import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/reconcile.ts';
 import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';
 import {

@@ -1,4 +1,6 @@
 /** The members' agents: what they report, what they do when they are asked, and whom they elect. */
+
+import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
 import {
   type Finding,
   type MemberReport,
@@ -9,7 +11,6 @@ import {
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { MemberError, type MemberTarget } from '../../src/agent-client/member-client.ts';
 import { recordOf } from '../../src/kinds/cluster/observation.ts';
 import type { KubeObject } from '../../src/runtime/kube-object.ts';
 import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readArchive } from '@radondb/agent/archiver/catalog';
-import { followArchive } from '@radondb/agent/archiver/chain';
-import { VolumeStore } from '@radondb/agent/backup/store/volume-store';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
+import { readArchive } from '@radondb/backup/archiver/catalog';
+import { followArchive } from '@radondb/backup/archiver/chain';
+import { VolumeStore } from '@radondb/backup/store/volume-store';
 import { parseDocument } from 'yaml';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';

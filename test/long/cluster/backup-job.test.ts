@@ -1,9 +1,9 @@
 /** The program of a backup Job against three real members and MinIO, with faults. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { listBackups } from '@radondb/agent/backup/catalog';
-import { openStore } from '@radondb/agent/backup/store/open-store';
 import { containsGtids, parseGtidSet } from '@radondb/api';
+import { listBackups } from '@radondb/backup/backups/catalog';
+import { openStore } from '@radondb/backup/store/open-store';
 import { backupJobsOf } from '../../support/backup-job.ts';
 import { type Minio, startMinio, withoutMinio } from '../../support/minio.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';

@@ -5,9 +5,9 @@ import { basename, dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { readArchive } from '@radondb/agent/archiver/catalog';
-import { VolumeStore } from '@radondb/agent/backup/store/volume-store';
 import { EMPTY_GTIDS, intersectGtids, parseGtidSet, unionGtids } from '@radondb/api';
+import { readArchive } from '@radondb/backup/archiver/catalog';
+import { VolumeStore } from '@radondb/backup/store/volume-store';
 import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
 import {
   MYSQL_CLUSTERS,

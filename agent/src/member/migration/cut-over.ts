@@ -1,9 +1,9 @@
 /** The lead ends the migration once the source's data can no longer change (M4). */
 import { formatGtidSet, unionGtids } from '@radondb/api';
 import type { MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import { messageOf } from '../../backup/errors.ts';
+import { messageOf } from '@radondb/backup/errors';
+import { cutOverStatements, readImported } from '@radondb/migration/account-sync';
 import { type SourceFacts, whyNotFinal, whyStillChanging } from '../../core/migration.ts';
-import { cutOverStatements, readImported } from '../../migration/account-sync.ts';
 import type { SourceReader } from '../../migration/source-reader.ts';
 import type { MemberContext } from '../context.ts';
 import { proposeChange } from '../site/change.ts';

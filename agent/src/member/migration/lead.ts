@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unionGtids } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import { messageOf } from '@radondb/backup/errors';
 import type { ServerLogin } from '@radondb/mysql/client/login';
 import { Bell } from '@radondb/runtime/turn';
-import { messageOf } from '../../backup/errors.ts';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
 import { addressOf } from '../../migration/channel.ts';

@@ -2,8 +2,8 @@
 import type { Comparison } from '@radondb/api/agent-protocol/comparison';
 import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
 import type { MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import type { MigrationInput } from '@radondb/migration/worker';
 import { differencesOf, progressOf } from '../../migration/problems.ts';
-import type { MigrationInput } from '../../migration/worker.ts';
 import { startWorker } from '../../workers/start-worker.ts';
 import type { MemberContext } from '../context.ts';
 import { targetLogin } from './target.ts';

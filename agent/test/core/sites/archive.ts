@@ -1,7 +1,7 @@
 /** The binlog archive of one site in the model, as the lead of the other site reads it. */
 import { collectGtids } from '@radondb/api';
-import type { Span } from '../../../src/archiver/chain.ts';
-import { isDiscarded, newestWriter } from '../../../src/archiver/discarded.ts';
+import type { Span } from '@radondb/backup/archiver/chain';
+import { isDiscarded, newestWriter } from '@radondb/backup/archiver/discarded';
 import { currentPrimaryship } from '../../../src/core/cluster-log.ts';
 import type { Tx } from '../model/mysql.ts';
 import type { Node } from '../model/node.ts';

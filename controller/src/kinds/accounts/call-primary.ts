@@ -1,4 +1,10 @@
 /** Brings a request to the member that takes writes, wherever it is by now. */
+
+import {
+  type MemberClient,
+  MemberError,
+  type MemberTarget,
+} from '@radondb/agent-client/member-client';
 import {
   type AccountsAnswer,
   type AccountsRequest,
@@ -7,11 +13,6 @@ import {
   ProtocolError,
   tlsSecretName,
 } from '@radondb/api';
-import {
-  type MemberClient,
-  MemberError,
-  type MemberTarget,
-} from '../../agent-client/member-client.ts';
 import type { KubeObject } from '../../runtime/kube-object.ts';
 import { PODS, SECRETS } from '../../runtime/resources.ts';
 import { objectKey, recordOf } from '../cluster/observation.ts';

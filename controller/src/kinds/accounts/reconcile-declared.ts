@@ -1,7 +1,7 @@
 /** The reconcile function of MysqlUser and MysqlDatabase: observe, plan, carry out, and the status whatever came of it. */
 import { isDeepStrictEqual } from 'node:util';
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { AccountsAnswer, Condition } from '@radondb/api';
-import type { MemberClient } from '../../agent-client/member-client.ts';
 import { isNotFound } from '../../runtime/kube/api-error.ts';
 import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
 import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '../../runtime/ports.ts';

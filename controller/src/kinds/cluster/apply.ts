@@ -1,7 +1,7 @@
 /** Carries a plan out, action by action. Each may be the last: the next plan starts from what is there then. */
 
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import { credentialsSecretName, tlsSecretName } from '@radondb/api';
-import type { MemberClient } from '../../agent-client/member-client.ts';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { ApiError, isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
 import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';

@@ -1,5 +1,10 @@
 /** Looks at one cluster: its objects from the caches, its members by asking them. */
 
+import type {
+  MemberClient,
+  MemberTarget,
+  OperatorIdentity,
+} from '@radondb/agent-client/member-client';
 import {
   anyServiceName,
   configMapName,
@@ -18,11 +23,6 @@ import {
 import { linkServiceName } from '@radondb/api/sites';
 import { caBundleName } from '@radondb/api/tls';
 import type { Restore } from '@radondb/api/v1/restore';
-import type {
-  MemberClient,
-  MemberTarget,
-  OperatorIdentity,
-} from '../../agent-client/member-client.ts';
 import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
 import type { KubeReader } from '../../runtime/ports.ts';
 import * as resources from '../../runtime/resources.ts';

@@ -1,8 +1,8 @@
 /** One look at one cluster: observe, plan, apply, and the status in the end whatever came of it. */
 
 import { isDeepStrictEqual } from 'node:util';
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { MysqlClusterStatus } from '@radondb/api';
-import type { MemberClient } from '../../agent-client/member-client.ts';
 import { type KubeObject, nameOfKey, type ObjectToWrite } from '../../runtime/kube-object.ts';
 import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '../../runtime/ports.ts';
 import { MYSQL_CLUSTERS } from '../../runtime/resources.ts';

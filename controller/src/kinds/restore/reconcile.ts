@@ -1,9 +1,9 @@
 /** Observes the cluster of a Restore, makes at most one call to an agent, and stores the status. */
 import { isDeepStrictEqual } from 'node:util';
+import { MemberError } from '@radondb/agent-client/member-client';
 import type { MysqlCluster } from '@radondb/api';
 import { RESTORE_FINALIZER, type Restore } from '@radondb/api/v1/restore';
 import { validateRestore } from '@radondb/api/validate/restore';
-import { MemberError } from '../../agent-client/member-client.ts';
 import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
 import type { Reconcile } from '../../runtime/ports.ts';
 import { RESTORES } from '../../runtime/resources.ts';

@@ -1,5 +1,5 @@
+import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { StageRestoreRequest } from '@radondb/api/agent-protocol/restore';
-import type { MemberClient, MemberTarget } from '../../agent-client/member-client.ts';
 import type { KubeReader } from '../../runtime/ports.ts';
 import { type ResolvedSource, withSecrets } from './source.ts';
 

@@ -1,6 +1,7 @@
 /** On a standby, a MysqlUser changes nothing. Its password is compared with the replicated one. */
+
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { MysqlCluster } from '@radondb/api';
-import type { MemberClient } from '../../../agent-client/member-client.ts';
 import { type ReadObject, targetOf } from '../../cluster/observe.ts';
 import { objectsOf, REQUEST_MS } from '../call-primary.ts';
 import { ownerOf } from '../plan.ts';

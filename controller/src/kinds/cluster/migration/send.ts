@@ -1,4 +1,4 @@
-import type { MemberClient } from '../../../agent-client/member-client.ts';
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { Observation } from '../observation.ts';
 import { targetOf } from '../observe.ts';
 

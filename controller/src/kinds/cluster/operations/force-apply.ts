@@ -2,9 +2,10 @@
  * Opens a cluster whose primary is lost while the replicas' appliers are stopped. Every stopped
  * voter is allowed to ignore row conflicts; only the one that the agents elect does so.
  */
+
+import { MemberError } from '@radondb/agent-client/member-client';
 import type { MemberReport, OperationStatus } from '@radondb/api';
 import { describeMembers } from '@radondb/api/status/view';
-import { MemberError } from '../../../agent-client/member-client.ts';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

@@ -1,7 +1,8 @@
 /** The interface that every operation implements. See docs/development/extending.md. */
+
+import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { OperationName, OperationRequest, OperationStatus } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status/view';
-import type { MemberClient, MemberTarget } from '../../../agent-client/member-client.ts';
 import type { KubeObject } from '../../../runtime/kube-object.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import type { RolloutStep } from '../rollout.ts';

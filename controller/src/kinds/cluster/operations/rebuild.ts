@@ -2,9 +2,10 @@
  * A replica's data replaced by a clone of the primary's. Its agent decides whether an acknowledged write would depend on it (agent/src/member/rebuild.ts)
  * and does each ID once: so it is asked until its report names the ID, whatever was lost on the way or forgotten by a newer epoch.
  */
+
+import { MemberError } from '@radondb/agent-client/member-client';
 import type { OperationStatus } from '@radondb/api';
 import { type ClusterView, describeMembers } from '@radondb/api/status/view';
-import { MemberError } from '../../../agent-client/member-client.ts';
 import { again, commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

@@ -2,8 +2,9 @@
  * A planned change of primary. It is ordered once and never repeated: if the agent's answer is
  * lost, the members' log shows the outcome.
  */
+
+import { MemberError } from '@radondb/agent-client/member-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
-import { MemberError } from '../../../agent-client/member-client.ts';
 import { storedStatus } from '../status/part.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';

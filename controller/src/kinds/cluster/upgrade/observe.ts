@@ -1,6 +1,7 @@
 /** What an upgrade in progress needs beyond the usual observation. */
+
+import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { UpgradeCheck } from '@radondb/api/agent-protocol/upgrade';
-import type { MemberClient, MemberTarget } from '../../../agent-client/member-client.ts';
 import type { KubeObject, ObjectName, Resource } from '../../../runtime/kube-object.ts';
 import { BACKUPS } from '../../../runtime/resources.ts';
 import type { Observation } from '../observation.ts';

@@ -1,0 +1,179 @@
+/** Talks to the other members' APIs over kept connections: in a failover no time goes into a handshake. */
+import { Agent } from 'node:https';
+import type { LookupFunction } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  type AgentCall,
+  type AgentClient,
+  createAgentClient,
+} from '@radondb/api/agent-protocol/client';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import type { EventLog } from '@radondb/runtime/event-log';
+import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
+import { followRoute, type RouteFollowOptions } from './peer-route.ts';
+import { prepareParsers } from './prepare-parsers.ts';
+import { tlsForPeer } from './tls-client.ts';
+import { openTlsFiles, type TlsFiles, type TlsSource } from './tls-files.ts';
+
+/**
+ * Methods reject with PeerUnreachableError (no answer), PeerRefusedError (an error was the answer), ProtocolError (the
+ * answer is not what the protocol says) or the signal's reason.
+ */
+export interface PeerClient extends AgentClient<'member', PeerEndpoint, [options?: CallOptions]> {
+  /** Follows the peer's route, reconnecting, until the signal aborts; resolves then. */
+  route(peer: PeerEndpoint, options: RouteFollowOptions): Promise<void>;
+  /** Keeps a connection to the peer open and proven, until the returned function is called. Calling it again for the same peer is free. */
+  warm(peer: PeerEndpoint): () => void;
+  /** Whether the last look at a warm connection was answered. */
+  isWarm(peer: PeerEndpoint): boolean;
+  /** Drops every connection. Requests under way fail. */
+  close(): void;
+}
+
+export interface PeerClientOptions {
+  readonly tls: TlsSource;
+  /** Address that connections come from. @default the system's choice */
+  readonly localAddress?: string;
+  /** Finds peers by name. @default the system's */
+  readonly lookup?: LookupFunction;
+  readonly log: EventLog;
+  /** Milliseconds between looks at the TLS files. */
+  readonly tlsPollMs?: number;
+  /** Milliseconds between looks at a warm connection. */
+  readonly warmMs?: number;
+}
+
+/** @throws what `TlsFiles` throws: the files are read at once. */
+export function createPeerClient(options: PeerClientOptions): PeerClient {
+  prepareParsers(AGENT_ENDPOINTS.promise.answer);
+  const pool = new PeerConnections(options);
+  return {
+    ...pool.calls,
+    route: (peer, follow) => pool.route(peer, follow),
+    warm: (peer) => pool.warm(peer),
+    isWarm: (peer) => pool.isWarm(peer),
+    close: () => pool.close(),
+  };
+}
+
+class PeerConnections {
+  readonly calls = createAgentClient(
+    'member',
+    (peer: PeerEndpoint, call: AgentCall, options?: CallOptions) =>
+      sendToPeer({
+        ...call,
+        agent: this.#agent(peer),
+        peer,
+        signal: options?.signal,
+        timeoutMs: options?.timeoutMs ?? call.timeoutMs,
+      }),
+  );
+  readonly #files: TlsFiles;
+  readonly #dialling: Pick<PeerClientOptions, 'localAddress' | 'lookup'>;
+  readonly #log: EventLog;
+  readonly #warmMs: number;
+  readonly #agents = new Map<string, Agent>();
+  readonly #warm = new Map<string, { holders: number; answered: boolean; end: AbortController }>();
+
+  constructor(options: PeerClientOptions) {
+    this.#files = openTlsFiles(options.tls, { log: options.log, pollMs: options.tlsPollMs });
+    const { localAddress, lookup } = options;
+    this.#dialling = { ...(localAddress && { localAddress }), ...(lookup && { lookup }) };
+    this.#log = options.log;
+    this.#warmMs = options.warmMs ?? 1_000;
+    // Requests under way end on the old certificate; the next one connects with the new.
+    this.#files.onChange(() => {
+      for (const agent of this.#agents.values()) closeFreeSockets(agent);
+      this.#agents.clear();
+    });
+  }
+
+  route(peer: PeerEndpoint, options: RouteFollowOptions): Promise<void> {
+    const how = () => ({ ...tlsForPeer(this.#files.current(), peer.name), ...this.#dialling });
+    return followRoute(peer, how, options);
+  }
+
+  warm(peer: PeerEndpoint): () => void {
+    const key = keyOf(peer);
+    let entry = this.#warm.get(key);
+    if (entry === undefined) {
+      entry = { holders: 0, answered: false, end: new AbortController() };
+      this.#warm.set(key, entry);
+      void this.#keepWarm(peer, entry);
+    }
+    const held = entry;
+    held.holders += 1;
+    let released = false;
+    return () => {
+      if (released) return;
+      released = true;
+      held.holders -= 1;
+      if (held.holders > 0) return;
+      held.end.abort();
+      if (this.#warm.get(key) === held) this.#warm.delete(key);
+    };
+  }
+
+  isWarm(peer: PeerEndpoint): boolean {
+    return this.#warm.get(keyOf(peer))?.answered ?? false;
+  }
+
+  close(): void {
+    this.#files.close();
+    for (const { end } of this.#warm.values()) end.abort();
+    this.#warm.clear();
+    for (const agent of this.#agents.values()) agent.destroy();
+    this.#agents.clear();
+  }
+
+  /** Asks now and then: a connection that died in silence is found here and replaced, not by a promise request. */
+  async #keepWarm(peer: PeerEndpoint, entry: { answered: boolean; end: AbortController }) {
+    const { signal } = entry.end;
+    while (!signal.aborted) {
+      let answered = true;
+      try {
+        await this.calls.ping(peer, { signal, timeoutMs: this.#warmMs });
+      } catch (error) {
+        answered = false;
+        if (entry.answered) this.#log.debug({ peer: peer.name, error }, 'peer is silent');
+      }
+      entry.answered = answered && !signal.aborted;
+      // Its only rejection is the abort.
+      await pause(this.#warmMs, undefined, { signal, ref: false }).catch(() => {});
+    }
+  }
+
+  #agent(peer: PeerEndpoint): Agent {
+    const key = keyOf(peer);
+    let agent = this.#agents.get(key);
+    if (agent === undefined) {
+      agent = new Agent({
+        ...tlsForPeer(this.#files.current(), peer.name),
+        ...this.#dialling,
+        // TCP_NODELAY is the agent's default.
+        keepAlive: true,
+        maxFreeSockets: 2,
+        // A resumed session would skip the check of a certificate that has been replaced since.
+        maxCachedSessions: 0,
+      });
+      this.#agents.set(key, agent);
+    }
+    return agent;
+  }
+}
+
+function keyOf({ name, host, apiPort }: PeerEndpoint): string {
+  return `${name} ${host} ${apiPort}`;
+}
+
+function closeFreeSockets(agent: Agent): void {
+  for (const sockets of Object.values(agent.freeSockets)) {
+    for (const socket of sockets ?? []) socket.destroy();
+  }
+}
+
+export interface CallOptions {
+  readonly signal?: AbortSignal;
+  /** Milliseconds for connection, request and answer together. @default the endpoint's */
+  readonly timeoutMs?: number;
+}

@@ -1,0 +1,25 @@
+/** Runs the backup Job in a pod that has a member's environment and certificates. */
+import { join } from 'node:path';
+import { JOB_VARIABLES } from '@radondb/api/backup/job';
+import { runJob } from '@radondb/backup/job/main';
+import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
+import { podPlace } from '../config/pod-settings.ts';
+import { openClusterSource } from './cluster-source.ts';
+
+export function main(_input: never, { signal }: WorkerContext): Promise<number> {
+  const { env } = process;
+  const pod = () => podPlace({ ...env, RADONDB_MEMBER: 'backup' });
+  const clusterFile = env[JOB_VARIABLES.clusterConfig] ?? '';
+  return runJob(signal, {
+    workplace() {
+      const { directory, mysqld, mysqldArgs } = pod();
+      return {
+        directory: join(directory, 'backup-job'),
+        mysqld: { command: { file: mysqld, args: [] }, setpriv: null },
+        serverArgs: mysqldArgs,
+      };
+    },
+    openSource: (clusterId, log) =>
+      openClusterSource({ clusterFile, place: pod(), clusterId, log }),
+  });
+}

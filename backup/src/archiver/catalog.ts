@@ -1,0 +1,201 @@
+/** Reads what an archive contains. This needs no private key. */
+import { containsGtids, type GtidSet, subtractGtids, unionGtids } from '@radondb/api/gtid';
+import { codeOf, messageOf } from '../errors.ts';
+import { isNotFound, type Store, type StoreCall } from '../store/store.ts';
+import type { Archive, Span, UnreadableSegment } from './chain.ts';
+import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';
+import {
+  ArchiveDamagedError,
+  type ArchiveWriter,
+  decodeSegmentHeader,
+  parseSegmentKey,
+  type SegmentHeader,
+  type SegmentRef,
+  segmentsPrefix,
+} from './format.ts';
+import { readMarker } from './markers.ts';
+
+const CONCURRENT_READS = 16;
+/** A merge or a retention run can delete a segment between the listing and the read. */
+const LISTINGS = 5;
+const MAX_HEADER_BYTES = 16 * 1024 ** 2;
+const NEWLINE = 0x0a;
+
+export interface ReadOptions extends StoreCall {
+  /** Headers by key, for a caller that reads repeatedly. Those of deleted segments are removed. */
+  readonly cache?: Map<string, SegmentHeader>;
+  /** A primary that may have stored nothing yet. What its site has discarded is left out. */
+  readonly writer?: ArchiveWriter | undefined;
+}
+
+interface Run {
+  readonly first: SegmentRef;
+  last: SegmentRef;
+  readonly segments: SegmentRef[];
+  readonly keys: string[];
+}
+
+/**
+ * Reads at most two headers for each span, however many segments it has.
+ * @param timeline from `timelineFolder`
+ * @throws StoreError
+ */
+export async function readArchive(
+  store: Store,
+  timeline: string,
+  options: ReadOptions = {},
+): Promise<Required<Archive>> {
+  // The marker is read first, so that every segment that it covers is in the listing.
+  const marker = await readMarker(store, timeline, options);
+  for (let listing = 1; ; listing += 1) {
+    try {
+      const segments = await listSegments(store, timeline, options);
+      const writer = newestWriter([options.writer, marker?.writer]);
+      const read = await readSpans(store, segments, { ...options, writer });
+      const newest = newestWriter([writer, ...read.spans.map((it) => it.writer)]);
+      return { marker: marker !== null && isDiscarded(marker, newest) ? null : marker, ...read };
+    } catch (error) {
+      if (!isNotFound(error) || listing === LISTINGS) throw error;
+    }
+  }
+}
+
+/** In the order of their keys. */
+export async function listSegments(
+  store: Store,
+  timeline: string,
+  call: StoreCall & { readonly startAfter?: string } = {},
+): Promise<readonly SegmentRef[]> {
+  const segments: SegmentRef[] = [];
+  for await (const { key, bytes } of store.list(segmentsPrefix(timeline), call)) {
+    const segment = parseSegmentKey(key, bytes);
+    if (segment !== null) segments.push(segment);
+  }
+  return segments;
+}
+
+/** @throws StoreError; STORE_NOT_FOUND if a segment has been deleted since it was listed */
+export async function readSpans(
+  store: Store,
+  segments: readonly SegmentRef[],
+  { signal, cache = new Map(), writer }: ReadOptions = {},
+): Promise<Pick<Required<Archive>, 'spans' | 'unreadable'>> {
+  const unreadable = new Map<string, UnreadableSegment>();
+  const discarded = new Set<string>();
+  for (;;) {
+    const runs = runsOf(segments.filter(({ key }) => !unreadable.has(key) && !discarded.has(key)));
+    const ends = new Map(
+      runs.flatMap(({ first, last }) => [first, last]).map((it) => [it.key, it]),
+    );
+    const unread = [...ends.values()].filter(({ key }) => !cache.has(key));
+    if (unread.length === 0) {
+      const spans = runs.flatMap((run) => spanOf(run, cache));
+      const newest = newestWriter([writer, ...spans.map((it) => it.writer)]);
+      const found = spans.flatMap((span) => discardedSegments(span, newest));
+      for (const { key } of found) discarded.add(key);
+      if (found.length > 0) continue;
+      for (const key of cache.keys()) if (!ends.has(key) && !discarded.has(key)) cache.delete(key);
+      return { spans, unreadable: [...unreadable.values()] };
+    }
+    await forEachConcurrently(unread, async (segment) => {
+      try {
+        const { header, rest } = await openSegment(store, segment.key, { signal });
+        await rest.return?.();
+        cache.set(segment.key, header);
+      } catch (error) {
+        // An object in a cold storage class must not prevent the use of the others.
+        if (!['ARCHIVE_DAMAGED', 'STORE_DENIED'].includes(codeOf(error))) throw error;
+        unreadable.set(segment.key, { ...segment, message: messageOf(error) });
+      }
+    });
+  }
+}
+
+/**
+ * Reads the header. `start` and `rest` are the encoded binlog; the caller must end `rest`.
+ * @throws ArchiveDamagedError, StoreError
+ */
+export async function openSegment(
+  store: Store,
+  key: string,
+  call: StoreCall,
+): Promise<{ header: SegmentHeader; start: Buffer; rest: AsyncIterator<Uint8Array> }> {
+  const rest = store.get(key, call)[Symbol.asyncIterator]();
+  try {
+    for (let bytes = Buffer.alloc(0); bytes.length < MAX_HEADER_BYTES; ) {
+      const chunk = await rest.next();
+      if (chunk.done === true) break;
+      bytes = Buffer.concat([bytes, chunk.value]);
+      const end = bytes.indexOf(NEWLINE) + 1;
+      if (end === 0) continue;
+      const header = decodeSegmentHeader(key, bytes.subarray(0, end));
+      return { header, start: bytes.subarray(end), rest };
+    }
+    throw new ArchiveDamagedError(key, 'it is truncated or has no header');
+  } catch (error) {
+    await rest.return?.();
+    throw error;
+  }
+}
+
+/**
+ * B8: deletes the spans that have nothing beyond `gtids`, which every kept backup must contain.
+ * @returns the number of deleted objects
+ * @throws StoreError
+ */
+export async function deleteSegmentsWithin(
+  store: Store,
+  timeline: string,
+  gtids: GtidSet,
+  call: StoreCall = {},
+): Promise<number> {
+  const { spans } = await readArchive(store, timeline, call);
+  const keys = spans.filter((span) => containsGtids(gtids, span.gtids)).flatMap((it) => it.keys);
+  await forEachConcurrently(keys, (key) => store.delete(key, call));
+  return keys.length;
+}
+
+/** Groups the segments of each source that adjoin or overlap. */
+function runsOf(segments: readonly SegmentRef[]): readonly Run[] {
+  const runs: Run[] = [];
+  const latest = new Map<string, Run>();
+  for (const segment of segments.toSorted((a, b) => a.from - b.from || b.to - a.to)) {
+    let run = latest.get(segment.source);
+    if (run === undefined || segment.from > run.last.to) {
+      run = { first: segment, last: segment, segments: [segment], keys: [] };
+      runs.push(run);
+      latest.set(segment.source, run);
+    } else if (segment.to > run.last.to) {
+      run.last = segment;
+      run.segments.push(segment);
+    }
+    run.keys.push(segment.key);
+  }
+  return runs;
+}
+
+function spanOf(run: Run, headers: ReadonlyMap<string, SegmentHeader>): readonly Span[] {
+  const [first, last] = [headers.get(run.first.key), headers.get(run.last.key)];
+  if (first === undefined || last === undefined) return [];
+  const gtids = subtractGtids(unionGtids(last.before, last.gtids), first.before);
+  const { writer, lastCommitMs } = last;
+  const { segments, keys } = run;
+  return [{ writer, before: first.before, gtids, lastCommitMs, segments, keys }];
+}
+
+/** No call is still running when this rejects, and none is begun after the first failure. */
+async function forEachConcurrently<Item>(
+  items: readonly Item[],
+  work: (item: Item) => Promise<void>,
+): Promise<void> {
+  const queue = items.values();
+  const errors: unknown[] = [];
+  const drain = async (): Promise<void> => {
+    for (const item of queue) {
+      if (errors.length > 0) return;
+      await work(item).catch((error: unknown) => errors.push(error));
+    }
+  };
+  await Promise.all(Array.from({ length: CONCURRENT_READS }, drain));
+  if (errors.length > 0) throw errors[0];
+}

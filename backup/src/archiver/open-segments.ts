@@ -1,0 +1,113 @@
+/** Downloads segments as binlog files, and checks them. */
+import { equalGtids, GtidSetBuilder } from '@radondb/api/gtid';
+import { BinlogCorruptError } from '@radondb/mysql/binlog/errors';
+import {
+  type ScannedTransaction,
+  TransactionScanner,
+} from '@radondb/mysql/binlog/transaction-scanner';
+import { decodeObject } from '../backups/codec.ts';
+import { type Chunks, isNotFound, type Store, type StoreCall } from '../store/store.ts';
+import { listSegments, openSegment } from './catalog.ts';
+import { ArchiveDamagedError, keyBefore, type SegmentHeader, type SegmentRef } from './format.ts';
+
+export interface OpenOptions extends StoreCall {
+  /** age private keys. */
+  readonly identities?: readonly string[] | undefined;
+}
+
+export interface OpenedSegment {
+  readonly segment: SegmentRef;
+  readonly header: SegmentHeader;
+  /**
+   * A valid binlog file. Damage may be detected only at its end, so apply nothing before that.
+   * @throws ArchiveDamagedError, BackupError (BackupDamaged or KeyInvalid), StoreError
+   */
+  readonly binlog: AsyncIterable<Buffer>;
+  /** Grows while `binlog` is read. Offsets count from the start of `binlog`. */
+  readonly transactions: readonly ScannedTransaction[];
+  /** The format description event; null until `binlog` has been read that far. */
+  format(): Buffer | null;
+}
+
+/**
+ * Opens the segments one after the other. One that has been merged since it was listed is replaced
+ * by the merged segment, which can repeat earlier transactions and contain later ones.
+ * @throws ArchiveDamagedError, StoreError
+ */
+export async function* openSegments(
+  store: Store,
+  segments: readonly SegmentRef[],
+  options: OpenOptions = {},
+): AsyncGenerator<OpenedSegment> {
+  let previous: SegmentRef | null = null;
+  for (const listed of segments) {
+    if (previous !== null && covers(previous, listed)) continue;
+    let segment = listed;
+    const { header, start, rest } = await openSegment(store, listed.key, options).catch(
+      async (error: unknown) => {
+        const merged = isNotFound(error) ? await findMerged(store, listed, options) : undefined;
+        if (merged === undefined) throw error;
+        segment = merged;
+        return await openSegment(store, merged.key, options);
+      },
+    );
+    const stored = (async function* (): Chunks {
+      yield start;
+      yield* { [Symbol.asyncIterator]: () => rest };
+    })();
+    const decoded = decodeObject(stored, { name: segment.key, identities: options.identities });
+    try {
+      yield checked(segment, header, decoded);
+    } finally {
+      await rest.return?.();
+    }
+    previous = segment;
+  }
+}
+
+function checked(segment: SegmentRef, header: SegmentHeader, decoded: Chunks): OpenedSegment {
+  const scanner = new TransactionScanner(segment.key);
+  const transactions: ScannedTransaction[] = [];
+  async function* binlog(): AsyncIterable<Buffer> {
+    const gtids = new GtidSetBuilder();
+    let bytes = 0;
+    for await (const piece of decoded) {
+      const chunk = Buffer.from(piece.buffer, piece.byteOffset, piece.length);
+      bytes += chunk.length;
+      for (const transaction of scan(chunk)) {
+        gtids.add(transaction.gtid);
+        transactions.push(transaction);
+      }
+      yield chunk;
+    }
+    if (bytes !== header.bytes)
+      throw new ArchiveDamagedError(segment.key, `it has ${bytes} of ${header.bytes} bytes`);
+    if (!scanner.isWhole || !equalGtids(gtids.build(), header.gtids))
+      throw new ArchiveDamagedError(segment.key, 'its transactions do not match its header');
+  }
+  function scan(chunk: Buffer): readonly ScannedTransaction[] {
+    try {
+      return scanner.push(chunk);
+    } catch (cause) {
+      if (!(cause instanceof BinlogCorruptError)) throw cause;
+      const reason = `it is damaged at offset ${cause.offset}: ${cause.reason}`;
+      throw new ArchiveDamagedError(segment.key, reason, { cause });
+    }
+  }
+  return { segment, header, binlog: binlog(), transactions, format: () => scanner.format };
+}
+
+async function findMerged(
+  store: Store,
+  part: SegmentRef,
+  { signal }: StoreCall,
+): Promise<SegmentRef | undefined> {
+  const timeline = part.key.replace(/[^/]+\/[^/]+$/, '');
+  const startAfter = keyBefore(timeline, part.to);
+  const later = await listSegments(store, timeline, { signal, startAfter });
+  return later.find((segment) => covers(segment, part));
+}
+
+function covers(whole: SegmentRef, part: SegmentRef): boolean {
+  return whole.source === part.source && whole.from <= part.from && whole.to >= part.to;
+}

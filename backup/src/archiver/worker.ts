@@ -1,0 +1,55 @@
+/** The archiver's process. It reads the binlog files, and has no connection to mysqld. */
+import { timelineFolder } from '@radondb/api/backup/layout';
+import { storeMounts } from '@radondb/api/backup/store';
+import { parseGtidSet } from '@radondb/api/gtid';
+import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import { listBackups } from '../backups/catalog.ts';
+import { openStore } from '../store/open-store.ts';
+import { Archiver, type ArchiverParts } from './archiver.ts';
+import { archiveGtids } from './fill.ts';
+import type { ArchiverInput, WatermarkMessage } from './messages.ts';
+import type { Watermark } from './tail.ts';
+
+export const main: WorkerMain<ArchiverInput> = async (input, context) => {
+  const { backup, member, dataFolder, writer, start } = input;
+  const { signal } = context;
+  const store = await openStore(backup.store, storeMounts(process.env));
+  const timeline = {
+    namespace: backup.namespace,
+    name: input.clusterName,
+    clusterId: input.clusterId,
+  };
+  const target = {
+    store,
+    timeline: timelineFolder(timeline),
+    recipients: backup.recipients,
+    writer,
+    member,
+    dataFolder,
+    signal,
+  };
+  if ('wanted' in start) {
+    const uploads = await archiveGtids(target, {
+      wanted: parseGtidSet(start.wanted),
+      purged: parseGtidSet(start.purged),
+      within: parseGtidSet(start.within),
+    });
+    return uploads.length;
+  }
+  const parts: ArchiverParts = {
+    target,
+    onState: (state) => context.send(state),
+    readBackups: async () =>
+      (await listBackups(store, timeline, { signal })).backups.map(({ manifest }) => ({
+        gtids: parseGtidSet(manifest.gtids),
+        consistentAtMs: Date.parse(manifest.consistentAt),
+      })),
+  };
+  const archiver = new Archiver(parts, watermarkOf(start));
+  context.onMessage((message: WatermarkMessage) => archiver.advance(watermarkOf(message)));
+  return await archiver.run();
+};
+
+function watermarkOf(message: WatermarkMessage): Watermark {
+  return { ...message, gtids: parseGtidSet(message.gtids), purged: parseGtidSet(message.purged) };
+}

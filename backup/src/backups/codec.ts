@@ -1,0 +1,131 @@
+/** Turns content into a stored object and back: one zstd frame, optionally inside an age file. */
+import { createHash } from 'node:crypto';
+import { pipeline, type Transform } from 'node:stream';
+import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib';
+import { BackupError, messageOf } from '../errors.ts';
+import type { Chunks } from '../store/store.ts';
+import { AGE_MAGIC, decrypt, encrypt } from './encryption.ts';
+
+/** Each output chunk costs a round trip to the thread pool, so the default of 16 KiB is slow. */
+const CHUNK_BYTES = 256 * 1024;
+
+export interface Digest {
+  readonly bytes: number;
+  /** In hexadecimal. */
+  readonly sha256: string;
+}
+
+/** Passes chunks through. Call `digest` after they have all been read. */
+export function measure(source: Chunks): { readonly chunks: Chunks; digest(): Digest } {
+  const hash = createHash('sha256');
+  let bytes = 0;
+  async function* chunks(): Chunks {
+    for await (const chunk of source) {
+      hash.update(chunk);
+      bytes += chunk.length;
+      yield chunk;
+    }
+  }
+  return { chunks: chunks(), digest: () => ({ bytes, sha256: hash.copy().digest('hex') }) };
+}
+
+/**
+ * Compresses the content, and encrypts it if there are recipients (age public keys). The content's
+ * chunks must not be reused.
+ */
+export async function* encodeObject(
+  content: Chunks | Iterable<Uint8Array>,
+  { recipients = [] }: { readonly recipients?: readonly string[] | undefined } = {},
+): Chunks {
+  const params = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
+  const compressed = through(content, createZstdCompress({ params, chunkSize: CHUNK_BYTES }));
+  yield* recipients.length === 0 ? compressed : encrypt(compressed, recipients);
+}
+
+export interface DecodeOptions {
+  /** What messages call the object. */
+  readonly name: string;
+  /** From `readIdentities`. They are used only if the object turns out to be encrypted. */
+  readonly identities?: readonly string[] | undefined;
+  /** The digest of the stored bytes. */
+  readonly expected?: Digest | undefined;
+}
+
+/**
+ * The content of a stored object. Damage may be detected only at the end, so trust nothing until
+ * the iteration has finished.
+ * @throws BackupError BackupDamaged or KeyInvalid, or the error of `stored`
+ */
+export async function* decodeObject(stored: Chunks, options: DecodeOptions): Chunks {
+  const { name, identities = [], expected } = options;
+  const source = (expected ? checked(stored, expected, name) : stored)[Symbol.asyncIterator]();
+  let sourceError = null as Error | null;
+  const next = (): Promise<IteratorResult<Uint8Array>> =>
+    source.next().catch((error: unknown) => {
+      sourceError = error as Error;
+      throw error;
+    });
+  try {
+    let head = Buffer.alloc(0);
+    for (let step = await next(); step.done !== true; step = await next()) {
+      head = Buffer.concat([head, step.value]);
+      if (head.length >= AGE_MAGIC.length) break;
+    }
+    const whole = (async function* (): Chunks {
+      yield head;
+      for (let step = await next(); step.done !== true; step = await next()) yield step.value;
+    })();
+    const isEncrypted = head.subarray(0, AGE_MAGIC.length).equals(AGE_MAGIC);
+    const compressed = isEncrypted ? decrypt(whole, identities, name) : whole;
+    yield* decompress(compressed);
+  } catch (error) {
+    if (sourceError !== null) throw sourceError;
+    if (error instanceof BackupError) throw error;
+    throw new BackupError('BackupDamaged', `${name} is damaged: ${messageOf(error)}`);
+  } finally {
+    await source.return?.();
+  }
+}
+
+/** Passes stored bytes through. @throws BackupError BackupDamaged if they have another digest */
+export async function* checked(stored: Chunks, expected: Digest, name: string): Chunks {
+  const measured = measure(stored);
+  yield* measured.chunks;
+  const { bytes, sha256 } = measured.digest();
+  if (bytes !== expected.bytes) {
+    const problem = `${name} is damaged: it has ${bytes} bytes instead of ${expected.bytes}`;
+    throw new BackupError('BackupDamaged', problem);
+  }
+  if (sha256 !== expected.sha256) {
+    throw new BackupError('BackupDamaged', `${name} is damaged: its SHA-256 digest has changed`);
+  }
+}
+
+/** Node ends the output after the first frame, so the end of the input is awaited separately. */
+async function* decompress(compressed: Chunks): Chunks {
+  const zstd = createZstdDecompress({ chunkSize: CHUNK_BYTES });
+  let bytes = 0;
+  const feeding = (async () => {
+    for await (const chunk of compressed) {
+      if (zstd.bytesWritten < bytes) break;
+      bytes += chunk.length;
+      await new Promise<void>((resolve, reject) => {
+        zstd.write(chunk, (error) => (error ? reject(error) : resolve()));
+      });
+    }
+    zstd.end();
+  })();
+  feeding.catch((error: unknown) => zstd.destroy(error as Error));
+  try {
+    yield* zstd.iterator({ destroyOnReturn: false });
+    await feeding;
+    if (zstd.bytesWritten < bytes) throw new Error('data follows the end of the zstd frame');
+  } finally {
+    zstd.destroy();
+  }
+}
+
+/** A failure on either side ends both, and the reader of the result receives it. */
+function through(source: Chunks | Iterable<Uint8Array>, transform: Transform): Chunks {
+  return pipeline(source, transform, () => {});
+}

@@ -1,0 +1,92 @@
+/** The program of a backup Job. api/src/backup/job.ts describes its contract. */
+
+import { writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import {
+  JOB_EXIT_CODES,
+  JOB_FAILURE_REASONS,
+  JOB_PROGRESS_PATH,
+  JOB_PROGRESS_PORT,
+  JOB_VARIABLES,
+  type JobProgress,
+  type JobRequest,
+  type JobResult,
+  parseJobRequest,
+} from '@radondb/api/backup/job';
+import { storeMounts } from '@radondb/api/backup/store';
+import { listenHostOf } from '@radondb/api/ip';
+import { type Logger, pino } from 'pino';
+import { BackupError, messageOf } from '../errors.ts';
+import { openStore } from '../store/open-store.ts';
+import { failureOf } from './failure.ts';
+import { type Report, trackProgress } from './progress.ts';
+import { type JobPod, runTask } from './run-task.ts';
+
+/** The kubelet needs about a minute to mount a rotated Secret. */
+const STORE_PATIENCE_MS = 3 * 60_000;
+const LOG_EVERY_MS = 10_000;
+/** Kubernetes cuts off a longer termination message. */
+const RESULT_BYTES = 4_096;
+
+export async function runJob(signal: AbortSignal, pod: JobPod): Promise<number> {
+  const { env } = process;
+  const log = pino({ base: null }, pino.destination({ dest: 1, sync: true }));
+  const result: JobResult = {};
+  let exitCode = 0;
+  try {
+    const { store: settings, timeline, task } = readRequest(env);
+    const { report, current } = publishProgress(env, log);
+    const store = await openStore(settings, storeMounts(env), {
+      patienceMs: STORE_PATIENCE_MS,
+      onRetry: ({ message }) => {
+        log.warn({ reason: message }, 'repeating a request to the store');
+        report({ ...current(), message });
+      },
+    });
+    await runTask({ store, timeline, signal, report }, task, { pod, log, result });
+    log.info(result, 'the Job has finished');
+  } catch (error) {
+    const cause = signal.aborted ? new BackupError('Interrupted', messageOf(signal.reason)) : error;
+    const failure = failureOf(cause);
+    log.error({ reason: failure.reason, error: messageOf(cause) }, 'the Job has failed');
+    result.failure = failure;
+    exitCode = JOB_FAILURE_REASONS[failure.reason]
+      ? JOB_EXIT_CODES.permanent
+      : JOB_EXIT_CODES.failed;
+  }
+  if (Buffer.byteLength(JSON.stringify(result)) > RESULT_BYTES) delete result.backup?.gtids;
+  await writeFile(env[JOB_VARIABLES.resultFile] ?? '/dev/termination-log', JSON.stringify(result));
+  return exitCode;
+}
+
+function readRequest(env: NodeJS.ProcessEnv): JobRequest {
+  try {
+    return parseJobRequest(JSON.parse(env[JOB_VARIABLES.request] ?? ''));
+  } catch (error) {
+    const problem = `${JOB_VARIABLES.request} is not a valid request: ${messageOf(error)}`;
+    throw new BackupError('InvalidRequest', problem);
+  }
+}
+
+/** Serves the progress to the controller and logs it, until the process exits. */
+function publishProgress(
+  env: NodeJS.ProcessEnv,
+  log: Logger,
+): { report: Report; current: () => JobProgress } {
+  const tracker = trackProgress(() => performance.now());
+  createServer((request, response) => {
+    if (request.url !== JOB_PROGRESS_PATH) response.writeHead(404).end();
+    else
+      response.setHeader('content-type', 'application/json').end(JSON.stringify(tracker.current()));
+  })
+    .on('error', (error) => log.warn({ reason: error.message }, 'cannot serve the progress'))
+    .listen(JOB_PROGRESS_PORT, env['RADONDB_LISTEN_HOST'] ?? listenHostOf(env));
+  setInterval(() => log.info(tracker.current(), 'progress'), LOG_EVERY_MS);
+  return {
+    current: tracker.current,
+    report(progress) {
+      if (progress.phase !== tracker.current().phase) log.info(progress, 'progress');
+      tracker.report(progress);
+    },
+  };
+}

@@ -1,0 +1,66 @@
+/** Builds what a task needs from the Job's environment, and runs it. */
+import { mkdir, rm } from 'node:fs/promises';
+import { type JobResult, type JobTask } from '@radondb/api/backup/job';
+import type { BackupManifest } from '@radondb/api/backup/manifest';
+import { storeMounts } from '@radondb/api/backup/store';
+import type { Workplace } from '@radondb/mysql/server/private-server';
+import type { EventLog } from '@radondb/runtime/event-log';
+import { deleteBackup } from './delete-backup.ts';
+import { failureOf } from './failure.ts';
+import type { BackupSource, Job } from './job.ts';
+import { retain } from './retain.ts';
+import { takeBackup } from './take-backup.ts';
+import { verifyBackup } from './verify.ts';
+
+/** What the Job takes from its pod. A task that only deletes needs neither. */
+export interface JobPod {
+  workplace(): Workplace;
+  openSource(clusterId: string, log: EventLog): Promise<BackupSource>;
+}
+
+/** @param result filled step by step, so that a later failure does not hide a published backup */
+export async function runTask(
+  job: Job,
+  task: JobTask,
+  { pod, log, result }: { pod: JobPod; log: EventLog; result: JobResult },
+): Promise<void> {
+  if (task.kind === 'delete') return await deleteBackup(job, task.id, task.timelineEnded === true);
+  if (task.kind === 'retain') {
+    result.retention = await retain(job, task.retention);
+    return;
+  }
+  const place = pod.workplace();
+  // A restarted container finds the files of its predecessor.
+  await rm(place.directory, { recursive: true, force: true });
+  await mkdir(place.directory, { recursive: true });
+  const verify = (id: string) =>
+    verifyBackup(job, id, { place, keyDir: storeMounts(process.env).keyDir });
+  if (task.kind === 'verify') {
+    result.verification = await verify(task.id);
+    return;
+  }
+  const source = await pod.openSource(job.timeline.clusterId, log);
+  const manifest = await takeBackup(job, task, { place, source });
+  result.backup = summaryOf(manifest);
+  if (task.verify) result.verification = await verify(manifest.id);
+  // A backup that cannot be restored must not displace an older one.
+  if (task.retention === undefined || result.verification?.outcome === 'Failed') return;
+  result.retention = await retain(job, task.retention).catch((error: unknown) => ({
+    deleted: [],
+    problem: failureOf(error),
+  }));
+}
+
+function summaryOf(manifest: BackupManifest): NonNullable<JobResult['backup']> {
+  const { id, donor, consistentAt, gtids, mysql, data } = manifest;
+  return {
+    id,
+    donor,
+    consistentAt,
+    gtids,
+    mysqlVersion: mysql.version,
+    bytes: data.bytes,
+    storedBytes: data.storedBytes,
+    encrypted: data.recipients.length > 0,
+  };
+}

@@ -1,0 +1,48 @@
+import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { codeOf, messageOf } from '../errors.ts';
+
+/** Each reason, and whether the same request can succeed later. */
+export const RESTORE_FAILURE_REASONS = Object.freeze({
+  BackupNotFound: true,
+  BackupDamaged: false,
+  ArchiveDamaged: false,
+  TargetUnreachable: true,
+  TimelineAmbiguous: false,
+  LaterTimelineExists: false,
+  IncompatibleServer: false,
+  ReplayFailed: false,
+  KeyInvalid: true,
+  VolumeTooSmall: true,
+  StoreUnreadable: true,
+  RestoreFailed: true,
+});
+
+export type RestoreFailureReason = keyof typeof RESTORE_FAILURE_REASONS;
+
+export class RestoreError extends Error {
+  override readonly name = 'RestoreError';
+  readonly code: RestoreFailureReason;
+
+  constructor(code: RestoreFailureReason, message: string, options?: ErrorOptions) {
+    super(message, options);
+    this.code = code;
+  }
+}
+
+const OTHER_CODES: Readonly<Record<string, RestoreFailureReason>> = {
+  ARCHIVE_DAMAGED: 'ArchiveDamaged',
+  ENOSPC: 'VolumeTooSmall',
+  EDQUOT: 'VolumeTooSmall',
+};
+/** The message becomes part of a condition, and Kubernetes limits the size of those. */
+const MESSAGE_LENGTH = 2_000;
+
+/** Classifies any error of a restore by its code, which survives the trip from a worker. */
+export function failureOf(error: unknown): NonNullable<RestoreReport['failure']> {
+  const code = codeOf(error);
+  const reason = Object.hasOwn(RESTORE_FAILURE_REASONS, code)
+    ? (code as RestoreFailureReason)
+    : (OTHER_CODES[code] ?? (code.startsWith('STORE_') ? 'StoreUnreadable' : 'RestoreFailed'));
+  const message = messageOf(error).slice(0, MESSAGE_LENGTH);
+  return { reason, message, mayPass: RESTORE_FAILURE_REASONS[reason] };
+}

@@ -1,0 +1,59 @@
+/** Answers questions about a store without changing anything. */
+import type {
+  FindAnswer,
+  FindRequest,
+  PlanRestoreAnswer,
+  PlanRestoreRequest,
+  RestoreSource,
+} from '@radondb/api/agent-protocol/restore';
+import { type RestorePoint, restorePointOf } from '@radondb/api/restore-point';
+import { parseIdentities } from '../backups/encryption.ts';
+import { openStore } from '../store/open-store.ts';
+import type { Store } from '../store/store.ts';
+import { findStatements } from './find.ts';
+import { readPlan, readTimeline, summarizePlan } from './source.ts';
+
+export interface SourceAccess {
+  /** Where the volume of a volume store is mounted. */
+  readonly volumeDir: string | undefined;
+  readonly signal: AbortSignal;
+  /** See `StoreOptions`. */
+  readonly patienceMs?: number;
+}
+
+export async function withSource<T>(
+  { store: settings, credentials, ca, identity }: RestoreSource,
+  { volumeDir, patienceMs = 0 }: SourceAccess,
+  work: (store: Store, identities: readonly string[]) => Promise<T>,
+): Promise<T> {
+  const identities = identity === undefined ? [] : await parseIdentities(identity);
+  const store = await openStore(settings, { credentials, ca, volumeDir }, { patienceMs });
+  try {
+    return await work(store, identities);
+  } finally {
+    store.close();
+  }
+}
+
+export async function inspectPlan(
+  { source, to }: PlanRestoreRequest,
+  access: SourceAccess,
+): Promise<PlanRestoreAnswer> {
+  const { signal } = access;
+  return await withSource(source, access, async (store) =>
+    summarizePlan(await readPlan(store, source, restorePointOf(to), { signal })),
+  );
+}
+
+export async function inspectStatements(
+  { source, ...query }: FindRequest,
+  access: SourceAccess,
+): Promise<FindAnswer> {
+  const { signal } = access;
+  const point: RestorePoint =
+    query.untilUs === undefined ? { kind: 'archive-end' } : { kind: 'time', unixUs: query.untilUs };
+  return await withSource(source, access, async (store, identities) => {
+    const timeline = await readTimeline(store, source, point, { signal });
+    return await findStatements(store, timeline, query, { identities, signal });
+  });
+}

@@ -1,0 +1,123 @@
+/** Turns one span of the archive into a relay log file that ends exactly at the target. */
+import { type FileHandle, open, rm } from 'node:fs/promises';
+import {
+  containsGtids,
+  EMPTY_GTIDS,
+  type GtidSet,
+  GtidSetBuilder,
+  singleGtid,
+  unionGtids,
+} from '@radondb/api/gtid';
+import type { RestorePoint } from '@radondb/api/restore-point';
+import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import type { ScannedTransaction } from '@radondb/mysql/binlog/transaction-scanner';
+import type { Span } from '../archiver/chain.ts';
+import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
+import type { Store } from '../store/store.ts';
+
+const COPY_BYTES = 1024 ** 2;
+
+export interface RelayFile {
+  readonly path: string;
+  readonly gtids: GtidSet;
+  /** The latest commit time among them, in Unix microseconds; 0 if the file has none. */
+  readonly lastCommitUs: number;
+  /** Nothing may be replayed after this file. */
+  readonly reachesPoint: boolean;
+}
+
+export interface RelayFileOptions extends OpenOptions {
+  readonly path: string;
+  /** These transactions are left out. */
+  readonly applied: GtidSet;
+  readonly point: RestorePoint;
+}
+
+/** @throws what `openSegments` throws */
+export async function writeRelayFile(
+  store: Store,
+  span: Span,
+  options: RelayFileOptions,
+): Promise<RelayFile> {
+  const { path, applied, point } = options;
+  const spoolPath = `${path}.segment`;
+  await using file = await open(path, 'w', 0o640);
+  await using spool = await open(spoolPath, 'w+', 0o640);
+  await rm(spoolPath);
+  const buffer = Buffer.allocUnsafe(COPY_BYTES);
+  let gtids = EMPTY_GTIDS;
+  let lastCommitUs = 0;
+  let hasHead = false;
+  for await (const segment of openSegments(store, span.segments, options)) {
+    await download(segment, spool);
+    const format = segment.format();
+    if (!hasHead && format !== null) {
+      await file.writeFile(binlogHead(format, EMPTY_GTIDS));
+      hasHead = true;
+    }
+    const { taken, reachesPoint } = select(segment.transactions, unionGtids(applied, gtids), point);
+    for (const range of rangesOf(taken)) await copy(spool, range, file, buffer);
+    const added = new GtidSetBuilder();
+    for (const { gtid, commitUs } of taken) {
+      added.add(gtid);
+      lastCommitUs = Math.max(lastCommitUs, commitUs);
+    }
+    gtids = unionGtids(gtids, added.build());
+    if (reachesPoint) return { path, gtids, lastCommitUs, reachesPoint };
+  }
+  return { path, gtids, lastCommitUs, reachesPoint: false };
+}
+
+/** Commit times sometimes run backwards, so a time cuts the log and never filters it. */
+function select(
+  transactions: readonly ScannedTransaction[],
+  applied: GtidSet,
+  point: RestorePoint,
+): { readonly taken: readonly ScannedTransaction[]; readonly reachesPoint: boolean } {
+  const taken: ScannedTransaction[] = [];
+  for (const transaction of transactions) {
+    const gtid = singleGtid(transaction.gtid);
+    if (containsGtids(applied, gtid)) continue;
+    const isPoint =
+      point.kind === 'time'
+        ? transaction.commitUs > point.unixUs
+        : 'gtid' in point && containsGtids(point.gtid, gtid);
+    if (!isPoint || point.kind === 'after') taken.push(transaction);
+    if (isPoint) return { taken, reachesPoint: true };
+  }
+  return { taken, reachesPoint: false };
+}
+
+/** A segment is verified only at its end, and a single transaction can exceed the memory. */
+async function download({ binlog }: OpenedSegment, spool: FileHandle): Promise<void> {
+  let position = 0;
+  for await (const chunk of binlog) {
+    for (let done = 0; done < chunk.length; )
+      done += (await spool.write(chunk, done, chunk.length - done, position + done)).bytesWritten;
+    position += chunk.length;
+  }
+}
+
+interface Range {
+  readonly offset: number;
+  end: number;
+}
+
+function rangesOf(transactions: readonly ScannedTransaction[]): readonly Range[] {
+  const ranges: Range[] = [];
+  for (const { offset, end } of transactions) {
+    const last = ranges.at(-1);
+    if (last?.end === offset) last.end = end;
+    else ranges.push({ offset, end });
+  }
+  return ranges;
+}
+
+async function copy(from: FileHandle, range: Range, to: FileHandle, buffer: Buffer): Promise<void> {
+  for (let at = range.offset; at < range.end; ) {
+    const { bytesRead } = await from.read(buffer, 0, Math.min(buffer.length, range.end - at), at);
+    if (bytesRead === 0) throw new Error('A downloaded segment is shorter than its transactions');
+    await to.writeFile(buffer.subarray(0, bytesRead));
+    at += bytesRead;
+  }
+}

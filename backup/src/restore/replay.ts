@@ -1,0 +1,101 @@
+/** Replays spans of the archive on a running server, one applier run for each. */
+import { join } from 'node:path';
+import {
+  containsGtids,
+  countGtids,
+  type GtidSet,
+  intersectGtids,
+  isEmptyGtids,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api/gtid';
+import type { RestorePoint } from '@radondb/api/restore-point';
+import type { Span } from '../archiver/chain.ts';
+import type { Store } from '../store/store.ts';
+import {
+  applyRelayFile,
+  executedGtids,
+  RELAY_FILE_PREFIX,
+  type ReplayServer,
+  removeReplayChannel,
+} from './applier.ts';
+import { RestoreError } from './errors.ts';
+import { type RelayFile, writeRelayFile } from './relay-file.ts';
+
+export interface ReplayOptions {
+  /** From `followArchive`, in its order. */
+  readonly spans: readonly Span[];
+  /** @default the end of the spans */
+  readonly point?: RestorePoint;
+  /** age private keys. */
+  readonly identities?: readonly string[] | undefined;
+  readonly signal: AbortSignal;
+  /** Counts the stored bytes of the segments that have been applied. */
+  readonly onProgress?: (bytesDone: number) => void;
+}
+
+export interface Replayed {
+  /** What the server had at the start, and everything that was given to its applier. */
+  readonly gtids: GtidSet;
+  readonly transactions: number;
+  /** In Unix microseconds; 0 if nothing was replayed. */
+  readonly lastCommitUs: number;
+}
+
+/**
+ * The next span is downloaded while one is applied. No other channel of the server may be applying.
+ * After a failure on a server that stays in use, call `removeReplayChannel`.
+ * @throws RestoreError, or what `openSegments` throws
+ */
+export async function replaySpans(
+  server: ReplayServer,
+  store: Store,
+  options: ReplayOptions,
+): Promise<Replayed> {
+  const { spans, point = { kind: 'archive-end' }, identities, onProgress } = options;
+  const failed = new AbortController();
+  const signal = AbortSignal.any([options.signal, failed.signal]);
+  await removeReplayChannel(server);
+  const start = await executedGtids(server);
+  let gtids = start;
+  let lastCommitUs = 0;
+  let bytesDone = 0;
+  let applying = Promise.resolve();
+  const apply = async (span: Span, file: RelayFile): Promise<void> => {
+    const bytes = span.segments.reduce((sum, segment) => sum + segment.bytes, 0);
+    const onExecuted = (executed: GtidSet): void => {
+      const share = countGtids(intersectGtids(executed, file.gtids)) / countGtids(file.gtids);
+      onProgress?.(bytesDone + Math.round(bytes * share));
+    };
+    if (!isEmptyGtids(file.gtids)) await applyRelayFile(server, file, { signal, onExecuted });
+    bytesDone += bytes;
+  };
+  try {
+    for (const [index, span] of spans.entries()) {
+      const path = join(server.dataFolder, `${RELAY_FILE_PREFIX}-next-${index % 2}`);
+      const download = { path, applied: gtids, point, identities, signal };
+      const file = await writeRelayFile(store, span, download);
+      gtids = unionGtids(gtids, file.gtids);
+      lastCommitUs = Math.max(lastCommitUs, file.lastCommitUs);
+      if (!file.reachesPoint) requireComplete(span, gtids);
+      await applying;
+      applying = apply(span, file);
+      applying.catch((error: unknown) => failed.abort(error));
+      if (file.reachesPoint) break;
+    }
+    await applying;
+  } catch (error) {
+    failed.abort(error);
+    await applying.catch(() => {});
+    throw failed.signal.reason;
+  }
+  await removeReplayChannel(server);
+  return { gtids, transactions: countGtids(gtids) - countGtids(start), lastCommitUs };
+}
+
+/** B4: the keys said that the segments adjoin, but only their content proves it. */
+function requireComplete(span: Span, gtids: GtidSet): void {
+  if (containsGtids(gtids, span.gtids)) return;
+  const missing = subtractGtids(span.gtids, gtids);
+  throw new RestoreError('ArchiveDamaged', `The segments of the archive lack ${missing}`);
+}

@@ -1,0 +1,105 @@
+/** Configures the AWS SDK from the settings and the mounted Secrets. */
+import { X509Certificate } from 'node:crypto';
+import { readFile } from 'node:fs/promises';
+import { Agent as HttpAgent } from 'node:http';
+import { Agent } from 'node:https';
+import { join } from 'node:path';
+import { rootCertificates } from 'node:tls';
+import { S3Client } from '@aws-sdk/client-s3';
+import {
+  CA_FILE,
+  CREDENTIAL_FILES,
+  type S3Settings,
+  type StoreAccess,
+} from '@radondb/api/backup/store';
+import { codeOf } from '../errors.ts';
+import { awaitingContinue } from './await-continue.ts';
+import { StoreError } from './store.ts';
+import { decodeText } from './text-file.ts';
+
+const CONNECT_MS = 10_000;
+
+/** A key's value without the byte order mark and line ending that editors add; empty if absent. */
+type Secret = (key: string) => Promise<string>;
+
+export async function createS3Client(
+  settings: S3Settings,
+  access: StoreAccess,
+  idleTimeoutMs: number,
+): Promise<S3Client> {
+  const { endpoint } = settings;
+  const credentials = secretOf(access.credentials, access.credentialsDir);
+  const authority = secretOf(access.ca ? { [CA_FILE]: access.ca } : undefined, access.caDir);
+  // Falling back to another identity or authority would hide the mistake.
+  if (settings.credentialsSecret !== undefined && credentials === null) {
+    throw new StoreError('STORE_CREDENTIALS', 'The credentialsSecret is not mounted in this pod');
+  }
+  if (settings.caSecret !== undefined && authority === null) {
+    throw new StoreError('STORE_MISCONFIGURED', 'The caSecret is not mounted in this pod');
+  }
+  const ca = authority && { ca: [...rootCertificates, await readAuthority(authority)] };
+  return new S3Client({
+    region: settings.region ?? process.env['AWS_REGION'] ?? 'us-east-1',
+    ...(endpoint !== undefined && { endpoint }),
+    forcePathStyle: settings.pathStyle ?? endpoint !== undefined,
+    ...(credentials && { credentials: () => readCredentials(credentials) }),
+    // Many compatible stores reject the SDK's default checksums. Uploads send Content-MD5.
+    requestChecksumCalculation: 'WHEN_REQUIRED',
+    responseChecksumValidation: 'WHEN_REQUIRED',
+    // S3Store repeats requests itself, because it must also outlast a rotation of credentials.
+    maxAttempts: 1,
+    requestHandler: {
+      connectionTimeout: Math.min(CONNECT_MS, idleTimeoutMs),
+      socketTimeout: idleTimeoutMs,
+      // Given only options, the SDK sends large bodies through an agent that lacks the authority.
+      httpsAgent: awaitingContinue(new Agent({ keepAlive: true, ...ca })),
+      httpAgent: awaitingContinue(new HttpAgent({ keepAlive: true })),
+    },
+  });
+}
+
+async function readCredentials(secret: Secret) {
+  const required = async (name: string): Promise<string> => {
+    const value = await secret(name);
+    if (/^[\x20-\x7e]+$/.test(value)) return value;
+    const problem = value === '' ? 'is missing or empty' : 'must be one line of ASCII text';
+    throw new StoreError(
+      'STORE_CREDENTIALS',
+      `The key ${name} of the credentialsSecret ${problem}`,
+    );
+  };
+  const sessionToken = await secret(CREDENTIAL_FILES.sessionToken);
+  return {
+    accessKeyId: await required(CREDENTIAL_FILES.accessKeyId),
+    secretAccessKey: await required(CREDENTIAL_FILES.secretAccessKey),
+    ...(sessionToken !== '' && { sessionToken }),
+    // The SDK asks again for credentials that are about to expire, so it sees a rotated Secret.
+    expiration: new Date(Date.now() + 60_000),
+  };
+}
+
+async function readAuthority(secret: Secret): Promise<string> {
+  const pem = await secret(CA_FILE);
+  try {
+    new X509Certificate(pem);
+    return pem;
+  } catch {
+    const problem = `The key ${CA_FILE} of the caSecret is missing or is not a PEM certificate`;
+    throw new StoreError('STORE_MISCONFIGURED', problem);
+  }
+}
+
+function secretOf(contents: StoreAccess['credentials'], folder: string | undefined): Secret | null {
+  if (contents !== undefined) return async (key) => contents[key]?.trim() ?? '';
+  return folder === undefined ? null : (key) => readSecretKey(folder, key);
+}
+
+async function readSecretKey(folder: string, name: string): Promise<string> {
+  try {
+    return decodeText(await readFile(join(folder, name))).trim();
+  } catch (cause) {
+    if (codeOf(cause) === 'ENOENT') return '';
+    const problem = `Cannot read ${join(folder, name)}: ${codeOf(cause)}`;
+    throw new StoreError('STORE_MISCONFIGURED', problem, { cause });
+  }
+}

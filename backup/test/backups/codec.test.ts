@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { generateIdentity, identityToRecipient } from 'age-encryption';
+import fc from 'fast-check';
+import { decodeObject, encodeObject, measure } from '../../src/backups/codec.ts';
+import { readIdentities } from '../../src/backups/encryption.ts';
+import { aFolder, collect, inChunks } from './chunks.ts';
+
+const identity = await generateIdentity();
+const recipients = [await identityToRecipient(identity)];
+const content = randomBytes(300_000);
+const plain = await collect(encodeObject([content]));
+const encrypted = await collect(encodeObject([content], { recipients }));
+const decode = (stored, options = {}, size = 64 * 1024) =>
+  collect(decodeObject(inChunks(stored, size), { name: 'X', identities: [identity], ...options }));
+
+test('content survives encoding, however the stored bytes are chunked', async () => {
+  const inputs = [fc.uint8Array({ maxLength: 300 }), fc.integer({ min: 1, max: 99 }), fc.boolean()];
+  const property = fc.asyncProperty(...inputs, async (bytes, size, encrypts) => {
+    const stored = await collect(encodeObject([bytes], encrypts ? { recipients } : {}));
+    assert.deepEqual(await decode(stored, {}, size), Buffer.from(bytes));
+  });
+  await fc.assert(property, { seed: 1, numRuns: 30 });
+  assert.deepEqual(await decode(plain), content);
+  assert.deepEqual(await decode(encrypted), content);
+});
+
+test('a truncated, altered or extended object is reported as damaged', async () => {
+  for (const stored of [plain, encrypted]) {
+    const altered = Buffer.from(stored);
+    altered[200_000] ^= 1;
+    const cuts = [0, 10, 100, 131_072, stored.length - 1].map((end) => stored.subarray(0, end));
+    for (const bad of [...cuts, altered, Buffer.concat([stored, stored])]) {
+      await assert.rejects(decode(bad), { code: 'BackupDamaged', message: /^X is damaged/ });
+    }
+  }
+});
+
+test('another valid object in the same place fails the digest', async () => {
+  const measured = measure(inChunks(plain));
+  await collect(measured.chunks);
+  const expected = measured.digest();
+  assert.deepEqual(await decode(plain, { expected }), content);
+  const other = await collect(encodeObject([randomBytes(content.length)]));
+  await assert.rejects(decode(other, { expected }), /SHA-256 digest has changed/);
+});
+
+test('a failure of the source is not mistaken for damage', async () => {
+  const failure = new Error('the store is down');
+  async function* failing(bytes) {
+    yield bytes.subarray(0, 100_000);
+    throw failure;
+  }
+  for (const stored of [plain, encrypted]) {
+    const decoding = decodeObject(failing(stored), { name: 'X', identities: [identity] });
+    await assert.rejects(collect(decoding), failure);
+  }
+  await assert.rejects(collect(encodeObject(failing(content), { recipients })), failure);
+});
+
+test('a missing key and a wrong key are named as such', async () => {
+  await assert.rejects(decode(encrypted, { identities: [] }), /no private key was given/);
+  await assert.rejects(decode(encrypted, { identities: [await generateIdentity()] }), {
+    code: 'KeyInvalid',
+    message: 'X is not encrypted for the given private key',
+  });
+});
+
+test('identity files are read as editors save them, and errors never quote a key', async (t) => {
+  const folder = await aFolder(t);
+  await mkdir(join(folder, '..data'));
+  assert.deepEqual(await readIdentities(folder), []);
+  const text = `\ufeff# public key: ${recipients[0]}\r\n${identity} \r\n`;
+  for (const encoding of ['utf8', 'utf16le'] as const) {
+    await writeFile(join(folder, 'identity'), text, encoding);
+    assert.deepEqual(await readIdentities(folder), [identity]);
+  }
+  await writeFile(join(folder, 'identity'), identity.slice(0, -1));
+  await assert.rejects(readIdentities(folder), {
+    message: 'An age private key is incomplete or mistyped',
+  });
+  await writeFile(join(folder, 'identity'), recipients[0]);
+  await assert.rejects(readIdentities(folder), /contains no age private key/);
+  await assert.rejects(collect(encodeObject([content], { recipients: [identity] })), {
+    message: 'Encryption recipient 1 is not a valid age public key (age1...)',
+  });
+});

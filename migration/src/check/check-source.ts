@@ -1,0 +1,105 @@
+/** Finds what prevents a migration, and what will not come along. It only reads from the source. */
+import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol/data-copy';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import type { ServerLogin } from '@radondb/mysql/client/login';
+import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows/session';
+import { planSourceAccounts } from '../accounts/plan-accounts.ts';
+import type { AccountTarget } from '../accounts/read-accounts.ts';
+import { readSourceAccounts } from '../accounts/source-accounts.ts';
+import { readSourceSchema } from '../copy/source-schema.ts';
+import { error } from '../finding.ts';
+import { checkDefinitions, checkEvents, checkRowSize, checkTables } from './schema-rules.ts';
+import { readServerFacts } from './server-facts.ts';
+import {
+  checkActivity,
+  checkBinlog,
+  checkLetterCase,
+  checkPrivileges,
+  checkReplica,
+  checkRetention,
+  checkVersion,
+} from './server-rules.ts';
+
+/** The cluster that the source is to be migrated to. It need not exist yet. */
+export interface TargetFacts extends AccountTarget {
+  readonly series: string;
+  readonly lowerCaseTableNames?: number | undefined;
+  readonly maxAllowedPacket?: number | undefined;
+}
+
+const DEFAULT_PACKET_BYTES = 64 * 1024 * 1024;
+
+/** A source that cannot be reached or read is a finding. @throws the reason of the signal */
+export async function checkSource(
+  login: ServerLogin,
+  target: TargetFacts,
+  signal?: AbortSignal,
+): Promise<SourceCheck> {
+  try {
+    return await withSessions(signal, async (sessions) => {
+      const source = await openReader(login, sessions);
+      const result = await check(source, target);
+      await source.end();
+      const findings = result.findings.toSorted((a, b) => a.severity.localeCompare(b.severity));
+      return { ...result, findings };
+    });
+  } catch (cause) {
+    if (!(cause instanceof SqlError)) throw cause;
+    return { version: '', tables: 0, bytes: 0, findings: [unreachable(login, cause)] };
+  }
+}
+
+async function check(source: ByteConnection, target: TargetFacts): Promise<SourceCheck> {
+  const version = await source.value('SELECT @@version');
+  const unread = { version, tables: 0, bytes: 0 };
+  const unsupported = checkVersion(version, target.series);
+  if (unsupported.length > 0) return { ...unread, findings: unsupported };
+  const facts = await readServerFacts(source);
+  const missing = checkPrivileges(facts);
+  const findings = [
+    ...missing,
+    ...checkBinlog(facts),
+    ...checkReplica(facts),
+    ...checkLetterCase(facts, target.lowerCaseTableNames ?? 0),
+    ...checkActivity(facts),
+  ];
+  if (missing.length > 0) return { ...unread, findings };
+  const schema = await readSourceSchema(source);
+  const bytes = schema.tables.reduce((sum, table) => sum + table.bytes, 0);
+  const packetBytes = Number(facts.variables.get('max_allowed_packet'));
+  findings.push(
+    ...checkRetention(facts, bytes),
+    ...checkTables(schema),
+    ...checkDefinitions(schema, seriesOf(target.series)),
+    ...checkEvents(schema, facts.variables.get('event_scheduler') ?? 'ON'),
+    ...checkRowSize(schema, packetBytes, target.maxAllowedPacket ?? DEFAULT_PACKET_BYTES),
+    ...planSourceAccounts(await readSourceAccounts(source), target.reservedUsers ?? []).findings,
+  );
+  return { version, tables: schema.tables.length, bytes, findings };
+}
+
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [
+    /error (1045|1130|3118|1862)/,
+    'Check the user and password, and that the account is unlocked and may connect from this address.',
+  ],
+  [/error 3159/, 'The source requires TLS. Choose a TLS mode other than Disabled.'],
+  [
+    /does not support secure/i,
+    'Enable TLS on the source, or choose the TLS mode Disabled if the network is trusted.',
+  ],
+  [
+    /certificate|altnames|ssl|tls/i,
+    "Check the CA and that the source's certificate names this host. The source must support TLS 1.2.",
+  ],
+  [/MySQL error/, 'Correct this on the source, and run the check again.'],
+];
+
+function unreachable({ host, port }: ServerLogin, cause: SqlError): SourceFinding {
+  const fix = ADVICE.find(([pattern]) => pattern.test(cause.message))?.[1];
+  return error(
+    'SourceUnreachable',
+    `Cannot read the source at ${host}:${port}: ${cause.message}.`,
+    fix ?? 'Check the host and port, and that firewalls and network policies allow the connection.',
+  );
+}
