@@ -8,7 +8,7 @@ import { LinkKeys } from '@radondb/agent/links/keys';
 import { startApiServer } from '@radondb/box/api-server/index';
 import { clientOf } from '@radondb/box/control-plane/connection';
 import { installDefinitions } from '@radondb/box/control-plane/definitions';
-import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
 import { runCli } from '../cli/test/run-cli.ts';
 
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };

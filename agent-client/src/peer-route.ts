@@ -8,6 +8,8 @@ import { PeerUnreachableError } from './peer-errors.ts';
 import { type PeerEndpoint, refusal } from './peer-request.ts';
 import type { TlsClientOptions } from './tls-client.ts';
 
+/** Milliseconds between heartbeats, so that a reader tells a quiet cluster from a dead member. */
+export const ROUTE_HEARTBEAT_MS = 1_000;
 export interface RouteFollowOptions {
   /** Each route as it comes; after a reconnect the current one again. */
   readonly onRoute: (route: Route) => void;
@@ -125,6 +127,3 @@ function readLines(
 function deliver(line: string, { onRoute, signal }: RouteFollowOptions): void {
   if (line !== '' && !signal.aborted) onRoute(parseRoute(JSON.parse(line)));
 }
-
-/** Milliseconds between heartbeats, so that a reader tells a quiet cluster from a dead member. */
-export const ROUTE_HEARTBEAT_MS = 1_000;

@@ -118,3 +118,15 @@ export const CLUSTER_LABEL = 'radondb.com/cluster';
 export const READER_LABEL = 'radondb.com/reader';
 /** `primary`, `replica`, or `delayed` for a reader that lags on purpose; on pods, kept by the agents. Services select by it. */
 export const ROLE_LABEL = 'radondb.com/role';
+
+/** Name of the Secret with the cluster's CA. No pod mounts it. */
+export function authoritySecretName(name: string): string {
+  return `${name}-ca`;
+}
+
+export const DATA_VOLUME = 'data';
+
+/** Name of a member's claim, as the StatefulSet makes it. */
+export function claimName(member: string): string {
+  return `${DATA_VOLUME}-${member}`;
+}

@@ -1,6 +1,7 @@
 // biome-ignore-all lint/style/noRestrictedGlobals: Date only converts here; the clock is not read.
 /** The point that a restore stops at. */
 import { type GtidSet, parseGtidSet } from './gtid.ts';
+import type { RestoreFrom } from './v1/restore-source.ts';
 import { type RestoreTo, TIME_PATTERN } from './v1/restore-source.ts';
 
 /** mysqld does not start on data that was created with other values. These are the defaults. */
@@ -42,4 +43,10 @@ export function describeRestoreTo({ time, beforeGtid, afterGtid, end }: RestoreT
   if (beforeGtid !== undefined) return `just before ${beforeGtid}`;
   if (afterGtid !== undefined) return `just after ${afterGtid}`;
   return time ?? `the end of the ${end ?? 'archive'}`;
+}
+
+/** A named backup is restored as it is, unless a target is given. */
+export function targetOrDefault(from: RestoreFrom, to: RestoreTo = {}): RestoreTo {
+  if (Object.keys(to).length > 0) return to;
+  return { end: (from.backupRef ?? from.backup) === undefined ? 'archive' : 'backup' };
 }

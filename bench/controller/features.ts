@@ -4,18 +4,10 @@ import { SCHEDULE_LABEL } from '../../api/src/v1/backup.ts';
 import type { StoredBackup } from '../../controller/src/kinds/backup/backups.ts';
 import { withConditions } from '../../controller/src/kinds/backup/conditions.ts';
 import { FIELD_MANAGER } from '../../controller/src/kinds/backup/reconcile.ts';
-import { isAlreadyExists, unless } from '../../controller/src/runtime/kube/api-error.ts';
-import type {
-  KubeObject,
-  ObjectToWrite,
-  Resource,
-} from '../../controller/src/runtime/kube-object.ts';
-import type { KubeClient } from '../../controller/src/runtime/ports.ts';
-import {
-  BACKUP_SCHEDULES,
-  BACKUPS,
-  MYSQL_CLUSTERS,
-} from '../../controller/src/runtime/resources.ts';
+import { isAlreadyExists, unless } from '../../kube/src/client/api-error.ts';
+import type { KubeObject, ObjectToWrite, Resource } from '../../kube/src/kube-object.ts';
+import type { KubeClient } from '../../kube/src/ports.ts';
+import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '../../kube/src/resources.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TIME_ZONES = ['Europe/Berlin', 'America/New_York', 'Asia/Shanghai'];

@@ -8,8 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
-import { create, put } from '../../controller/test/support/direct.ts';
-import { FakeApiServer } from '../../controller/test/support/fake-api-server.ts';
+import { create, put } from '../../kube/test/support/direct.ts';
+import { FakeApiServer } from '../../kube/test/support/fake-api-server.ts';
 import type { FromSubject } from './subject.ts';
 import { makeFleet } from './synthetic.ts';
 

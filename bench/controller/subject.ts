@@ -1,13 +1,13 @@
 /** The process that is measured: reflectors over a whole fleet and a controller that writes status. Talks to main.ts by IPC. */
 import { pino } from 'pino';
-import { changedBeyondStatus, keysFrom } from '../../controller/src/runtime/keys-from.ts';
-import { createKubeClient } from '../../controller/src/runtime/kube/kube-client.ts';
-import { connectByKubeconfig } from '../../controller/src/runtime/kube/kubeconfig-connection.ts';
-import { createTransport } from '../../controller/src/runtime/kube/transport.ts';
-import { type KubeObject, keyOf, type Resource } from '../../controller/src/runtime/kube-object.ts';
-import { Reflector } from '../../controller/src/runtime/reflector/reflector.ts';
-import * as resources from '../../controller/src/runtime/resources.ts';
-import { runController } from '../../controller/src/runtime/run-controller.ts';
+import { createKubeClient } from '../../kube/src/client/kube-client.ts';
+import { connectByKubeconfig } from '../../kube/src/client/kubeconfig-connection.ts';
+import { createTransport } from '../../kube/src/client/transport.ts';
+import { changedBeyondStatus, keysFrom } from '../../kube/src/keys-from.ts';
+import { type KubeObject, keyOf, type Resource } from '../../kube/src/kube-object.ts';
+import { Reflector } from '../../kube/src/reflector/reflector.ts';
+import * as resources from '../../kube/src/resources.ts';
+import { runController } from '../../kube/src/run-controller.ts';
 
 export type FromSubject =
   | { readonly kind: 'settled' }

@@ -8,14 +8,10 @@ import type { Logger } from 'pino';
 import { CAPABILITIES } from '../../api/src/agent-protocol/capabilities.ts';
 import { MEMBER_PORTS } from '../../api/src/cluster-config.ts';
 import { ROLE_LABEL } from '../../api/src/names.ts';
-import type {
-  KubeObject,
-  ObjectToWrite,
-  Resource,
-} from '../../controller/src/runtime/kube-object.ts';
-import type { KubeClient } from '../../controller/src/runtime/ports.ts';
-import { Reflector } from '../../controller/src/runtime/reflector/reflector.ts';
-import * as resources from '../../controller/src/runtime/resources.ts';
+import type { KubeObject, ObjectToWrite, Resource } from '../../kube/src/kube-object.ts';
+import type { KubeClient } from '../../kube/src/ports.ts';
+import { Reflector } from '../../kube/src/reflector/reflector.ts';
+import * as resources from '../../kube/src/resources.ts';
 import { reportOf } from '../../test/integration/controller/fake-nodes.ts';
 
 /** Writes under way at once. */

@@ -7,12 +7,10 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { secretAfter } from '@radondb/kube/webhook-certificates/apply-step';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
 import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
-import {
-  DEFAULT_CERTIFICATE_TIMES,
-  SECRET_KEYS,
-  secretAfter,
-} from '../../webhook/src/certificates.ts';
 import { type LoadResult, loadAtFullSpeed, loadAtRate, type Target } from './load.ts';
 
 const WEBHOOK = fileURLToPath(new URL('../../webhook/src/main.ts', import.meta.url));

@@ -1,11 +1,6 @@
 import type { MysqlCluster, SwitchoverRequest } from '@radondb/api';
-import {
-  ApiError,
-  isNotFound,
-  type KubeClient,
-  type ObjectToWrite,
-} from '@radondb/controller/runtime/index';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { keepAppliedSpec } from './cluster/applied.ts';
 import { checkApplied } from './cluster/check-applied.ts';

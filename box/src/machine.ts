@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { clusterOfMember, possibleMembers } from '@radondb/api';
 import { LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
 import { BACKUP_OF_LABEL } from '@radondb/api/v1/backup';
-import type { KubeClient, KubeObject } from '@radondb/controller/runtime/index';
+import type { KubeClient, KubeObject } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { localName } from './cluster/cluster-folders.ts';
 import { AGENT_IMAGE } from './control-plane/agent-image.ts';

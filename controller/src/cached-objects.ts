@@ -2,14 +2,15 @@
  * What is kept of an object in the caches: thousands of them stay in memory. Pure. What is left out here no reconciler can read: a
  * reconciler that looks at something more needs it added, and the test beside this shows that it plans the same as from the whole object.
  */
+
+import { recordOf } from '@radondb/api/record';
+import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube/kube-object';
+import * as resources from '@radondb/kube/resources';
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
-import { recordOf } from './kinds/cluster/observation.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';
 import { MYSQL_CONTAINER } from './kinds/cluster/resources/pod-template.ts';
 import { whyUnscheduled } from './kinds/cluster/storage/state.ts';
 import { imageIn } from './kinds/cluster/upgrade/facts.ts';
-import type { KubeObject, ObjectMeta, Resource } from './runtime/kube-object.ts';
-import * as resources from './runtime/resources.ts';
 
 /** kubectl's own copy of the whole object. */
 const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';

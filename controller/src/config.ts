@@ -3,8 +3,8 @@
 import { parseArgs } from 'node:util';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
 import { listenHostOf } from '@radondb/api/ip';
+import type { KubeconfigSource } from '@radondb/kube/client/kubeconfig-connection';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
-import type { KubeconfigSource } from './runtime/kube/kubeconfig-connection.ts';
 
 /** The controller was started with something that it cannot work with. */
 export class ConfigError extends Error {

@@ -1,13 +1,13 @@
 /** The controller's work while it leads: reconcilers over shared caches. */
 
 import { createMemberClient } from '@radondb/agent-client/member-client';
+import { createEventRecorder } from '@radondb/kube/events/event-recorder';
+import type { RuntimeMetrics } from '@radondb/kube/metrics';
+import type { KubeClient } from '@radondb/kube/ports';
+import { runController } from '@radondb/kube/run-controller';
 import type { Logger } from 'pino';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import { KINDS } from './kinds/table.ts';
-import { createEventRecorder } from './runtime/events/event-recorder.ts';
-import type { RuntimeMetrics } from './runtime/metrics.ts';
-import type { KubeClient } from './runtime/ports.ts';
-import { runController } from './runtime/run-controller.ts';
 import type { Sources } from './sources.ts';
 
 /**

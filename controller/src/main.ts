@@ -3,6 +3,11 @@
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
+import { createKubeClient } from '@radondb/kube/client/kube-client';
+import { connectByKubeconfig } from '@radondb/kube/client/kubeconfig-connection';
+import { createTransport } from '@radondb/kube/client/transport';
+import { runElected } from '@radondb/kube/leader/run-elected';
+import { createRuntimeMetrics } from '@radondb/kube/metrics';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { ConfigError, readSettings, type Settings } from './config.ts';
@@ -11,11 +16,6 @@ import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
 import { registerConditionMetrics } from './kinds/cluster/status/metrics.ts';
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
-import { createKubeClient } from './runtime/kube/kube-client.ts';
-import { connectByKubeconfig } from './runtime/kube/kubeconfig-connection.ts';
-import { createTransport } from './runtime/kube/transport.ts';
-import { runElected } from './runtime/leader/run-elected.ts';
-import { createRuntimeMetrics } from './runtime/metrics.ts';
 import { createSources } from './sources.ts';
 import { keepWebhookCertificates } from './webhook-certificates.ts';
 

@@ -1,18 +1,19 @@
 /** The caches that reconcilers read from: one reflector a kind, children by their label. */
+
+import { Gate } from '@radondb/kube/gate';
+import { type KubeObject, keyOf, type Resource } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
+import {
+  Reflector,
+  type ReflectorObserver,
+  type ReflectorOptions,
+} from '@radondb/kube/reflector/reflector';
+import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { cachedPart, onlyVersion } from './cached-objects.ts';
 import type { ReadObject } from './kinds/cluster/observe.ts';
 import type { Caches } from './kinds/kind.ts';
 import { KINDS } from './kinds/table.ts';
-import { Gate } from './runtime/gate.ts';
-import { type KubeObject, keyOf, type Resource } from './runtime/kube-object.ts';
-import type { KubeReader } from './runtime/ports.ts';
-import {
-  Reflector,
-  type ReflectorObserver,
-  type ReflectorOptions,
-} from './runtime/reflector/reflector.ts';
-import * as resources from './runtime/resources.ts';
 
 /** On everything that the controller makes, and on nothing else. */
 const OURS = 'app.kubernetes.io/managed-by=radondb-mysql';

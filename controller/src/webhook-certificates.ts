@@ -1,8 +1,15 @@
 /** The webhook's certificates are looked after by the controller that leads: the webhook itself writes nothing. */
-import * as webhook from '@radondb/webhook/certificates';
+
+import type { Transport } from '@radondb/kube/client/transport';
+import type { WriteGuard } from '@radondb/kube/client/write-guard';
+import { keepCertificates } from '@radondb/kube/webhook-certificates/keep';
+import {
+  CERTIFICATE_NAMES,
+  KubeCall,
+  kubeCertificateStore,
+} from '@radondb/kube/webhook-certificates/kube-store';
+import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
 import type { Logger } from 'pino';
-import type { Transport } from './runtime/kube/transport.ts';
-import type { WriteGuard } from './runtime/kube/write-guard.ts';
 
 /** The Service, as the manifests call it. */
 const SERVICE = 'radondb-webhook';
@@ -19,20 +26,20 @@ export async function keepWebhookCertificates(options: {
   readonly logger: Logger;
 }): Promise<void> {
   const { namespace, transport, guard, signal, logger } = options;
-  await webhook.keepCertificates({
-    store: webhook.kubeCertificateStore(kubeCall(transport, guard), {
-      ...webhook.CERTIFICATE_NAMES,
+  await keepCertificates({
+    store: kubeCertificateStore(kubeCall(transport, guard), {
+      ...CERTIFICATE_NAMES,
       namespace,
     }),
     wishes: {
       names: [`${SERVICE}.${namespace}.svc`],
-      times: webhook.DEFAULT_CERTIFICATE_TIMES,
+      times: DEFAULT_CERTIFICATE_TIMES,
     },
     ...{ now: () => Date.now(), signal, log: logger },
   });
 }
 
-function kubeCall(transport: Transport, guard: WriteGuard): webhook.KubeCall {
+function kubeCall(transport: Transport, guard: WriteGuard): KubeCall {
   return async ({ method, path, body, contentType }, signal) => {
     const { status, text } = await transport.send({
       ...{ method, path, signals: [signal, guard.signal], timeoutMs: TIMEOUT_MS },

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import * as resources from '@radondb/kube/resources';
 import { cachedPart, onlyVersion } from '../src/cached-objects.ts';
 import { observe } from '../src/kinds/cluster/observe.ts';
 import { planMysqlCluster } from '../src/kinds/cluster/plan.ts';
-import type { KubeObject, ObjectName, Resource } from '../src/runtime/kube-object.ts';
-import * as resources from '../src/runtime/resources.ts';
 import { converge, reconcileOnce } from './mysql-cluster/reconcile-once.ts';
 import { at, OPERATOR, World } from './mysql-cluster/world.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { resolveSource } from '@radondb/kube/clusters/restore-source';
 import { incarnationNow } from '../src/kinds/cluster/incarnation.ts';
 import { planBootstrap } from '../src/kinds/cluster/plan-bootstrap.ts';
 import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restores.ts';
 import { planRestore, restoreIdOf } from '../src/kinds/restore/plan.ts';
-import { resolveSource } from '../src/kinds/restore/source.ts';
 
 const VOTERS = ['demo-0', 'demo-1', 'demo-2'];
 const metadata = { name: 'demo', namespace: 'shop' };

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import { MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/kube/resources';
+import { aFakeApi, silent, type TestApi } from '../../kube/test/support/builders.ts';
+import { create, put } from '../../kube/test/support/direct.ts';
+import { eventually } from '../../kube/test/support/eventually.ts';
 import { mysqlClusterKind } from '../src/kinds/cluster/kind.ts';
-import type { ObjectToWrite } from '../src/runtime/kube-object.ts';
-import { MYSQL_CLUSTERS, PODS, SECRETS } from '../src/runtime/resources.ts';
 import { createSources } from '../src/sources.ts';
-import { aFakeApi, silent, type TestApi } from './support/builders.ts';
-import { create, put } from './support/direct.ts';
-import { eventually } from './support/eventually.ts';
 
 const OURS = { 'app.kubernetes.io/managed-by': 'radondb-mysql', 'radondb.com/cluster': 'demo' };
 const cluster: ObjectToWrite = {

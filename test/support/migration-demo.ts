@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { connectKube } from '../../cli/src/kube/connect.ts';
 import { saveLogs } from '../chaos/save-logs.ts';
 import { MIGRATOR, query } from './migration-source.ts';

@@ -1,5 +1,6 @@
 /** The webhook as an express app: `POST /validate` and `POST /default`. It knows HTTP; the decisions are in `review.ts`. */
 
+import type { Logger } from '@radondb/runtime/ports';
 import express, {
   type Express,
   type NextFunction,
@@ -14,7 +15,7 @@ import {
   foreseenFailure,
   type HttpFailure,
 } from './http/failure.ts';
-import { type Logger, SILENT } from './log.ts';
+import { SILENT } from './log.ts';
 import { type Authorize, accessProblems } from './look-up/authorize.ts';
 import { gatherFacts, type LookUp } from './look-up/look-up.ts';
 import type { ReviewPath, WebhookMetrics } from './metrics.ts';

@@ -1,6 +1,5 @@
-export * from './certificates.ts';
+export type { Logger } from '@radondb/runtime/ports';
 export { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
-export type { Logger } from './log.ts';
 export { cachedLookUp } from './look-up/cached-look-up.ts';
 export type { LookUp } from './look-up/look-up.ts';
 export { type AdmissionResponse, parseAdmissionReview } from './review/admission-review.ts';

@@ -1,10 +1,4 @@
-/** The part of a pino logger that is used: fields first, then a constant message. */
-export interface Logger {
-  debug(fields: object, message: string): void;
-  info(fields: object, message: string): void;
-  warn(fields: object, message: string): void;
-  error(fields: object, message: string): void;
-}
+import type { Logger } from '@radondb/runtime/ports';
 
 export const SILENT: Logger = Object.freeze({
   debug: () => undefined,

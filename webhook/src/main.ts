@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
 import { pino } from 'pino';
-import { openMountedSecret } from './certificates.ts';
+import { openMountedSecret } from './certificates/mounted-secret.ts';
 import { ConfigError, readConfig, type WebhookConfig } from './config.ts';
 import { apiServerLookUp } from './look-up/api-server-look-up.ts';
 import { cachedLookUp } from './look-up/cached-look-up.ts';

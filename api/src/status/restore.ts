@@ -1,4 +1,6 @@
 /** A restore in words. */
+
+import type { RestoreStatus } from '../v1/restore.ts';
 import type { Restored, RestoreProgress } from '../v1/restore-status.ts';
 
 /** Such as `Downloading: 120.0 MB of 480.0 MB, 36 s left`. */
@@ -24,4 +26,9 @@ export function describeRestored(restored: Restored | undefined): string {
     );
   if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
   return sentences.join(' ');
+}
+
+/** Nothing is left of it on any member. */
+export function isFinished(status: Pick<RestoreStatus, 'phase'> | undefined): boolean {
+  return status?.phase === 'Confirmed' || status?.phase === 'Undone' || status?.phase === 'Failed';
 }

@@ -2,7 +2,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TLS_FILES } from '@radondb/api/tls';
-import type { KubeObject } from '@radondb/controller/runtime/index';
+import type { KubeObject } from '@radondb/kube';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { TlsFiles } from '../pki/pki.ts';

@@ -9,14 +9,9 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
-import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
-import {
-  type KubeClient,
-  type KubeObject,
-  keyOf,
-  Reflector,
-} from '@radondb/controller/runtime/index';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
+import { authoritySecretName } from '@radondb/api/names';
+import { type KubeClient, type KubeObject, keyOf, Reflector } from '@radondb/kube';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { Turn } from '@radondb/runtime/turn';
 import type { Logger } from 'pino';
 import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folder/layout.ts';

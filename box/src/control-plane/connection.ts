@@ -1,8 +1,4 @@
-import {
-  createKubeClient,
-  createTransport,
-  type KubeClient,
-} from '@radondb/controller/runtime/index';
+import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
 import type { ApiAddress } from './supervise.ts';
 
 /** A client of an API server whose token and certificate are known. */

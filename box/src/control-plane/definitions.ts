@@ -1,7 +1,7 @@
 /** What the product brings to a Kubernetes API: its CustomResourceDefinitions, webhooks and policies, from our manifests. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubeClient, ObjectToWrite, Resource } from '@radondb/controller/runtime/index';
+import type { KubeClient, ObjectToWrite, Resource } from '@radondb/kube';
 import { parse, parseAllDocuments } from 'yaml';
 
 const MANAGER = 'radondb-box';

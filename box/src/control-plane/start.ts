@@ -2,9 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runControllers } from '@radondb/controller/controller';
-import { createRuntimeMetrics } from '@radondb/controller/runtime/index';
 import { createSources } from '@radondb/controller/sources';
-import { startWebhook, TlsHolder } from '@radondb/webhook';
+import { createRuntimeMetrics } from '@radondb/kube';
+import { startWebhook } from '@radondb/webhook';
+import { TlsHolder } from '@radondb/webhook/certificates/tls-source';
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';

@@ -9,9 +9,9 @@ import {
   Reflector,
   type RunningController,
   runController,
-} from '@radondb/controller/runtime/index';
-import { unless } from '@radondb/controller/runtime/kube/api-error';
-import { JOBS, PODS } from '@radondb/controller/runtime/resources';
+} from '@radondb/kube';
+import { unless } from '@radondb/kube/client/api-error';
+import { JOBS, PODS } from '@radondb/kube/resources';
 import type { StatefulSetControllerOptions } from '../stateful-set/controller.ts';
 import { nextJobStep, podNameOf } from './plan.ts';
 

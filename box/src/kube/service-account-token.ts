@@ -1,5 +1,5 @@
 /** A service account's token, asked of the API as a kubelet does. */
-import { createTransport } from '@radondb/controller/runtime/index';
+import { createTransport } from '@radondb/kube';
 import { isRecord } from '../files/read-json.ts';
 
 /** Within the data folder of one person: as long as the folder is likely to live. */

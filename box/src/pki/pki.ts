@@ -1,10 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  issueAuthority,
-  issueLeaf,
-  type KeyAndCertificate,
-} from '@radondb/webhook/certificates/issue';
+import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509/issue';
 import { DataRefusedError } from '../errors.ts';
 import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';

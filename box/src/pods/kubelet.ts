@@ -9,8 +9,8 @@ import {
   keyOf,
   nameOfKey,
   Reflector,
-} from '@radondb/controller/runtime/index';
-import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/controller/runtime/resources';
+} from '@radondb/kube';
+import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
 import type { PodAddresses } from './addresses.ts';

@@ -1,7 +1,7 @@
 /** One pod from the moment that this kubelet takes it to the moment that nothing of it runs. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import type { KubeClient, KubeObject } from '@radondb/controller/runtime/index';
+import type { KubeClient, KubeObject } from '@radondb/kube';
 import { messageOf } from '../errors.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import {

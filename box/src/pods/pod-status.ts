@@ -1,5 +1,5 @@
 /** A pod's status out of what is known of its containers. Pure. */
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { podSpecOf } from './pod-spec.ts';
 
 export type ContainerState =

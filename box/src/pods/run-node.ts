@@ -1,5 +1,5 @@
 /** What a node and the controllers of the control plane do for pods: StatefulSets, Jobs, a kubelet, the addresses of Services. */
-import type { KubeClient } from '@radondb/controller/runtime/index';
+import type { KubeClient } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { runJobs } from '../job/controller.ts';
 import { runServices } from '../services/run-services.ts';

@@ -1,7 +1,7 @@
 /** What Kubernetes mounts into a pod so that it can speak to the API: a token of its service account, and the CA. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { KubeObject } from '@radondb/controller/runtime/index';
+import type { KubeObject } from '@radondb/kube';
 import { Tokens } from '../api-server/http/authenticate.ts';
 import type { ApiAddress } from '../control-plane/supervise.ts';
 import { readText } from '../files/read-json.ts';

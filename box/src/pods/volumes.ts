@@ -1,8 +1,8 @@
 /** Makes the folders that stand for a pod's volumes, and keeps those of ConfigMaps and Secrets as their objects are. */
 import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isNotFound, type KubeClient, type KubeObject } from '@radondb/controller/runtime/index';
-import { CONFIG_MAPS, SECRETS } from '@radondb/controller/runtime/resources';
+import { isNotFound, type KubeClient, type KubeObject } from '@radondb/kube';
+import { CONFIG_MAPS, SECRETS } from '@radondb/kube/resources';
 import { podSpecOf, type Volume } from './pod-spec.ts';
 
 export interface VolumeFolders {

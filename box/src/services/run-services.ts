@@ -1,6 +1,6 @@
 /** Keeps the addresses of Services up to date with the pods. */
-import { type KubeClient, type KubeObject, Reflector } from '@radondb/controller/runtime/index';
-import { PODS, SERVICES } from '@radondb/controller/runtime/resources';
+import { type KubeClient, type KubeObject, Reflector } from '@radondb/kube';
+import { PODS, SERVICES } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { keepHostsFile } from './hosts-file.ts';
 import { ServiceProxy } from './service-proxy.ts';

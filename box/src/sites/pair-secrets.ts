@@ -1,15 +1,15 @@
 /** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
 import { randomBytes } from 'node:crypto';
 import { credentialsSecretName } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { LINK_FILES } from '@radondb/api/sites';
 import { newPassword } from '@radondb/controller/kinds/cluster/generate';
-import { recordOf } from '@radondb/controller/kinds/cluster/observation';
 import { credentialsSecret } from '@radondb/controller/kinds/cluster/resources/secrets';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import type { ObjectToWrite } from '@radondb/controller/runtime/kube-object';
-import type { CallOptions, KubeClient } from '@radondb/controller/runtime/ports';
-import { SECRETS } from '@radondb/controller/runtime/resources';
-import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import type { CallOptions, KubeClient } from '@radondb/kube/ports';
+import { SECRETS } from '@radondb/kube/resources';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
 
 export interface PairedSite {
   readonly client: KubeClient;

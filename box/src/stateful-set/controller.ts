@@ -11,12 +11,8 @@ import {
   Reflector,
   type RunningController,
   runController,
-} from '@radondb/controller/runtime/index';
-import {
-  PERSISTENT_VOLUME_CLAIMS,
-  PODS,
-  STATEFUL_SETS,
-} from '@radondb/controller/runtime/resources';
+} from '@radondb/kube';
+import { PERSISTENT_VOLUME_CLAIMS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { planSet, type SetAction } from './plan.ts';
 import { ownerOf, specOf } from './pod-of.ts';

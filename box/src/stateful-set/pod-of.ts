@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { KubeObject, ObjectToWrite } from '@radondb/controller/runtime/kube-object';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
 
 /** The parts of a StatefulSet that this controller reads. */
 export interface StatefulSetSpec {

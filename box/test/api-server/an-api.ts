@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import type { KubeClient } from '@radondb/controller/runtime/index';
+import type { KubeClient } from '@radondb/kube';
 import { type ApiServer, startApiServer } from '../../src/api-server/index.ts';
 import { clientOf } from '../../src/control-plane/connection.ts';
 import { temporaryFolder } from '../temporary-folder.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ApiError } from '@radondb/controller/runtime/index';
-import { CONFIG_MAPS, NAMESPACES } from '@radondb/controller/runtime/resources';
+import { ApiError } from '@radondb/kube';
+import { CONFIG_MAPS, NAMESPACES } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { Journal } from '../../src/api-server/journal/journal.ts';
 import { clientOf } from '../../src/control-plane/connection.ts';

@@ -5,13 +5,9 @@ import { dirname, join } from 'node:path';
 import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { MysqlCluster } from '@radondb/api';
-import {
-  createKubeClient,
-  createTransport,
-  type KubeClient,
-} from '@radondb/controller/runtime/index';
-import { connectByKubeconfig } from '@radondb/controller/runtime/kube/kubeconfig-connection';
-import { MYSQL_CLUSTERS, SECRETS } from '@radondb/controller/runtime/resources';
+import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
+import { connectByKubeconfig } from '@radondb/kube/client/kubeconfig-connection';
+import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { type Box, startBox } from '../../src/box.ts';
 import { keepAppliedSpec } from '../../src/cluster/applied.ts';
 import { checkApplied } from '../../src/cluster/check-applied.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { JOBS, PODS } from '@radondb/controller/runtime/resources';
+import { JOBS, PODS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { PodAddresses } from '../../src/pods/addresses.ts';
 import { runNode } from '../../src/pods/run-node.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { containerProcess } from '../../src/pods/container-process.ts';
 import type { Container } from '../../src/pods/pod-spec.ts';
 

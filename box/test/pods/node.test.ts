@@ -10,8 +10,8 @@ import {
   isNotFound,
   type KubeClient,
   type KubeObject,
-} from '@radondb/controller/runtime/index';
-import { CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/controller/runtime/resources';
+} from '@radondb/kube';
+import { CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { startApiServer } from '../../src/api-server/index.ts';
 import { PodAddresses } from '../../src/pods/addresses.ts';

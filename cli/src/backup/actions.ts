@@ -8,8 +8,8 @@ import {
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1/backup';
 import { printable } from '@radondb/box/sql-text';
-import { ApiError } from '@radondb/controller/runtime/kube/api-error';
-import { BACKUPS } from '@radondb/controller/runtime/resources';
+import { ApiError } from '@radondb/kube/client/api-error';
+import { BACKUPS } from '@radondb/kube/resources';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';

@@ -1,8 +1,8 @@
 /** Backups as the API server has them. */
 import type { Backup } from '@radondb/api/v1/backup';
 import { NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import { BACKUPS } from '@radondb/controller/runtime/resources';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { BACKUPS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listAll } from '../kube/list-all.ts';
 

@@ -7,8 +7,8 @@ import {
   writeFencedMembers,
 } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
-import { isConflict } from '@radondb/controller/runtime/kube/api-error';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { isConflict } from '@radondb/kube/client/api-error';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

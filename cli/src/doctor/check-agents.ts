@@ -1,8 +1,8 @@
 /** Do members run the agent that the operator would install today? Its upgrade restarts nobody (ADR 50), so somebody has to ask for it. */
 import { CLUSTER_LABEL } from '@radondb/api';
 import { isInDefaultRegistry } from '@radondb/api/images';
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
-import { PODS } from '@radondb/controller/runtime/resources';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf, textOf } from '../kube/fields.ts';
 import { type Finding, ok, warning } from './finding.ts';

@@ -1,6 +1,6 @@
 /** Is somebody in charge, and do its pods run? */
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
-import { LEASES, PODS } from '@radondb/controller/runtime/resources';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { LEASES, PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, textOf } from '../kube/fields.ts';
 import { troubleOf } from '../status/surroundings.ts';

@@ -1,7 +1,7 @@
 /** Can volumes be made, and have those that were asked for been made? */
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
-import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/controller/runtime/resources';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, textOf } from '../kube/fields.ts';
 import { type Finding, ok, problem, warning } from './finding.ts';

@@ -1,8 +1,8 @@
 /** Does the API server ask the webhook, does it answer, and for how long will its certificate be believed? */
 import { X509Certificate } from 'node:crypto';
-import { ApiError } from '@radondb/controller/runtime/kube/api-error';
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { ApiError } from '@radondb/kube/client/api-error';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf, textOf } from '../kube/fields.ts';
 import { post } from '../kube/post.ts';

@@ -8,12 +8,11 @@ import {
 } from '@radondb/agent-client/member-client';
 import { type MysqlCluster, tlsSecretName } from '@radondb/api';
 import { MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { objectKey } from '@radondb/controller/kinds/cluster/observation';
-import { targetOf } from '@radondb/controller/kinds/cluster/observe';
-import { authoritySecretName } from '@radondb/controller/kinds/cluster/resources/secrets';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
-import { PODS, SECRETS } from '@radondb/controller/runtime/resources';
+import { authoritySecretName } from '@radondb/api/names';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
+import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+import { PODS, SECRETS } from '@radondb/kube/resources';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';
 import { forwardPort } from './forward.ts';

@@ -1,7 +1,7 @@
 /** Changes the spec as the person said, and waits for what the controller makes of it, telling what happens meanwhile. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Condition, MysqlCluster } from '@radondb/api';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';

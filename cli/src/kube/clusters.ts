@@ -1,9 +1,9 @@
 /** MysqlClusters as the API server has them. */
 import type { MysqlCluster } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import type { KubeObject } from '@radondb/controller/runtime/kube-object';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';
 import { listAll } from './list-all.ts';

@@ -5,14 +5,14 @@ import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
 import { commandName } from '@radondb/box/command-name';
-import { createKubeClient } from '@radondb/controller/runtime/kube/kube-client';
+import { createKubeClient } from '@radondb/kube/client/kube-client';
 import {
   connectByKubeconfig,
   type KubeconfigConnection,
   type KubeconfigSource,
-} from '@radondb/controller/runtime/kube/kubeconfig-connection';
-import { createTransport, type Transport } from '@radondb/controller/runtime/kube/transport';
-import type { KubeClient } from '@radondb/controller/runtime/ports';
+} from '@radondb/kube/client/kubeconfig-connection';
+import { createTransport, type Transport } from '@radondb/kube/client/transport';
+import type { KubeClient } from '@radondb/kube/ports';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
 import { requireBox } from '../running-box.ts';

@@ -1,7 +1,7 @@
 /** A list with all of its pages. */
-import { isGone } from '@radondb/controller/runtime/kube/api-error';
-import type { KubeObject, Resource } from '@radondb/controller/runtime/kube-object';
-import type { ListPage, ListQuery } from '@radondb/controller/runtime/ports';
+import { isGone } from '@radondb/kube/client/api-error';
+import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+import type { ListPage, ListQuery } from '@radondb/kube/ports';
 import type { KubeAccess } from './connect.ts';
 
 const PAGE = 500;

@@ -1,8 +1,8 @@
 /** How the application account of a cluster logs in, from its Secret. */
 import { credentialsSecretName } from '@radondb/api';
 import { type Login, NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import { SECRETS } from '@radondb/controller/runtime/resources';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { SECRETS } from '@radondb/kube/resources';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 

@@ -8,7 +8,7 @@ import {
   type OperationStatus,
   writeRequest,
 } from '@radondb/api';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';

@@ -1,9 +1,9 @@
 /** `pods/log`: what the agents of members print, straight from the API server. */
 import type { IncomingMessage } from 'node:http';
 import { StringDecoder } from 'node:string_decoder';
-import { parseStatus } from '@radondb/controller/runtime/kube/answers';
-import { objectPath, withQuery } from '@radondb/controller/runtime/kube/paths';
-import { PODS } from '@radondb/controller/runtime/resources';
+import { parseStatus } from '@radondb/kube/client/answers';
+import { objectPath, withQuery } from '@radondb/kube/client/paths';
+import { PODS } from '@radondb/kube/resources';
 import type { LogEntry } from '../output/log-file.ts';
 import { LogLines } from '../output/log-lines.ts';
 import type { KubeAccess } from './connect.ts';

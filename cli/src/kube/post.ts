@@ -1,7 +1,7 @@
 /** Creates what is not stored: a review that is answered, a dry run. Such answers have no resource version, which objects of the client must have. */
-import { parseStatus } from '@radondb/controller/runtime/kube/answers';
-import { collectionPath, withQuery } from '@radondb/controller/runtime/kube/paths';
-import type { Resource } from '@radondb/controller/runtime/kube-object';
+import { parseStatus } from '@radondb/kube/client/answers';
+import { collectionPath, withQuery } from '@radondb/kube/client/paths';
+import type { Resource } from '@radondb/kube/kube-object';
 import type { KubeAccess } from './connect.ts';
 import { type Fields, fieldsOf } from './fields.ts';
 

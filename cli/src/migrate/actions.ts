@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';

@@ -1,10 +1,9 @@
 /** What `radondb restore` and `radondb backup find` do once their options are parsed. */
 import { createInterface } from 'node:readline/promises';
 import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol/restore';
-import { describeRestoreTo } from '@radondb/api/restore-point';
+import { describeRestoreTo, targetOrDefault } from '@radondb/api/restore-point';
 import type { RestoreTo } from '@radondb/api/v1/restore-source';
 import { printable } from '@radondb/box/sql-text';
-import { targetOrDefault } from '@radondb/controller/kinds/restore/source';
 import { ConnectionError, ForbiddenError, NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { explainKubeError } from '../kube/explain-error.ts';

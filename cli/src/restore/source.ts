@@ -21,8 +21,8 @@ import {
   resolveSource,
   SourceError,
   withSecrets,
-} from '@radondb/controller/kinds/restore/source';
-import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+} from '@radondb/kube/clusters/restore-source';
+import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { listBackups, noSuchBackup } from '../backup/objects.ts';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
 import { agentOf, getIfExists, withAgent } from '../kube/agent.ts';

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { isSiteCondition } from '@radondb/api/status/sites';
-import { MYSQL_CLUSTERS } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';

@@ -1,13 +1,13 @@
 /** Gives a cluster a standby. Each step keeps what already exists, so the command can be repeated. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type MysqlCluster, validateMysqlCluster } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
 import type { Sites } from '@radondb/api/v1/sites';
 import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites/pair-secrets';
-import { recordOf } from '@radondb/controller/kinds/cluster/observation';
-import { isNotFound } from '@radondb/controller/runtime/kube/api-error';
-import type { ObjectToWrite } from '@radondb/controller/runtime/kube-object';
-import { MYSQL_CLUSTERS, SERVICES } from '@radondb/controller/runtime/resources';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';

@@ -4,13 +4,14 @@
  */
 import { randomBytes } from 'node:crypto';
 import { TLS_FILES } from '@radondb/api/tls';
+import type { SecretTexts } from '@radondb/kube/clusters/objects';
 import {
   AUTHORITY_LIFETIME_MS,
   issueAuthority,
   issueLeaf,
   type KeyAndCertificate,
   validFor,
-} from '@radondb/webhook/certificates/issue';
+} from '@radondb/kube/x509/issue';
 import { contentDigest } from '../content-digest.ts';
 import { type AuthorityStep, type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';
@@ -18,9 +19,6 @@ import { type ClusterNames, type Leaf, memberLeaf, OPERATOR_LEAF } from './names
 import { servedCertificate, serverTrust } from './server-step.ts';
 
 export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
-
-/** Decoded data of a Secret; empty when there is none. */
-export type SecretTexts = Readonly<Record<string, string>>;
 
 export interface CertificateSecrets {
   /**

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { KeySource } from '@radondb/kube/keys-from';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import type { Source, StoreEvent } from '@radondb/kube/ports';
+import { type IndexFunctions, ObjectStore } from '@radondb/kube/reflector/object-store';
 import {
   DATABASE_INDICES,
   mysqlDatabaseSources,
   mysqlUserSources,
   USER_INDICES,
 } from '../../src/kinds/accounts/sources.ts';
-import type { KeySource } from '../../src/runtime/keys-from.ts';
-import { type KubeObject, keyOf } from '../../src/runtime/kube-object.ts';
-import type { Source, StoreEvent } from '../../src/runtime/ports.ts';
-import { type IndexFunctions, ObjectStore } from '../../src/runtime/reflector/object-store.ts';
 
 /** A reflector without an API server. */
 class FakeSource implements Source<KubeObject> {

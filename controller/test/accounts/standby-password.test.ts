@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MYSQL_CLUSTERS, MYSQL_USERS } from '../../src/runtime/resources.ts';
+import { MYSQL_CLUSTERS, MYSQL_USERS } from '@radondb/kube/resources';
 import { conditionsOf, World } from './world.ts';
 
 const NAME = { namespace: 'shop', name: 'app' };

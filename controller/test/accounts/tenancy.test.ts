@@ -1,11 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import {
-  MYSQL_CLUSTERS,
-  MYSQL_DATABASES,
-  MYSQL_USERS,
-  SECRETS,
-} from '../../src/runtime/resources.ts';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import { conditionsOf, DONE, messageOf, World } from './world.ts';
 
 const CLUSTER = { namespace: 'shop', name: 'demo' };

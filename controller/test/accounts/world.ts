@@ -2,6 +2,19 @@
 
 import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
 import { type AccountsAnswer, type AccountsRequest, tlsSecretName } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
+import { type KubeObject, keyOf, type ObjectName, type Resource } from '@radondb/kube/kube-object';
+import type { EventToRecord, KubeClient, ReconcileResult } from '@radondb/kube/ports';
+import { type IndexFunctions, ObjectStore } from '@radondb/kube/reflector/object-store';
+import {
+  MYSQL_CLUSTERS,
+  MYSQL_DATABASES,
+  MYSQL_USERS,
+  NAMESPACES,
+  PODS,
+  SECRETS,
+} from '@radondb/kube/resources';
+import { aFakeApi, silent, type TestApi } from '../../../kube/test/support/builders.ts';
 import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/reconcile.ts';
 import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';
 import {
@@ -12,24 +25,6 @@ import {
   usersOf,
 } from '../../src/kinds/accounts/sources.ts';
 import { createMysqlUserReconcile } from '../../src/kinds/accounts/user/reconcile.ts';
-import { authoritySecretName } from '../../src/kinds/cluster/resources/secrets.ts';
-import {
-  type KubeObject,
-  keyOf,
-  type ObjectName,
-  type Resource,
-} from '../../src/runtime/kube-object.ts';
-import type { EventToRecord, KubeClient, ReconcileResult } from '../../src/runtime/ports.ts';
-import { type IndexFunctions, ObjectStore } from '../../src/runtime/reflector/object-store.ts';
-import {
-  MYSQL_CLUSTERS,
-  MYSQL_DATABASES,
-  MYSQL_USERS,
-  NAMESPACES,
-  PODS,
-  SECRETS,
-} from '../../src/runtime/resources.ts';
-import { aFakeApi, silent, type TestApi } from '../support/builders.ts';
 
 export const DONE: AccountsAnswer = {
   done: true,

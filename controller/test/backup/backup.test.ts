@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseJobRequest } from '@radondb/api/backup/job';
-import { BACKUPS, JOBS, MYSQL_CLUSTERS, NAMESPACES } from '../../src/runtime/resources.ts';
+import { BACKUPS, JOBS, MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
+import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
 import { conditionsOf, messageOf } from '../accounts/world.ts';
-import { Crash, forEachCrashPoint } from '../support/crashing-client.ts';
 import { BackupWorld, named, STORE } from './world.ts';
 
 const KEY = 'age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { BACKUPS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
-import { BACKUPS } from '../../src/runtime/resources.ts';
 import { BackupWorld } from './world.ts';
 
 const HOUR = 3_600_000;

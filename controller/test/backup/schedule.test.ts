@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BACKUP_SCHEDULES, MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
+import { BACKUP_SCHEDULES, MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
 import { conditionsOf } from '../accounts/world.ts';
-import { Crash, forEachCrashPoint } from '../support/crashing-client.ts';
 import { BackupWorld, named, STORE } from './world.ts';
 
 const NIGHTLY = { schedule: '0 2 * * *', verify: false };

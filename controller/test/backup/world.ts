@@ -1,12 +1,7 @@
 /** A fake API server with one available cluster, and Jobs that end as a test says. */
 import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
-import { BY_CLUSTER } from '../../src/kinds/backup/backups.ts';
-import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
-import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
-import { createScheduleReconcile } from '../../src/kinds/backup-schedule/kind.ts';
-import { clusterConfig } from '../../src/kinds/cluster/resources/config-map.ts';
-import { keyOf } from '../../src/runtime/kube-object.ts';
-import { ObjectStore } from '../../src/runtime/reflector/object-store.ts';
+import { keyOf } from '@radondb/kube/kube-object';
+import { ObjectStore } from '@radondb/kube/reflector/object-store';
 import {
   BACKUP_SCHEDULES,
   BACKUPS,
@@ -14,10 +9,15 @@ import {
   JOBS,
   MYSQL_CLUSTERS,
   PODS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
+import { aFakeApi, silent } from '../../../kube/test/support/builders.ts';
+import { BY_CLUSTER } from '../../src/kinds/backup/backups.ts';
+import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
+import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
+import { createScheduleReconcile } from '../../src/kinds/backup-schedule/kind.ts';
+import { clusterConfig } from '../../src/kinds/cluster/resources/config-map.ts';
 import { World } from '../accounts/world.ts';
 import { aModel } from '../desired/a-model.ts';
-import { aFakeApi, silent } from '../support/builders.ts';
 
 export const STORE = { s3: { bucket: 'backups', credentialsSecret: 'keys' } };
 export const named = (name) => ({ namespace: 'shop', name });

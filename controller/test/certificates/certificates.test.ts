@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
-import { AUTHORITY_LIFETIME_MS } from '@radondb/webhook/certificates/issue';
+import { AUTHORITY_LIFETIME_MS } from '@radondb/kube/x509/issue';
 import {
   type CertificateSecrets,
   certificatesDigest,

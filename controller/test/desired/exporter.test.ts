@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { validateMysqlCluster } from '@radondb/api';
 import { parseManifest } from '@radondb/api/validate/manifest';
-import { objectKey } from '../../src/kinds/cluster/observation.ts';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import { podFacts } from '../../src/kinds/cluster/pod-facts.ts';
 import { networkPolicy } from '../../src/kinds/cluster/resources/network-policy.ts';
 import { podTemplate, revisionOf } from '../../src/kinds/cluster/resources/pod-template.ts';

@@ -3,11 +3,13 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { holderOf } from '../support/candidate.ts';
-import { eventually } from '../support/eventually.ts';
-import { FakeApiServer } from '../support/fake-api-server.ts';
+import { holderOf } from '../../../kube/test/support/candidate.ts';
+import { eventually } from '../../../kube/test/support/eventually.ts';
+import { FakeApiServer } from '../../../kube/test/support/fake-api-server.ts';
 
-const CANDIDATE = fileURLToPath(new URL('../support/candidate-process.ts', import.meta.url));
+const CANDIDATE = fileURLToPath(
+  new URL('../../../kube/test/support/candidate-process.ts', import.meta.url),
+);
 const DEADLINE_MS = 60_000;
 
 it('a stopped process that goes on writes nothing before it is elected again', {

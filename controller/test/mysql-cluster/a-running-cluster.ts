@@ -1,6 +1,6 @@
 /** A cluster that has come to rest, what tests ask of it, and what they see of it. */
 import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
-import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { converge } from './reconcile-once.ts';
 import { World } from './world.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { cachedPart } from '../../src/cached-objects.ts';
-import { PODS, STATEFUL_SETS } from '../../src/runtime/resources.ts';
 import { restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';
 import { OPERATOR, World } from './world.ts';

@@ -11,9 +11,9 @@ import {
 import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
 import type { MembersRequest } from '@radondb/api/agent-protocol/members';
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { recordOf } from '../../src/kinds/cluster/observation.ts';
-import type { KubeObject } from '../../src/runtime/kube-object.ts';
-import { CONFIG_MAPS, PODS } from '../../src/runtime/resources.ts';
+import { recordOf } from '@radondb/api/record';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { CONFIG_MAPS, PODS } from '@radondb/kube/resources';
 import { ApiWorld } from './api-world.ts';
 
 export const START_MS = 1_800_000_000_000;

@@ -2,22 +2,18 @@
  * A Kubernetes API in memory that has one MysqlCluster: a test reads and writes it as a person
  * would, the controller through its caches and its client.
  */
-import { cachedPart } from '../../src/cached-objects.ts';
-import { recordOf } from '../../src/kinds/cluster/observation.ts';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
-import type {
-  KubeObject,
-  ObjectName,
-  ObjectToWrite,
-  Resource,
-} from '../../src/runtime/kube-object.ts';
-import type { KubeReader, KubeWriter } from '../../src/runtime/ports.ts';
+
+import { recordOf } from '@radondb/api/record';
+import { ApiError } from '@radondb/kube/client/api-error';
+import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
+import type { KubeReader, KubeWriter } from '@radondb/kube/ports';
 import {
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STATEFUL_SETS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
+import { cachedPart } from '../../src/cached-objects.ts';
 import { type Json, merge, notFound, refuseImmutable, without } from './api-writes.ts';
 
 interface Mutable extends Json {

@@ -1,7 +1,7 @@
 /** How an API server merges what is written to it, and what it refuses. */
-import { recordOf } from '../../src/kinds/cluster/observation.ts';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
-import type { KubeObject, ObjectToWrite } from '../../src/runtime/kube-object.ts';
+import { recordOf } from '@radondb/api/record';
+import { ApiError } from '@radondb/kube/client/api-error';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
 
 export type Json = Record<string, unknown>;
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONFIG_MAPS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
 import { dataOf, type World } from './world.ts';

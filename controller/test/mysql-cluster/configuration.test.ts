@@ -1,7 +1,7 @@
 /** A change of the configuration: whom it restarts, in which order, and what holds it up. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, SERVICES } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at, dataOf } from './world.ts';

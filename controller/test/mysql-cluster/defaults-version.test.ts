@@ -2,11 +2,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
-import {
-  CONFIG_MAPS,
-  PERSISTENT_VOLUME_CLAIMS,
-  STATEFUL_SETS,
-} from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { aRunningCluster, restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';
 import { at, type World } from './world.ts';

@@ -7,7 +7,7 @@ import {
   SECRETS,
   SERVICES,
   STATEFUL_SETS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
 import { aRunningCluster, condition } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';

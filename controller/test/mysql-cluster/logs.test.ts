@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
+import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { describeMissingLogs } from '../../src/kinds/cluster/status/logs.ts';
-import { CONFIG_MAPS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';
 import { at } from './world.ts';

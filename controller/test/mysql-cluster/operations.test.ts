@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { PODS } from '../../src/runtime/resources.ts';
+import { PODS } from '@radondb/kube/resources';
 import { aRunningCluster, ask, restarts as moves, operations } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 

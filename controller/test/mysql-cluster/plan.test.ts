@@ -1,8 +1,8 @@
 /** A MysqlCluster becomes objects and members, and what is not as planned is put back. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS, SERVICES } from '../../src/runtime/resources.ts';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at, dataOf, World } from './world.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberReport, MysqlClusterStatus } from '@radondb/api';
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import type { Json } from './api-writes.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { dataOf, World } from './world.ts';

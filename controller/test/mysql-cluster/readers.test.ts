@@ -7,7 +7,7 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STATEFUL_SETS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at, World } from './world.ts';
 

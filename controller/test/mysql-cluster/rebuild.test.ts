@@ -1,7 +1,7 @@
 /** A rebuild that a person asks for is begun once and told of, or refused with what to do. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { PODS } from '../../src/runtime/resources.ts';
+import { PODS } from '@radondb/kube/resources';
 import { aRunningCluster, ask, restarts as moves, operations } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import type { World } from './world.ts';

@@ -1,9 +1,9 @@
 /** One reconcile of a `World`, whole or cut off after some of its writes. */
 import type { MysqlClusterStatus } from '@radondb/api';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { Plan } from '../../src/kinds/cluster/actions.ts';
 import { applyActions } from '../../src/kinds/cluster/apply.ts';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import type { World } from './world.ts';
 
 /** The controller's process ends here. */

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import type { ReconcileResult } from '@radondb/kube/ports';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { pauseAmong } from '../../src/kinds/cluster/plan.ts';
 import { createMysqlClusterReconcile, isWorthWriting } from '../../src/kinds/cluster/reconcile.ts';
-import type { ReconcileResult } from '../../src/runtime/ports.ts';
-import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import { OPERATOR, World } from './world.ts';
 
 function aReconcile(world: World) {

@@ -7,14 +7,14 @@ import {
   type ClusterConfig,
   parseClusterConfig,
 } from '@radondb/api/cluster-config';
-import { recordOf } from '../../src/kinds/cluster/observation.ts';
-import { CLUSTER_ID_LABEL } from '../../src/kinds/cluster/resources/metadata.ts';
+import { recordOf } from '@radondb/api/record';
 import {
   CONFIG_MAPS,
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
+import { CLUSTER_ID_LABEL } from '../../src/kinds/cluster/resources/metadata.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { settingsRejected } from '@radondb/api/status/rejected-settings';
-import { CONFIG_MAPS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at } from './world.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, reporting, statusOf } from './passing-time.ts';
 import { dataOf, type World } from './world.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { PODS } from '@radondb/kube/resources';
 import fc from 'fast-check';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { PODS } from '../../src/runtime/resources.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';
 

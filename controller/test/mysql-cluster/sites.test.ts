@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MYSQL_CLUSTERS, SERVICES, STATEFUL_SETS } from '@radondb/kube/resources';
 import { observeCluster } from '../../src/kinds/accounts/observe-cluster.ts';
 import { clusterVerdict } from '../../src/kinds/accounts/plan.ts';
 import { planSchedule } from '../../src/kinds/backup-schedule/plan.ts';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { MYSQL_CLUSTERS, SERVICES, STATEFUL_SETS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';
 

@@ -1,9 +1,9 @@
 /** A switchover that a person asks for is carried out once, or refused with what to do. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { applyActions } from '../../src/kinds/cluster/apply.ts';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
-import { MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, restarts as moves, operations } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import type { World } from './world.ts';

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { suite, test } from 'node:test';
-import { issueAuthority, issueLeaf } from '@radondb/webhook/certificates/issue';
+import { CONFIG_MAPS, SECRETS } from '@radondb/kube/resources';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
 import type { Plan } from '../../src/kinds/cluster/actions.ts';
 import { CERTIFICATES } from '../../src/kinds/cluster/tls/source.ts';
-import { CONFIG_MAPS, SECRETS } from '../../src/runtime/resources.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at, dataOf, type World } from './world.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
-import { BACKUPS, CONFIG_MAPS, PODS, STATEFUL_SETS } from '../../src/runtime/resources.ts';
+import { BACKUPS, CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { condition, restarts } from './a-running-cluster.ts';
 import { reconcileOnce } from './reconcile-once.ts';
 import { anOldCluster, FINDING } from './upgrade-world.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '../../src/runtime/resources.ts';
+import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { at, dataOf, World } from './world.ts';

@@ -3,18 +3,19 @@
  * agents that elect. Nothing happens by itself: `tick` moves it, in an order that the caller chooses.
  */
 import { parseClusterConfig } from '@radondb/api/cluster-config';
-import type { PlannedEvent } from '../../src/kinds/cluster/actions.ts';
-import { type Observation, recordOf } from '../../src/kinds/cluster/observation.ts';
-import { observe } from '../../src/kinds/cluster/observe.ts';
-import type { OperatorSettings } from '../../src/kinds/cluster/resources/model-of.ts';
-import { REVISION_ANNOTATION } from '../../src/kinds/cluster/resources/pod-template.ts';
+import { recordOf } from '@radondb/api/record';
 import {
   CONFIG_MAPS,
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   STATEFUL_SETS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
+import type { PlannedEvent } from '../../src/kinds/cluster/actions.ts';
+import type { Observation } from '../../src/kinds/cluster/observation.ts';
+import { observe } from '../../src/kinds/cluster/observe.ts';
+import type { OperatorSettings } from '../../src/kinds/cluster/resources/model-of.ts';
+import { REVISION_ANNOTATION } from '../../src/kinds/cluster/resources/pod-template.ts';
 import { AgentWorld, isRunning, START_MS } from './agent-world.ts';
 import { dataOf } from './api-world.ts';
 import type { Json } from './api-writes.ts';

@@ -4,10 +4,10 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
-import * as resources from '../../src/runtime/resources.ts';
+import { ApiError } from '@radondb/kube/client/api-error';
+import * as resources from '@radondb/kube/resources';
+import { randomFrom } from '../../../kube/test/support/random.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';
-import { randomFrom } from '../support/random.ts';
 import { aClusterWithVolumes, deletions, isAtRest, PARTS } from './storage-world.ts';
 
 const RUNS = Number(process.env['STORAGE_RUNS'] ?? 6);

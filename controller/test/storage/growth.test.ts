@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { ApiError } from '@radondb/kube/client/api-error';
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
 import { registerConditionMetrics } from '../../src/kinds/cluster/status/metrics.ts';
 import { GIB, MIB } from '../../src/kinds/cluster/storage/volume.ts';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '../../src/runtime/resources.ts';
 import { restarts } from '../mysql-cluster/a-running-cluster.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';
 import { aClusterWithVolumes, deletions, isAtRest, notes } from './storage-world.ts';

@@ -1,8 +1,8 @@
 /** Volumes that may hold rows which no clone would have. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, MYSQL_CLUSTERS } from '../../src/runtime/resources.ts';
+import { ApiError } from '@radondb/kube/client/api-error';
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { reporting } from '../mysql-cluster/passing-time.ts';
 import { aClusterWithVolumes, deletions, isAtRest } from './storage-world.ts';
 

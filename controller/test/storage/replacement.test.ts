@@ -1,11 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import { GIB } from '../../src/kinds/cluster/storage/volume.ts';
-import {
-  PERSISTENT_VOLUME_CLAIMS as CLAIMS,
-  MYSQL_CLUSTERS,
-  PODS,
-} from '../../src/runtime/resources.ts';
 import { ask } from '../mysql-cluster/a-running-cluster.ts';
 import { aClusterWithVolumes, deletions, isAtRest, notes } from './storage-world.ts';
 

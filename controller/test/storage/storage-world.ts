@@ -3,15 +3,15 @@
  * leave one step at a time, and a member has data only once it has cloned onto its current claim.
  */
 import assert from 'node:assert/strict';
-import { observe } from '../../src/kinds/cluster/observe.ts';
-import { bytesOf, GIB } from '../../src/kinds/cluster/storage/volume.ts';
-import { ApiError } from '../../src/runtime/kube/api-error.ts';
+import { ApiError } from '@radondb/kube/client/api-error';
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUMES,
   PODS,
-} from '../../src/runtime/resources.ts';
+} from '@radondb/kube/resources';
+import { observe } from '../../src/kinds/cluster/observe.ts';
+import { bytesOf, GIB } from '../../src/kinds/cluster/storage/volume.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';
 import { at, World } from '../mysql-cluster/world.ts';
 

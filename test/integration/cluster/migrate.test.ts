@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, it } from 'node:test';
-import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/controller/runtime/resources';
+import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
 import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { it } from 'node:test';
-import { SECRETS } from '@radondb/controller/runtime/resources';
+import { SECRETS } from '@radondb/kube/resources';
 import { addressOf, clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
 import { MIGRATOR, query, SHOP, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';

@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { withAccess } from '@radondb/cli/kube/with-access';
-import { MYSQL_CLUSTERS, RESTORES } from '@radondb/controller/runtime/resources';
+import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived, startWithBackup } from '../../support/restore-demo.ts';

@@ -15,7 +15,7 @@ import {
   PERSISTENT_VOLUME_CLAIMS,
   PODS,
   SECRETS,
-} from '@radondb/controller/runtime/resources';
+} from '@radondb/kube/resources';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import {
   command,

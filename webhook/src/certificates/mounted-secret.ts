@@ -2,10 +2,10 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import type { Logger } from '../log.ts';
-import type { KeyAndCertificate } from './issue.ts';
-import { readPair } from './pem.ts';
-import { SECRET_KEYS } from './secret-data.ts';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import type { KeyAndCertificate } from '@radondb/kube/x509/issue';
+import { readPair } from '@radondb/kube/x509/pem';
+import type { Logger } from '@radondb/runtime/ports';
 import { TlsHolder, type TlsSource } from './tls-source.ts';
 
 export interface MountedSecretOptions {

@@ -4,16 +4,14 @@ import { Agent } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { SECRET_KEYS } from '../../src/certificates/secret-data.ts';
-import {
-  DEFAULT_CERTIFICATE_TIMES,
-  openMountedSecret,
-  rotateCertificates,
-} from '../../src/certificates.ts';
+import { rotateCertificates } from '@radondb/kube/webhook-certificates/rotate';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
+import { MemoryStore } from '../../../kube/test/webhook-certificates/memory-store.ts';
+import { openMountedSecret } from '../../src/certificates/mounted-secret.ts';
 import { SILENT } from '../../src/log.ts';
 import { startWebhook } from '../../src/server.ts';
 import { aReview } from '../builders.ts';
-import { MemoryStore } from '../certificates/memory-store.ts';
 import { NAMES, review, type TestWebhook } from '../running.ts';
 import { SecretMount } from '../secret-mount.ts';
 

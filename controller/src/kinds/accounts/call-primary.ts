@@ -13,11 +13,12 @@ import {
   ProtocolError,
   tlsSecretName,
 } from '@radondb/api';
-import type { KubeObject } from '../../runtime/kube-object.ts';
-import { PODS, SECRETS } from '../../runtime/resources.ts';
-import { objectKey, recordOf } from '../cluster/observation.ts';
-import { type ReadObject, targetOf } from '../cluster/observe.ts';
-import { authoritySecretName } from '../cluster/resources/secrets.ts';
+import { authoritySecretName } from '@radondb/api/names';
+import { recordOf } from '@radondb/api/record';
+import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { PODS, SECRETS } from '@radondb/kube/resources';
+import type { ReadObject } from '../cluster/observe.ts';
 import type { Outcome } from './outcome.ts';
 
 /** For one request to one member, the agent's own deadline included. Milliseconds. */

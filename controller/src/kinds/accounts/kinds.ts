@@ -1,9 +1,4 @@
-import {
-  MYSQL_CLUSTERS,
-  MYSQL_DATABASES,
-  MYSQL_USERS,
-  NAMESPACES,
-} from '../../runtime/resources.ts';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, NAMESPACES } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
 import { createMysqlDatabaseReconcile } from './database/reconcile.ts';
 import { ACCOUNT_EVENT_REASONS } from './reasons.ts';

@@ -1,11 +1,11 @@
 /** The cluster that an object names, as far as it concerns accounts. */
 import type { MysqlCluster } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import type { AccountNamespaces } from '@radondb/api/v1/accounts';
-import { isNotFound } from '../../runtime/kube/api-error.ts';
-import type { KubeObject, ObjectName } from '../../runtime/kube-object.ts';
-import type { KubeReader } from '../../runtime/ports.ts';
-import { MYSQL_CLUSTERS, NAMESPACES } from '../../runtime/resources.ts';
-import { recordOf } from '../cluster/observation.ts';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { KubeObject, ObjectName } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
+import { MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
 import { isNamespaceAllowed } from './access.ts';
 

@@ -2,7 +2,7 @@
 
 import type { AccountOwner, AccountsRequest, FieldProblem, MysqlCluster } from '@radondb/api';
 import { isMigrating } from '@radondb/api/status/migration';
-import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
 import type { ObservedCluster } from './observe-cluster.ts';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';

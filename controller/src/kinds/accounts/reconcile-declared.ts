@@ -2,10 +2,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { AccountsAnswer, Condition } from '@radondb/api';
-import { isNotFound } from '../../runtime/kube/api-error.ts';
-import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
-import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '../../runtime/ports.ts';
-import { recordOf } from '../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { type KubeObject, nameOfKey, type Resource } from '@radondb/kube/kube-object';
+import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '@radondb/kube/ports';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
 import {

@@ -3,10 +3,10 @@
  * these objects by little: whether they are there, whom they allow, and who is primary.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { changedBeyondStatus, type KeySource, keysFrom } from '../../runtime/keys-from.ts';
-import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
-import type { Source, Store } from '../../runtime/ports.ts';
-import { recordOf } from '../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { changedBeyondStatus, type KeySource, keysFrom } from '@radondb/kube/keys-from';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import type { Source, Store } from '@radondb/kube/ports';
 import { schemaKey } from './database/observe.ts';
 import { activeSiteOf } from './observe-cluster.ts';
 import { accountKey, clusterOf, secretKey } from './user/observe.ts';

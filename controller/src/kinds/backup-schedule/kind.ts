@@ -1,7 +1,7 @@
-import { changedBeyondStatus, keysFrom } from '../../runtime/keys-from.ts';
-import { keyOf, nameOfKey } from '../../runtime/kube-object.ts';
-import type { Reconcile } from '../../runtime/ports.ts';
-import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
+import { keyOf, nameOfKey } from '@radondb/kube/kube-object';
+import type { Reconcile } from '@radondb/kube/ports';
+import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../backup/backups.ts';
 import { createBackup } from '../backup/cluster-backups.ts';
 import { BACKUP_EVENT_REASONS } from '../backup/reasons.ts';

@@ -3,7 +3,7 @@ import { lastRunMs, nextRunMs } from '@radondb/api/backup/cron';
 import { type Backup, SCHEDULE_LABEL, timeInName } from '@radondb/api/v1/backup';
 import type { BackupSchedule, BackupScheduleStatus } from '@radondb/api/v1/backup-schedule';
 import { validateBackupSchedule } from '@radondb/api/validate/backup';
-import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import type { StoredBackup } from '../backup/backups.ts';
 import { taskOf } from '../backup/plan.ts';

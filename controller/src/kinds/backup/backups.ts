@@ -2,14 +2,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import { parseDurationMs } from '@radondb/api';
 import type { Retention } from '@radondb/api/backup/job';
+import { recordOf } from '@radondb/api/record';
 import { AUTOMATIC_LABEL, type Backup, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
 import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
 import { validateBackupSchedule } from '@radondb/api/validate/backup';
-import { changedBeyondStatus } from '../../runtime/keys-from.ts';
-import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
-import type { Store } from '../../runtime/ports.ts';
-import { recordOf } from '../cluster/observation.ts';
+import { changedBeyondStatus } from '@radondb/kube/keys-from';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import type { Store } from '@radondb/kube/ports';
 
 /** The API server has checked the schema, which is all that a Backup needs to be valid. */
 export type StoredBackup = Backup & KubeObject;

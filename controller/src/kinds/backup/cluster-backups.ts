@@ -1,9 +1,9 @@
 /** The part of a cluster's reconcile that depends on its Backups. */
 import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
 import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound, unless } from '../../runtime/kube/api-error.ts';
-import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
-import { BACKUPS } from '../../runtime/resources.ts';
+import { isAlreadyExists, isNotFound, unless } from '@radondb/kube/client/api-error';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import { BACKUPS } from '@radondb/kube/resources';
 import { backupsOf } from './backups.ts';
 import { stamped } from './conditions.ts';
 import {

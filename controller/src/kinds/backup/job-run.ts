@@ -9,7 +9,7 @@ import {
   parseJobProgress,
   parseJobResult,
 } from '@radondb/api/backup/job';
-import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { BACKUP_REASONS } from './reasons.ts';
 
 /** A Job whose pod cannot start would otherwise block the cluster's later backups for ever. */

@@ -12,7 +12,7 @@ import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
 import { readQuantity } from '@radondb/api/quantity';
 import { volumeSizeOf } from '@radondb/api/status/volume-size';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
-import type { ObjectToWrite } from '../../runtime/kube-object.ts';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
 import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
 import type { OperatorSettings } from '../cluster/resources/model-of.ts';
 import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';

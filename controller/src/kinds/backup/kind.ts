@@ -1,5 +1,5 @@
-import { keysFrom } from '../../runtime/keys-from.ts';
-import { type KubeObject, keyOf } from '../../runtime/kube-object.ts';
+import { keysFrom } from '@radondb/kube/keys-from';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
 import {
   BACKUP_SCHEDULES,
   BACKUPS,
@@ -7,7 +7,7 @@ import {
   JOBS,
   MYSQL_CLUSTERS,
   STATEFUL_SETS,
-} from '../../runtime/resources.ts';
+} from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
 import { BY_CLUSTER, changedBeyondProgress } from './backups.ts';
 import { fetchProgress } from './job-run.ts';

@@ -1,7 +1,8 @@
 /** Metrics of each cluster that has `spec.backup`, computed from the caches at each scrape. */
+
+import { nameOfKey } from '@radondb/kube/kube-object';
+import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
-import { nameOfKey } from '../../runtime/kube-object.ts';
-import { BACKUPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
 import type { Sources } from '../../sources.ts';
 import { backupsOf, isUsable } from './backups.ts';
 import { currentBackups, maxAgeMs } from './protection.ts';

@@ -12,7 +12,7 @@ import {
   type BackupTask,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1/backup';
-import type { KubeObject } from '../../runtime/kube-object.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import type { Verdict } from '../accounts/verdict.ts';
 import { isSamePlace, isUnfinished, retentionOf, type StoredBackup } from './backups.ts';
 import { withConditions } from './conditions.ts';

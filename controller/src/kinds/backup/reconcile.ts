@@ -2,12 +2,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { statefulSetName } from '@radondb/api';
 import { BACKUP_FINALIZER } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound, unless } from '../../runtime/kube/api-error.ts';
-import { type KubeObject, nameOfKey, type Resource } from '../../runtime/kube-object.ts';
-import type { KubeWriter, Reconcile, Store } from '../../runtime/ports.ts';
-import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '../../runtime/resources.ts';
+import { isAlreadyExists, isNotFound, unless } from '@radondb/kube/client/api-error';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import { type KubeObject, nameOfKey, type Resource } from '@radondb/kube/kube-object';
+import type { KubeWriter, Reconcile, Store } from '@radondb/kube/ports';
+import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { agentImageFor } from '../cluster/agent-image.ts';
-import { objectKey } from '../cluster/observation.ts';
 import type { KindContext } from '../kind.ts';
 import { backupsOf, clusterKeyOf, type StoredBackup } from './backups.ts';
 import { backupJob, jobNameOf } from './job.ts';

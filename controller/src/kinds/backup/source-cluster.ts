@@ -8,13 +8,13 @@ import {
   type MysqlCluster,
 } from '@radondb/api';
 import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
+import { recordOf } from '@radondb/api/record';
 import { makeChecker } from '@radondb/api/schema/checker';
 import { clusterBackupSchema } from '@radondb/api/v1/cluster-backup';
 import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
-import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
-import { CONFIG_MAPS, MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import { type KubeObject, nameOfKey } from '@radondb/kube/kube-object';
+import { CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { Verdict } from '../accounts/verdict.ts';
-import { recordOf } from '../cluster/observation.ts';
 import type { ReadObject } from '../cluster/observe.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 

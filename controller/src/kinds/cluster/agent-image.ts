@@ -1,6 +1,8 @@
 import { statefulSetName } from '@radondb/api';
 import { isInDefaultRegistry } from '@radondb/api/images';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { Observation } from './observation.ts';
 
 /**
  * The agent image for a cluster's pod template. The default name cannot be pulled, so it never

@@ -2,24 +2,24 @@
 
 import type { MemberClient } from '@radondb/agent-client/member-client';
 import { credentialsSecretName, tlsSecretName } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
+import { ApiError, isAlreadyExists, isNotFound } from '@radondb/kube/client/api-error';
+import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters/objects';
+import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
+import type { KubeReader, KubeWriter } from '@radondb/kube/ports';
+import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { renewCertificates } from '../../certificates/certificates.ts';
-import { ApiError, isAlreadyExists, isNotFound } from '../../runtime/kube/api-error.ts';
-import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';
-import type { KubeReader, KubeWriter } from '../../runtime/ports.ts';
-import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '../../runtime/resources.ts';
 import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
-import { type Observation, objectKey, secretTexts } from './observation.ts';
-import { targetOf } from './observe.ts';
+import type { Observation } from './observation.ts';
 import { orderOperation, storeOperations } from './operations/carry-out.ts';
 import { NOT_PRUNED } from './resources/metadata.ts';
 import type { DesiredObject } from './resources/model.ts';
 import {
   authoritySecret,
-  authoritySecretName,
   credentialsSecret,
   internalSecret,
   tlsSecret,

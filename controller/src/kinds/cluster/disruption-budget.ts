@@ -1,7 +1,9 @@
 /** Keeps a rollout within the voters' PodDisruptionBudget, which also counts evictions. Pure. */
 import { isReaderName, statefulSetName } from '@radondb/api';
-import { POD_DISRUPTION_BUDGETS } from '../../runtime/resources.ts';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import { POD_DISRUPTION_BUDGETS } from '@radondb/kube/resources';
+import type { Observation } from './observation.ts';
 import type { PodFacts } from './pod-facts.ts';
 import type { RolloutStep } from './rollout.ts';
 

@@ -1,8 +1,8 @@
 /** Objects of somebody else that have a name which a cluster needs: they are left alone. */
 import { CLUSTER_LABEL, clusterLabels } from '@radondb/api';
-import { isNotFound } from '../../runtime/kube/api-error.ts';
-import type { KubeObject, ObjectToWrite, Resource } from '../../runtime/kube-object.ts';
-import type { CallOptions, KubeReader } from '../../runtime/ports.ts';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { KubeObject, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
+import type { CallOptions, KubeReader } from '@radondb/kube/ports';
 import { EVENT_REASONS, type PlannedEvent } from './actions.ts';
 
 const MANAGED_BY = 'app.kubernetes.io/managed-by';

@@ -6,8 +6,10 @@
 
 import { possibleMembers, readersSetName, statefulSetName } from '@radondb/api';
 import { type ClusterRecovery, nextIncarnation } from '@radondb/api/cluster-config';
-import type { KubeObject } from '../../runtime/kube-object.ts';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
 import { isStillAsked, runningRecovery, whyTakenBack } from './operations/recovery-request.ts';
 import { cutoverOf } from './restores.ts';

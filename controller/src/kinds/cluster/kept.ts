@@ -17,13 +17,15 @@ import {
 } from '@radondb/api/cluster-config';
 import { FIRST_DEFAULTS_VERSION, LATEST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
+import { claimName } from '@radondb/api/names';
+import { recordOf } from '@radondb/api/record';
 import { isMigrating } from '@radondb/api/status/migration';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import { incarnationNow } from './incarnation.ts';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
 import { CLUSTER_ID_LABEL, DEFAULTS_VERSION_LABEL } from './resources/metadata.ts';
 import { firstMembers, type KeptDecisions, readersOf } from './resources/model-of.ts';
-import { claimName } from './resources/volume-claim.ts';
 import { temporaryMemberOf, votersNeeded } from './storage/state.ts';
 
 export interface Kept extends KeptDecisions {

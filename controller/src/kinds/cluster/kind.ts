@@ -1,8 +1,8 @@
 import { CLUSTER_LABEL } from '@radondb/api';
 import type { Restore } from '@radondb/api/v1/restore';
-import { changedBeyondStatus, keysFrom } from '../../runtime/keys-from.ts';
-import { type KubeObject, keyOf, type Resource } from '../../runtime/kube-object.ts';
-import * as resources from '../../runtime/resources.ts';
+import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
+import { type KubeObject, keyOf, type Resource } from '@radondb/kube/kube-object';
+import * as resources from '@radondb/kube/resources';
 import { changedBeyondProgress, clusterKeyOf } from '../backup/backups.ts';
 import { ClusterBackups } from '../backup/cluster-backups.ts';
 import type { Kind } from '../kind.ts';

@@ -2,11 +2,9 @@
 
 import type { MemberReport } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import { isRecord } from '@radondb/api/record';
 import type { Restore } from '@radondb/api/v1/restore';
-import type { SecretTexts } from '../../certificates/certificates.ts';
-import type { KubeObject } from '../../runtime/kube-object.ts';
-import type { ResolvedSource, SourceError } from '../restore/source.ts';
+import type { ResolvedSource, SourceError } from '@radondb/kube/clusters/restore-source';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import type { OperatorSettings } from './resources/model-of.ts';
 import type { ServerSource } from './tls/source.ts';
 
@@ -45,10 +43,6 @@ export interface Observation {
   readonly migration?: MigrationSettings | MigrationProblem;
 }
 
-export function objectKey(kind: string, name: string): string {
-  return `${kind}/${name}`;
-}
-
 /** Names of those of a kind that are there to stay: none that is being deleted. */
 export function staying(
   { objects }: Pick<Observation, 'objects'>,
@@ -57,31 +51,4 @@ export function staying(
   return [...objects.values()]
     .filter((it) => it.kind === kind && it.metadata.deletionTimestamp === undefined)
     .map(({ metadata }) => metadata.name);
-}
-
-/** Decoded `data` of a Secret; null when it does not exist. */
-export function secretTexts(
-  observation: Pick<Observation, 'objects'>,
-  name: string,
-): SecretTexts | null {
-  const secret = observation.objects.get(objectKey('Secret', name));
-  if (secret === undefined) return null;
-  const known = decoded.get(secret);
-  if (known !== undefined) return known;
-  const texts = Object.fromEntries(
-    Object.entries(recordOf(secret['data'])).map(([key, text]) => [
-      key,
-      Buffer.from(String(text), 'base64').toString('utf8'),
-    ]),
-  );
-  decoded.set(secret, texts);
-  return texts;
-}
-
-/** One look at a cluster asks for each of them a dozen times. Objects are never changed. */
-const decoded = new WeakMap<KubeObject, SecretTexts>();
-
-/** An object's fields, none when it is something else. */
-export function recordOf(value: unknown): Readonly<Record<string, unknown>> {
-  return isRecord(value) ? value : {};
 }

@@ -1,10 +1,6 @@
 /** Looks at one cluster: its objects from the caches, its members by asking them. */
 
-import type {
-  MemberClient,
-  MemberTarget,
-  OperatorIdentity,
-} from '@radondb/agent-client/member-client';
+import type { MemberClient } from '@radondb/agent-client/member-client';
 import {
   anyServiceName,
   configMapName,
@@ -20,20 +16,20 @@ import {
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
+import { authoritySecretName, claimName } from '@radondb/api/names';
 import { linkServiceName } from '@radondb/api/sites';
 import { caBundleName } from '@radondb/api/tls';
 import type { Restore } from '@radondb/api/v1/restore';
-import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
-import type { KubeReader } from '../../runtime/ports.ts';
-import * as resources from '../../runtime/resources.ts';
+import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
+import * as resources from '@radondb/kube/resources';
 import { observeBootstrap } from '../restore/observe-bootstrap.ts';
 import { agentImageFor } from './agent-image.ts';
 import { observeMigration } from './migration/settings.ts';
-import { type Observation, objectKey, recordOf, secretTexts } from './observation.ts';
+import type { Observation } from './observation.ts';
 import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
-import { authoritySecretName } from './resources/secrets.ts';
-import { claimName } from './resources/volume-claim.ts';
 import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
 import { observeServerSource } from './tls/observe.ts';
@@ -95,31 +91,6 @@ export async function observe(
   const answered = { ...seen, reports: new Map(reports) };
   const asking = { ...deps, targetOf: (member: string) => targetOf(seen, member) };
   return { ...answered, ...(await observeUpgrade(asking, answered, signal)) };
-}
-
-/** How a member is reached; null: its pod has no address, or the certificates are not there. */
-export function targetOf(
-  observation: Pick<Observation, 'cluster' | 'objects'>,
-  member: string,
-): MemberTarget | null {
-  const { metadata } = observation.cluster;
-  const pod = observation.objects.get(objectKey('Pod', member));
-  const host = recordOf(pod?.['status'])['podIP'];
-  const identity = identityOf(observation);
-  if (typeof host !== 'string' || host === '' || identity === null) return null;
-  return { member, host, identity, cluster: `${metadata.namespace}/${metadata.name}` };
-}
-
-function identityOf(
-  observation: Pick<Observation, 'cluster' | 'objects'>,
-): OperatorIdentity | null {
-  const { name } = observation.cluster.metadata;
-  const authority = secretTexts(observation, authoritySecretName(name));
-  const ca = secretTexts(observation, tlsSecretName(name))?.['ca.crt'];
-  const certificate = authority?.['operator.crt'];
-  const key = authority?.['operator.key'];
-  if (ca === undefined || certificate === undefined || key === undefined) return null;
-  return { ca, certificate, key };
 }
 
 /** Everything by its name, which follows from the cluster's. */

@@ -4,10 +4,11 @@
  */
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
 import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { targetOrDefault } from '@radondb/api/restore-point';
 import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
 import type { BootstrapStatus } from '@radondb/api/v1/bootstrap';
+import { SourceError } from '@radondb/kube/clusters/restore-source';
 import { contentDigest } from '../../content-digest.ts';
-import { SourceError, targetOrDefault } from '../restore/source.ts';
 import type { Action } from './actions.ts';
 import type { Kept } from './kept.ts';
 import type { Observation } from './observation.ts';

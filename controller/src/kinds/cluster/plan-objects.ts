@@ -1,9 +1,11 @@
 /** Which objects differ from what they should be. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import { configMapName, readersSetName, statefulSetName } from '@radondb/api';
-import type { KubeObject } from '../../runtime/kube-object.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { type Action, EVENT_REASONS } from './actions.ts';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import type { Observation } from './observation.ts';
 import { covers } from './resources/covers.ts';
 import { APPLIED_ANNOTATION } from './resources/metadata.ts';
 import type { ClusterModel, DesiredObject } from './resources/model.ts';

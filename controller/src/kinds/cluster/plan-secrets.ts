@@ -6,13 +6,15 @@ import {
   internalSecretName,
   tlsSecretName,
 } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
+import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
 import { contentDigest } from '../../content-digest.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
-import { type Observation, objectKey, secretTexts } from './observation.ts';
+import type { Observation } from './observation.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED, ownerReference } from './resources/metadata.ts';
 import type { ClusterModel } from './resources/model.ts';
-import { authoritySecretName, ROTATE_ANNOTATION, type SecretOwner } from './resources/secrets.ts';
+import { ROTATE_ANNOTATION, type SecretOwner } from './resources/secrets.ts';
 
 export interface SecretsPlan {
   readonly actions: readonly Action[];

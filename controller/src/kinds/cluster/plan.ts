@@ -10,6 +10,7 @@ import {
   validateMysqlCluster,
   withoutRefusedLater,
 } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { isMigrating } from '@radondb/api/status/migration';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
@@ -18,7 +19,7 @@ import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
 import { planMigration } from './migration/plan.ts';
-import { type Observation, recordOf } from './observation.ts';
+import type { Observation } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';

@@ -1,5 +1,7 @@
-import type { KubeObject } from '../../runtime/kube-object.ts';
-import { type Observation, objectKey, recordOf } from './observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { Observation } from './observation.ts';
 import { EXPORTER_CONTAINER } from './resources/exporter.ts';
 import { MYSQL_CONTAINER, REVISION_ANNOTATION } from './resources/pod-template.ts';
 

@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { type KubeObject, nameOfKey, type ObjectToWrite } from '../../runtime/kube-object.ts';
-import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '../../runtime/ports.ts';
-import { MYSQL_CLUSTERS } from '../../runtime/resources.ts';
+import { type KubeObject, nameOfKey, type ObjectToWrite } from '@radondb/kube/kube-object';
+import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '@radondb/kube/ports';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { ClusterBackups } from '../backup/cluster-backups.ts';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';

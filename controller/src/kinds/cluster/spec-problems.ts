@@ -1,11 +1,12 @@
 /** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
 
 import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
 import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import type { Kept } from './kept.ts';
-import { type Observation, objectKey, staying } from './observation.ts';
+import { type Observation, staying } from './observation.ts';
 import { checkKeptSites } from './plan-sites.ts';
-import { authoritySecretName } from './resources/secrets.ts';
 import { checkUndoCopies } from './restores.ts';
 
 export function keptProblems(

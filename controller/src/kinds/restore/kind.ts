@@ -1,6 +1,6 @@
-import { keysFrom } from '../../runtime/keys-from.ts';
-import { keyOf } from '../../runtime/kube-object.ts';
-import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS, RESTORES } from '../../runtime/resources.ts';
+import { keysFrom } from '@radondb/kube/keys-from';
+import { keyOf } from '@radondb/kube/kube-object';
+import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { BY_CLUSTER, changedBeyondProgress } from '../backup/backups.ts';
 import type { Kind } from '../kind.ts';
 import { createRestoreReconcile, RESTORE_EVENT_REASONS } from './reconcile.ts';

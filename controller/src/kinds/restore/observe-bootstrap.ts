@@ -1,8 +1,8 @@
 import type { MysqlCluster } from '@radondb/api';
-import type { KubeObject, ObjectName, Resource } from '../../runtime/kube-object.ts';
-import type { KubeReader } from '../../runtime/ports.ts';
+import { resolveSource, SourceError, withSecrets } from '@radondb/kube/clusters/restore-source';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
 import type { Observation } from '../cluster/observation.ts';
-import { resolveSource, SourceError, withSecrets } from './source.ts';
 
 interface Readers {
   readonly read: (resource: Resource, name: ObjectName) => KubeObject | undefined;

@@ -2,13 +2,14 @@
 
 import { applyDefaults, type MemberReport, type MysqlCluster } from '@radondb/api';
 import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import { targetOrDefault } from '@radondb/api/restore-point';
 import { isMigrating } from '@radondb/api/status/migration';
 import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
 import type { Restore, RestoreStatus } from '@radondb/api/v1/restore';
+import { type ResolvedSource, SourceError } from '@radondb/kube/clusters/restore-source';
 import { contentDigest } from '../../content-digest.ts';
 import type { Verdict } from '../accounts/verdict.ts';
 import { openPrimary } from '../cluster/open-primary.ts';
-import { type ResolvedSource, SourceError, targetOrDefault } from './source.ts';
 import type { StageOrder } from './stage.ts';
 
 export type RestoreFields = Omit<RestoreStatus, 'conditions' | 'observedGeneration'>;
@@ -47,11 +48,6 @@ interface Situation {
 /** A Restore that is created again from the same manifest finds its undo copy. */
 export function restoreIdOf({ metadata, spec }: Restore): string {
   return contentDigest({ name: metadata.name, ...spec, outcome: null });
-}
-
-/** Nothing is left of it on any member. */
-export function isFinished(status: RestoreFields | undefined): boolean {
-  return status?.phase === 'Confirmed' || status?.phase === 'Undone' || status?.phase === 'Failed';
 }
 
 export function planRestore(restore: Restore, cluster: SeenCluster | null): RestoreStep {

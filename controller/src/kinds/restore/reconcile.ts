@@ -2,27 +2,22 @@
 import { isDeepStrictEqual } from 'node:util';
 import { MemberError } from '@radondb/agent-client/member-client';
 import type { MysqlCluster } from '@radondb/api';
+import { isFinished } from '@radondb/api/status/restore';
 import { RESTORE_FINALIZER, type Restore } from '@radondb/api/v1/restore';
 import { validateRestore } from '@radondb/api/validate/restore';
-import { type KubeObject, nameOfKey } from '../../runtime/kube-object.ts';
-import type { Reconcile } from '../../runtime/ports.ts';
-import { RESTORES } from '../../runtime/resources.ts';
+import { targetOf } from '@radondb/kube/clusters/objects';
+import { resolveSource, SourceError } from '@radondb/kube/clusters/restore-source';
+import { type KubeObject, nameOfKey } from '@radondb/kube/kube-object';
+import type { Reconcile } from '@radondb/kube/ports';
+import { RESTORES } from '@radondb/kube/resources';
 import { observeCluster } from '../accounts/observe-cluster.ts';
 import { invalidSpec } from '../accounts/plan.ts';
 import { conditionsOf } from '../accounts/verdict.ts';
 import { readConfig } from '../cluster/kept.ts';
 import type { Observation } from '../cluster/observation.ts';
-import { observe, targetOf } from '../cluster/observe.ts';
+import { observe } from '../cluster/observe.ts';
 import type { KindContext } from '../kind.ts';
-import {
-  failed,
-  isFinished,
-  planRestore,
-  type RestoreStep,
-  restoreIdOf,
-  type SeenCluster,
-} from './plan.ts';
-import { resolveSource, SourceError } from './source.ts';
+import { failed, planRestore, type RestoreStep, restoreIdOf, type SeenCluster } from './plan.ts';
 import { sendStage } from './stage.ts';
 
 const FIELD_MANAGER = 'radondb-controller';

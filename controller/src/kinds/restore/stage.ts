@@ -1,7 +1,7 @@
 import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { StageRestoreRequest } from '@radondb/api/agent-protocol/restore';
-import type { KubeReader } from '../../runtime/ports.ts';
-import { type ResolvedSource, withSecrets } from './source.ts';
+import { type ResolvedSource, withSecrets } from '@radondb/kube/clusters/restore-source';
+import type { KubeReader } from '@radondb/kube/ports';
 
 /** The agent may first have to stop an earlier attempt. */
 const ANSWER_MS = 15_000;

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { recordOf } from '@radondb/api/record';
+import { MYSQL_DATABASES } from '@radondb/kube/resources';
 import { FINALIZER } from '../../../src/kinds/accounts/plan.ts';
-import { recordOf } from '../../../src/kinds/cluster/observation.ts';
-import { MYSQL_DATABASES } from '../../../src/runtime/resources.ts';
 import { conditionsOf, DONE, messageOf, World } from '../../accounts/world.ts';
 
 const KEY = 'shop/orders';

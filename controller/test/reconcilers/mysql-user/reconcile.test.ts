@@ -1,18 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { MYSQL_CLUSTERS, MYSQL_USERS, NAMESPACES, SECRETS } from '@radondb/kube/resources';
+import { forEachCrashPoint } from '../../../../kube/test/support/crashing-client.ts';
 import {
   ABANDON_AFTER_MS,
   ABANDON_ANNOTATION,
   FINALIZER,
 } from '../../../src/kinds/accounts/plan.ts';
-import {
-  MYSQL_CLUSTERS,
-  MYSQL_USERS,
-  NAMESPACES,
-  SECRETS,
-} from '../../../src/runtime/resources.ts';
 import { conditionsOf, DONE, messageOf, START_MS, World } from '../../accounts/world.ts';
-import { forEachCrashPoint } from '../../support/crashing-client.ts';
 
 const KEY = 'shop/app';
 const NAME = { namespace: 'shop', name: 'app' };

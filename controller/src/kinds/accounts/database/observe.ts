@@ -5,9 +5,9 @@ import {
   type FieldProblem,
   validateMysqlDatabase,
 } from '@radondb/api';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import type { KubeReader } from '../../../runtime/ports.ts';
-import { recordOf } from '../../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
 import { clusterOf } from '../user/observe.ts';

@@ -1,7 +1,7 @@
 /** From what was seen of a MysqlDatabase to what is asked of the primary. Pure. */
 import type { CompleteMysqlDatabase, ReleaseSchemaRequest } from '@radondb/api';
-import { type KubeObject, keyOf } from '../../../runtime/kube-object.ts';
-import { recordOf } from '../../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
   clusterVerdict,

@@ -1,7 +1,7 @@
 /** Keeps the schemas of MysqlDatabases. */
 
-import type { Reconcile } from '../../../runtime/ports.ts';
-import { MYSQL_DATABASES } from '../../../runtime/resources.ts';
+import type { Reconcile } from '@radondb/kube/ports';
+import { MYSQL_DATABASES } from '@radondb/kube/resources';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import { type ObserveDatabaseDeps, observeDatabase } from './observe.ts';
 import { planDatabase } from './plan.ts';

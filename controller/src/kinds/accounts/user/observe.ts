@@ -1,17 +1,17 @@
 /** What a plan for a MysqlUser is made from. */
 
-import type { CompleteMysqlUser } from '@radondb/api';
 import {
   applyUserDefaults,
+  type CompleteMysqlUser,
   type FieldProblem,
   type MysqlUser,
   validateMysqlUser,
 } from '@radondb/api';
-import { isNotFound } from '../../../runtime/kube/api-error.ts';
-import { type KubeObject, keyOf } from '../../../runtime/kube-object.ts';
-import type { KubeReader } from '../../../runtime/ports.ts';
-import { SECRETS } from '../../../runtime/resources.ts';
-import { recordOf } from '../../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
+import { SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
 

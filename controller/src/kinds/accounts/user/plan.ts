@@ -7,8 +7,8 @@ import {
   type ReleaseAccountRequest,
 } from '@radondb/api';
 import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
-import { type KubeObject, keyOf } from '../../../runtime/kube-object.ts';
-import { recordOf } from '../../cluster/observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
   clusterVerdict,

@@ -1,7 +1,7 @@
 /** Keeps the accounts of MysqlUsers. */
 
-import type { Reconcile } from '../../../runtime/ports.ts';
-import { MYSQL_USERS } from '../../../runtime/resources.ts';
+import type { Reconcile } from '@radondb/kube/ports';
+import { MYSQL_USERS } from '@radondb/kube/resources';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import { type ObserveUserDeps, observeUser } from './observe.ts';

@@ -2,7 +2,8 @@
 
 import type { MemberClient } from '@radondb/agent-client/member-client';
 import type { MysqlCluster } from '@radondb/api';
-import { type ReadObject, targetOf } from '../../cluster/observe.ts';
+import { targetOf } from '@radondb/kube/clusters/objects';
+import type { ReadObject } from '../../cluster/observe.ts';
 import { objectsOf, REQUEST_MS } from '../call-primary.ts';
 import { ownerOf } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';

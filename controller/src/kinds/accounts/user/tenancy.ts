@@ -1,9 +1,9 @@
 /** Which grants a MysqlUser outside its cluster's namespace gets. Pure. */
 import type { Condition, MysqlCluster } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import type { Grant } from '@radondb/api/v1/grants';
 import { privilegeName, SCHEMA_PRIVILEGES, USAGE } from '@radondb/api/v1/privileges';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import { recordOf } from '../../cluster/observation.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { FINALIZER } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { UserObservation } from './observe.ts';

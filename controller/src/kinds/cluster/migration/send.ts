@@ -1,6 +1,6 @@
 import type { MemberClient } from '@radondb/agent-client/member-client';
+import { targetOf } from '@radondb/kube/clusters/objects';
 import type { Observation } from '../observation.ts';
-import { targetOf } from '../observe.ts';
 
 const ANSWER_MS = 2_000;
 

@@ -2,16 +2,17 @@
 
 import type { MysqlCluster } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import { recordOf } from '@radondb/api/record';
 import { SOURCE_DEFAULTS, VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
 import { isMigrationOver } from '@radondb/api/v1/migration-status';
 import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { decodeSecretValue } from '@radondb/kube/clusters/restore-source';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeReader } from '@radondb/kube/ports';
+import { SECRETS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
-import { isNotFound } from '../../../runtime/kube/api-error.ts';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import type { KubeReader } from '../../../runtime/ports.ts';
-import { SECRETS } from '../../../runtime/resources.ts';
-import { decodeSecretValue } from '../../restore/source.ts';
-import { type Observation, recordOf } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 
 /** A replica cuts a longer password off. */
 const MOST_PASSWORD_BYTES = 32;

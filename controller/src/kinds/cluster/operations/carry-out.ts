@@ -1,8 +1,8 @@
 /** Stores `status.operations`, and then sends the call to an agent that is due. */
 import type { OperationStatus } from '@radondb/api';
-import type { KubeObject, ObjectToWrite } from '../../../runtime/kube-object.ts';
-import type { KubeWriter } from '../../../runtime/ports.ts';
-import { MYSQL_CLUSTERS } from '../../../runtime/resources.ts';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
+import type { KubeWriter } from '@radondb/kube/ports';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { PlannedEvent } from '../actions.ts';
 import type { CallContext, OperationOrder } from './operation.ts';
 import { eventOf } from './record.ts';

@@ -3,7 +3,7 @@
 import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { OperationName, OperationRequest, OperationStatus } from '@radondb/api';
 import type { ClusterView } from '@radondb/api/status/view';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import type { PodFacts } from '../pod-facts.ts';
 import type { RolloutStep } from '../rollout.ts';
 import type { TlsState } from '../tls/state.ts';

@@ -10,7 +10,7 @@ import {
   REMEMBERED_OPERATIONS,
   readRequest,
 } from '@radondb/api';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import type { PlannedEvent } from '../actions.ts';
 import { isScheduled, scheduledVerify } from '../verify/schedule.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';

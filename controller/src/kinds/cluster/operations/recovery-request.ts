@@ -5,9 +5,9 @@ import {
   type OperationStatus,
   readRequest,
 } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { quorumOf } from '@radondb/api/status/view';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import { recordOf } from '../observation.ts';
+import type { KubeObject } from '@radondb/kube/kube-object';
 
 /** Begins the ID of one that the policy asked for. No annotation's ID has a slash. */
 export const BY_POLICY = 'degrade/';

@@ -5,8 +5,8 @@ import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/
 import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
 import { readQuantity } from '@radondb/api/quantity';
+import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
-import { CONFIG_MAPS } from '../../../runtime/resources.ts';
 import { INLINE_SQL_KEY } from './init-sql.ts';
 import { siteSettings } from './link.ts';
 import { objectOf } from './metadata.ts';

@@ -2,7 +2,7 @@
 import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
 import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
 import type { Sites } from '@radondb/api/v1/sites';
-import { SERVICES } from '../../../runtime/resources.ts';
+import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

@@ -1,5 +1,5 @@
 import { membersServiceName } from '@radondb/api';
-import { SERVICES } from '../../../runtime/resources.ts';
+import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { servicePort } from './service.ts';

@@ -9,13 +9,13 @@ import {
   READER_LABEL,
 } from '@radondb/api';
 import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
-import { contentDigest } from '../../../content-digest.ts';
 import {
   apiVersionOf,
   type ObjectToWrite,
   type OwnerReference,
   type Resource,
-} from '../../../runtime/kube-object.ts';
+} from '@radondb/kube/kube-object';
+import { contentDigest } from '../../../content-digest.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
 /** Digest of an object as it was last written: what a person's edit of our fields is told from, and a change of ours. */

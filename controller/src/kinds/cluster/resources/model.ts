@@ -8,7 +8,7 @@ import type { LogSettings } from '@radondb/api/logs/settings';
 import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
 import type { ExporterSpec } from '@radondb/api/v1/monitoring';
 import type { Sites } from '@radondb/api/v1/sites';
-import type { ObjectToWrite, Resource } from '../../../runtime/kube-object.ts';
+import type { ObjectToWrite, Resource } from '@radondb/kube/kube-object';
 
 /** An amount as Kubernetes writes it: `500m`, `2Gi`. */
 export interface Amounts {

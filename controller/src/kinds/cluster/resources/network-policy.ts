@@ -3,7 +3,7 @@ import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
 import { versionedDefaults } from '@radondb/api/defaults/versions';
 import { LINK_PORT } from '@radondb/api/sites';
 import { EXPORTER_PORT } from '@radondb/api/v1/monitoring';
-import { NETWORK_POLICIES } from '../../../runtime/resources.ts';
+import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { backupPodLabels } from './backup-network-policy.ts';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

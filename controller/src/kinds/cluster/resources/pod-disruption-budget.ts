@@ -1,5 +1,5 @@
 import { statefulSetName } from '@radondb/api';
-import { POD_DISRUPTION_BUDGETS } from '../../../runtime/resources.ts';
+import { POD_DISRUPTION_BUDGETS } from '@radondb/kube/resources';
 import { objectOf, voterSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

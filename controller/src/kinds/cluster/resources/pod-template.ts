@@ -8,6 +8,7 @@ import {
   tlsSecretName,
 } from '@radondb/api';
 import { CLUSTER_CONFIG_FILE, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { DATA_VOLUME } from '@radondb/api/names';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
 import { withExporter } from './exporter.ts';
@@ -22,7 +23,6 @@ import { storeAccess } from './store-access.ts';
 /** Says what was asked for when a pod was made: a pod of which something else is asked today is restarted in its turn. */
 export const REVISION_ANNOTATION = 'radondb.com/revision';
 export const MYSQL_CONTAINER = 'mysql';
-export const DATA_VOLUME = 'data';
 
 /** A primary hands over, then mysqld writes out what it holds in memory. Seconds. */
 const STOP_SECONDS = 120;

@@ -1,5 +1,5 @@
 import { statefulSetName } from '@radondb/api';
-import { ROLE_BINDINGS } from '../../../runtime/resources.ts';
+import { ROLE_BINDINGS } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

@@ -1,5 +1,5 @@
 import { statefulSetName } from '@radondb/api';
-import { ROLES } from '../../../runtime/resources.ts';
+import { ROLES } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

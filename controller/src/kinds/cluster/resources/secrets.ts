@@ -10,7 +10,8 @@ import {
   replicasServiceName,
   tlsSecretName,
 } from '@radondb/api';
-import { SECRETS } from '../../../runtime/resources.ts';
+import { authoritySecretName } from '@radondb/api/names';
+import { SECRETS } from '@radondb/kube/resources';
 import { NOT_PRUNED, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
@@ -51,11 +52,6 @@ export function credentialsSecret(
     },
     annotations,
   );
-}
-
-/** Name of the Secret with the cluster's CA. No pod mounts it. */
-export function authoritySecretName(name: string): string {
-  return `${name}-ca`;
 }
 
 /** Keys of the CA, and the certificate with which the controller talks to the agents. */

@@ -1,5 +1,5 @@
 import { statefulSetName } from '@radondb/api';
-import { SERVICE_ACCOUNTS } from '../../../runtime/resources.ts';
+import { SERVICE_ACCOUNTS } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

@@ -2,7 +2,7 @@
 
 import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
 import { type ClientService, serviceSettings } from '@radondb/api/v1/routing';
-import { SERVICES } from '../../../runtime/resources.ts';
+import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

@@ -1,12 +1,7 @@
-import type { ObjectToWrite } from '../../../runtime/kube-object.ts';
+import { claimName } from '@radondb/api/names';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
 import { claimLabels, NOT_PRUNED, ownerReference } from './metadata.ts';
 import type { ClusterModel } from './model.ts';
-import { DATA_VOLUME } from './pod-template.ts';
-
-/** Name of a member's claim, as the StatefulSet makes it. */
-export function claimName(member: string): string {
-  return `${DATA_VOLUME}-${member}`;
-}
 
 /**
  * What we own of a claim that the StatefulSet has made: its size, which grows, and whom it goes with. Owned by the MysqlCluster

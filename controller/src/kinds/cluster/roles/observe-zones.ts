@@ -4,9 +4,11 @@
  */
 import { MOST_VOTERS, memberNames } from '@radondb/api';
 import { memo } from '@radondb/api/memo';
-import type { KubeReader } from '../../../runtime/ports.ts';
-import { NODES } from '../../../runtime/resources.ts';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeReader } from '@radondb/kube/ports';
+import { NODES } from '@radondb/kube/resources';
+import type { Observation } from '../observation.ts';
 
 export const ZONE_LABEL = 'topology.kubernetes.io/zone';
 

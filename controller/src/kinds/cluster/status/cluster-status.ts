@@ -14,11 +14,13 @@ import {
   ROLE_LABEL,
   replicasServiceName,
 } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { archiveStatus } from '@radondb/api/status/archive';
 import { describeRejections } from '@radondb/api/status/rejected-settings';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import type { Kept } from '../kept.ts';
 import { migrationConditions } from '../migration/conditions.ts';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import type { QuorumLoss } from '../operations/quorum-loss.ts';
 import { bootstrapConditions } from '../plan-bootstrap.ts';
 import type { PodFacts } from '../pod-facts.ts';

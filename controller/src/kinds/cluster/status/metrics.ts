@@ -1,6 +1,7 @@
 /** The conditions that only the controller knows as a metric, read from the cache at each scrape. */
+
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
-import { MYSQL_CLUSTERS } from '../../../runtime/resources.ts';
 import type { Sources } from '../../../sources.ts';
 import { STORAGE_CONDITIONS } from '../storage/reasons.ts';
 import { storedStatus } from './part.ts';

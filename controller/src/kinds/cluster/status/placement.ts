@@ -1,6 +1,8 @@
 /** Reports voters that one node would take down together. Pure. */
 import type { Condition } from '@radondb/api';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { Observation } from '../observation.ts';
 import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
 
 /** Fewer voters never survive the loss of one, which `Redundant` already says. */

@@ -1,8 +1,8 @@
 /** Writes and deletes claims. */
-import { ApiError, isConflict, isNotFound } from '../../../runtime/kube/api-error.ts';
-import type { ObjectToWrite } from '../../../runtime/kube-object.ts';
-import type { KubeWriter } from '../../../runtime/ports.ts';
-import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '../../../runtime/resources.ts';
+import { ApiError, isConflict, isNotFound } from '@radondb/kube/client/api-error';
+import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import type { KubeWriter } from '@radondb/kube/ports';
+import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '@radondb/kube/resources';
 import { type Action, EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import { RESIZE_REFUSED } from './volume.ts';
 

@@ -1,6 +1,7 @@
 /** The only place that plans the deletion of a claim. Its callers hold the conditions. Pure. */
+
+import { recordOf } from '@radondb/api/record';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { recordOf } from '../observation.ts';
 import { isTemplateCurrent, podOf, type StorageState, whyUnscheduled } from './state.ts';
 import { bytesOf, hasOldClass, isUnbound, type Volume, volumeOf } from './volume.ts';
 

@@ -3,11 +3,12 @@
  * they are read only for a member that cannot be scheduled, and only if the spec asks for it.
  */
 import { possibleMembers } from '@radondb/api';
-import { isNotFound } from '../../../runtime/kube/api-error.ts';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import type { KubeReader, Selection } from '../../../runtime/ports.ts';
-import { NODES, PERSISTENT_VOLUMES } from '../../../runtime/resources.ts';
-import { type NodeVerdict, type Observation, recordOf } from '../observation.ts';
+import { recordOf } from '@radondb/api/record';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeReader, Selection } from '@radondb/kube/ports';
+import { NODES, PERSISTENT_VOLUMES } from '@radondb/kube/resources';
+import type { NodeVerdict, Observation } from '../observation.ts';
 import { podOf, whyUnscheduled } from './state.ts';
 import { volumeOf } from './volume.ts';
 

@@ -6,11 +6,13 @@ import {
   readersSetName,
   statefulSetName,
 } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { type ClusterView, describeMembers } from '@radondb/api/status/view';
 import type { VolumeReplacement } from '@radondb/api/v1/storage-status';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
 import { isCatchingUp } from '../catching-up.ts';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import { storedStatus } from '../status/part.ts';
 import { type Volume, volumeOf } from './volume.ts';

@@ -1,8 +1,11 @@
 /** A member's volume, as its claim describes it. Pure. */
+
+import { claimName } from '@radondb/api/names';
 import { readQuantity } from '@radondb/api/quantity';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
-import { claimName } from '../resources/volume-claim.ts';
+import { recordOf } from '@radondb/api/record';
+import { objectKey } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import type { Observation } from '../observation.ts';
 
 /**
  * The size and the class that the spec last asked of this claim. Only a spec that has changed

@@ -1,10 +1,11 @@
 /** The condition `CertificatesReady`, for a cluster with `spec.tls` or with a rotation. Pure. */
 import type { CompleteMysqlCluster } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import type { ConditionDraft } from '@radondb/api/status/view';
 import { certManagerName, serverSecretName } from '@radondb/api/tls';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
-import { type Observation, recordOf } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import { rotationProgress } from '../operations/rotate-ca.ts';
 import { NO_PART, type StatusPart } from '../status/part.ts';
 import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';

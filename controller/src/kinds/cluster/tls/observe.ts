@@ -1,15 +1,17 @@
 /** Reads the objects that provide the certificate of mysqld. No cache holds them. */
+
+import { authoritySecretName } from '@radondb/api/names';
 import { certManagerName, serverSecretName } from '@radondb/api/tls';
+import { isNotFound } from '@radondb/kube/client/api-error';
+import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
+import type { KubeReader } from '@radondb/kube/ports';
+import { SECRETS } from '@radondb/kube/resources';
 import { requiredNames } from '../../../certificates/names.ts';
 import {
   type CertificateProblem,
   checkServerCertificate,
 } from '../../../certificates/server-certificate.ts';
-import { isNotFound } from '../../../runtime/kube/api-error.ts';
-import type { KubeReader } from '../../../runtime/ports.ts';
-import { SECRETS } from '../../../runtime/resources.ts';
-import { type Observation, objectKey, secretTexts } from '../observation.ts';
-import { authoritySecretName } from '../resources/secrets.ts';
+import type { Observation } from '../observation.ts';
 import { storedSettings } from './settings.ts';
 import { CERTIFICATES } from './source.ts';
 

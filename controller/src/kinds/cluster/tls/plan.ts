@@ -1,7 +1,9 @@
 /** Issues, renews and rotates certificates, also while the cluster is paused or stalled. Pure. */
 import { type CompleteMysqlCluster, readRequest, tlsSecretName } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
 import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
 import { serverSecretName } from '@radondb/api/tls';
+import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
 import {
   type Cluster,
   certificatesDigest,
@@ -18,11 +20,11 @@ import {
   type WantedServer,
 } from '../../../certificates/server-step.ts';
 import { type Action, EVENT_REASONS } from '../actions.ts';
-import { type Observation, objectKey, secretTexts, staying } from '../observation.ts';
+import { type Observation, staying } from '../observation.ts';
 import { recordsOf } from '../operations/plan.ts';
 import { rotationIdOf } from '../operations/rotate-ca.ts';
 import { podFacts } from '../pod-facts.ts';
-import { authoritySecretName, type SecretOwner } from '../resources/secrets.ts';
+import type { SecretOwner } from '../resources/secrets.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings } from './settings.ts';
 import { type TlsState, tlsStateOf } from './state.ts';

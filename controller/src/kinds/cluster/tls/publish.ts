@@ -2,11 +2,12 @@
 import { isIP } from 'node:net';
 import { anyServiceName, credentialsSecretName, tlsSecretName } from '@radondb/api';
 import { caBundleName, certManagerName, TLS_FILES } from '@radondb/api/tls';
+import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
+import type { KubeObject } from '@radondb/kube/kube-object';
+import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import { type ClusterNames, serviceNames } from '../../../certificates/names.ts';
-import type { KubeObject } from '../../../runtime/kube-object.ts';
-import { CONFIG_MAPS, PODS, SECRETS } from '../../../runtime/resources.ts';
 import type { Action } from '../actions.ts';
-import { type Observation, objectKey, secretTexts } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
 import { APPLIED_ANNOTATION, objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';

@@ -1,8 +1,8 @@
+import type { KubeObject, Resource } from '@radondb/kube/kube-object';
 import type {
   CertificateProblem,
   ServerCertificate,
 } from '../../../certificates/server-certificate.ts';
-import type { KubeObject, Resource } from '../../../runtime/kube-object.ts';
 
 export const CERTIFICATES: Resource = {
   group: 'cert-manager.io',

@@ -1,8 +1,10 @@
 /** What an observation says about MySQL series and images. Pure. */
 import { isReaderName, type MemberReport, readersSetName, statefulSetName } from '@radondb/api';
+import { recordOf } from '@radondb/api/record';
 import { newestSeries, seriesOf } from '@radondb/api/series';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import type { Kept } from '../kept.ts';
-import { type Observation, objectKey, recordOf } from '../observation.ts';
+import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { MYSQL_CONTAINER, REVISION_ANNOTATION } from '../resources/pod-template.ts';
 import { storedStatus } from '../status/part.ts';

@@ -2,8 +2,8 @@
 
 import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
 import type { UpgradeCheck } from '@radondb/api/agent-protocol/upgrade';
-import type { KubeObject, ObjectName, Resource } from '../../../runtime/kube-object.ts';
-import { BACKUPS } from '../../../runtime/resources.ts';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import { BACKUPS } from '@radondb/kube/resources';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { storedStatus } from '../status/part.ts';

@@ -1,10 +1,10 @@
 /** U1, U2: what must hold before the pod template gets the new image. Pure. */
 import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import { timeInName } from '@radondb/api/v1/backup';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import { isUsable, type StoredBackup } from '../../backup/backups.ts';
 import { taskOf } from '../../backup/plan.ts';
 import { installerImageOf } from '../agent-image.ts';
-import { objectKey } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';
 import type { Step } from './types.ts';

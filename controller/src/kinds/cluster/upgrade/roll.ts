@@ -3,7 +3,7 @@ import { isReaderName } from '@radondb/api';
 import { seriesDiffer } from '@radondb/api/series';
 import { applierErrorOf } from '@radondb/api/status/view';
 import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
-import { objectKey } from '../observation.ts';
+import { objectKey } from '@radondb/kube/clusters/objects';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';
 import { isMadeWith, seriesOfMember, whyNoContainer } from './facts.ts';
 import type { Step } from './types.ts';

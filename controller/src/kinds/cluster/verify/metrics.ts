@@ -1,7 +1,7 @@
 /** The results of row comparisons as metrics, computed from the cache at each scrape. */
 import type { VerifyStatus } from '@radondb/api/v1/verify';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
-import { MYSQL_CLUSTERS } from '../../../runtime/resources.ts';
 import type { Sources } from '../../../sources.ts';
 import { storedStatus } from '../status/part.ts';
 

@@ -1,0 +1,62 @@
+/** Reads the objects that belong to a MysqlCluster. */
+
+import type { MemberTarget, OperatorIdentity } from '@radondb/agent-client/member-client';
+import { tlsSecretName } from '@radondb/api';
+import { authoritySecretName } from '@radondb/api/names';
+import { recordOf } from '@radondb/api/record';
+import type { KubeObject } from '../kube-object.ts';
+
+/** Decoded data of a Secret; empty when there is none. */
+export type SecretTexts = Readonly<Record<string, string>>;
+
+export interface ClusterObjects {
+  readonly cluster: KubeObject;
+  /** By `KIND/NAME`. */
+  readonly objects: ReadonlyMap<string, KubeObject>;
+}
+
+export function objectKey(kind: string, name: string): string {
+  return `${kind}/${name}`;
+}
+
+/** Decoded `data` of a Secret; null when it does not exist. */
+export function secretTexts(
+  observation: Pick<ClusterObjects, 'objects'>,
+  name: string,
+): SecretTexts | null {
+  const secret = observation.objects.get(objectKey('Secret', name));
+  if (secret === undefined) return null;
+  const known = decoded.get(secret);
+  if (known !== undefined) return known;
+  const texts = Object.fromEntries(
+    Object.entries(recordOf(secret['data'])).map(([key, text]) => [
+      key,
+      Buffer.from(String(text), 'base64').toString('utf8'),
+    ]),
+  );
+  decoded.set(secret, texts);
+  return texts;
+}
+
+/** One look at a cluster asks for each of them a dozen times. Objects are never changed. */
+const decoded = new WeakMap<KubeObject, SecretTexts>();
+
+/** How a member is reached; null: its pod has no address, or the certificates are not there. */
+export function targetOf(observation: ClusterObjects, member: string): MemberTarget | null {
+  const { metadata } = observation.cluster;
+  const pod = observation.objects.get(objectKey('Pod', member));
+  const host = recordOf(pod?.['status'])['podIP'];
+  const identity = identityOf(observation);
+  if (typeof host !== 'string' || host === '' || identity === null) return null;
+  return { member, host, identity, cluster: `${metadata.namespace}/${metadata.name}` };
+}
+
+function identityOf(observation: ClusterObjects): OperatorIdentity | null {
+  const { name } = observation.cluster.metadata;
+  const authority = secretTexts(observation, authoritySecretName(name));
+  const ca = secretTexts(observation, tlsSecretName(name))?.['ca.crt'];
+  const certificate = authority?.['operator.crt'];
+  const key = authority?.['operator.key'];
+  if (ca === undefined || certificate === undefined || key === undefined) return null;
+  return { ca, certificate, key };
+}

@@ -1,0 +1,105 @@
+/** From what a user names as the source of a restore to what an agent needs to read it. */
+import type { MysqlCluster } from '@radondb/api';
+import type { RestoreSource } from '@radondb/api/agent-protocol/restore';
+import type { Backup } from '@radondb/api/v1/backup';
+import { STORE_SECRET_KEYS } from '@radondb/api/v1/backup-store';
+import type { RestoreFrom } from '@radondb/api/v1/restore-source';
+import { isNotFound } from '../client/api-error.ts';
+import type { KubeObject, Resource } from '../kube-object.ts';
+import type { KubeReader } from '../ports.ts';
+import { BACKUPS, MYSQL_CLUSTERS, SECRETS } from '../resources.ts';
+
+/** It names Secrets and has none of their contents. */
+export type ResolvedSource = Omit<RestoreSource, 'credentials' | 'ca' | 'identity'> & {
+  readonly identitySecret?: string;
+};
+
+/** An object that the source depends on is missing or not ready. */
+export class SourceError extends Error {
+  override readonly name = 'SourceError';
+  readonly code = 'SourceNotFound';
+}
+
+/** Reads an object in the namespace of the restored cluster. No other namespace is ever read. */
+export type ReadLocal = (resource: Resource, name: string) => KubeObject | undefined;
+
+type Target = Pick<MysqlCluster, 'metadata' | 'spec'>;
+
+export function resolveSource(
+  from: RestoreFrom,
+  target: Target,
+  read: ReadLocal,
+): ResolvedSource | SourceError {
+  const { namespace: own = 'default' } = target.metadata;
+  const { backupRef, cluster: named } = from;
+  const backup = backupRef && (read(BACKUPS, backupRef.name) as unknown as Backup | undefined);
+  if (backupRef !== undefined && backup?.status?.id === undefined) {
+    const state = backup === undefined ? 'does not exist' : 'is not complete';
+    return new SourceError(`Backup ${backupRef.name} ${state}`);
+  }
+  const name = backup?.spec.clusterRef.name ?? named?.name ?? '';
+  const namespace = named?.namespace ?? own;
+  const found = namespace === own ? read(MYSQL_CLUSTERS, name) : undefined;
+  const cluster = found as unknown as MysqlCluster | undefined;
+  const settings = cluster?.spec.backup ?? target.spec.backup;
+  const store = backup?.status?.store ?? from.store ?? settings?.store;
+  if (store === undefined)
+    return new SourceError(
+      `The backup store of ${namespace}/${name} is not known: set from.store or spec.backup`,
+    );
+  const timeline = backup?.status?.timeline ?? from.timeline;
+  const id = backup?.status?.id ?? from.backup;
+  const identitySecret =
+    from.identitySecret ??
+    settings?.encryption?.identitySecret ??
+    target.spec.backup?.encryption?.identitySecret;
+  // An earlier cluster of the same name is restored only by its timeline, backup or store.
+  const isLive = from.store === undefined && id === undefined && cluster?.status?.epoch;
+  const upToTimeline = isLive ? cluster?.status?.clusterId : undefined;
+  return {
+    store,
+    namespace,
+    name,
+    ...(timeline && { timeline }),
+    ...(upToTimeline && { upToTimeline }),
+    ...(id && { backup: id }),
+    ...(identitySecret && { identitySecret }),
+  };
+}
+
+/** @throws SourceError if a Secret does not exist */
+export async function withSecrets(
+  { identitySecret, ...source }: ResolvedSource,
+  client: Pick<KubeReader, 'get'>,
+  { namespace, signal }: { readonly namespace: string; readonly signal: AbortSignal },
+): Promise<RestoreSource> {
+  const read = async (name: string | undefined): Promise<Record<string, string> | undefined> => {
+    if (name === undefined) return undefined;
+    const secret = await client.get(SECRETS, { namespace, name }, { signal }).catch((error) => {
+      throw isNotFound(error) ? new SourceError(`Secret ${name} does not exist`) : error;
+    });
+    const entries = Object.entries((secret['data'] ?? {}) as Record<string, string>);
+    return Object.fromEntries(
+      entries.map(([key, value]) => [key, decodeSecretValue(String(value))]),
+    );
+  };
+  const { credentialsSecret, caSecret } = source.store.s3 ?? {};
+  const all = await read(credentialsSecret);
+  const isCredential = ([key]: [string, string]): boolean => key.startsWith('AWS_');
+  const credentials = all && Object.fromEntries(Object.entries(all).filter(isCredential));
+  const ca = (await read(caSecret))?.[STORE_SECRET_KEYS.ca];
+  // Several keys keep the backups from before a rotation readable.
+  const keys = await read(identitySecret);
+  return {
+    ...source,
+    ...(credentials && { credentials }),
+    ...(ca && { ca }),
+    ...(keys && { identity: Object.values(keys).join('\n') }),
+  };
+}
+
+/** PowerShell saves text as UTF-16. */
+export function decodeSecretValue(base64: string): string {
+  const bytes = Buffer.from(base64, 'base64');
+  return new TextDecoder(bytes[0] === 0xff ? 'utf-16le' : 'utf-8').decode(bytes);
+}

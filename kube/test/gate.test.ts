@@ -1,0 +1,63 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { Gate } from '../src/gate.ts';
+
+const signal = new AbortController().signal;
+
+/** Work that ends when it is told to. */
+function aWork() {
+  let end = (): void => {};
+  const over = new Promise<void>((resolve) => {
+    end = resolve;
+  });
+  return { over, end };
+}
+
+describe('the gate', () => {
+  it('lets so many in at once, the others in the order in which they came', async () => {
+    const gate = new Gate(2);
+    const works = [aWork(), aWork(), aWork(), aWork()];
+    const begun: number[] = [];
+    const all = works.map((work, n) =>
+      gate.pass(async () => {
+        begun.push(n);
+        await work.over;
+      }, signal),
+    );
+    await Promise.resolve();
+    assert.deepEqual(begun, [0, 1]);
+    works[1]?.end();
+    await all[1];
+    assert.deepEqual(begun, [0, 1, 2]);
+    for (const work of works) work.end();
+    await Promise.all(all);
+    assert.deepEqual(begun, [0, 1, 2, 3]);
+  });
+
+  it('gives the place of one that fails to the next, and its error to who asked', async () => {
+    const gate = new Gate(1);
+    const failed = gate.pass(() => Promise.reject(new Error('no answer')), signal);
+    const next = gate.pass(() => Promise.resolve('in'), signal);
+    await assert.rejects(failed, /no answer/);
+    assert.equal(await next, 'in');
+    assert.equal(await gate.pass(() => Promise.resolve('free again'), signal), 'free again');
+  });
+
+  it('does not keep whoever no longer wants in, nor a place for them', async () => {
+    const gate = new Gate(1);
+    const work = aWork();
+    const first = gate.pass(() => work.over, signal);
+    const gone = new AbortController();
+    const second = gate.pass(() => Promise.resolve('never'), gone.signal);
+    const third = gate.pass(() => Promise.resolve('in'), signal);
+    gone.abort(new Error('the controller ends'));
+    await assert.rejects(second, /the controller ends/);
+    work.end();
+    await first;
+    assert.equal(await third, 'in');
+    await assert.rejects(
+      gate.pass(() => Promise.resolve(), gone.signal),
+      /the controller ends/,
+    );
+  });
+});
