@@ -18,7 +18,7 @@ import { isAlreadyExists, unless } from '../../kube/src/client/api-error.ts';
 import type { KubeObject } from '../../kube/src/kube-object.ts';
 import { Reflector } from '../../kube/src/reflector/reflector.ts';
 import * as resources from '../../kube/src/resources.ts';
-import { CONTROL_PLANE, findKubeParts } from '../../scripts/src/index.ts';
+import { CONTROL_PLANE, findKubeParts } from '../../tools/src/index.ts';
 import { cpusBetween, cpuTimes } from './cpu-times.ts';
 import { createCluster } from './features.ts';
 import { SyntheticNodes } from './synthetic-nodes.ts';

@@ -5,7 +5,7 @@ import {
   findOnPath,
   LOCAL_CONTROL_PLANE,
   type MysqlInstallation,
-} from '@radondb/scripts';
+} from '@radondb/tools';
 import type { ControlPlanePrograms } from './kube/control-plane.ts';
 
 /** What is being fetched. */

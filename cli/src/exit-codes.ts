@@ -6,7 +6,7 @@ import {
   PortInUseError,
   SpecRefusedError,
 } from '@radondb/box';
-import { KubeMissingError, ToolMissingError } from '@radondb/scripts';
+import { KubeMissingError, ToolMissingError } from '@radondb/tools';
 
 /** What the process ends with. Scripts may rely on these. */
 export const EXIT = Object.freeze({

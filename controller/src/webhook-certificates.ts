@@ -5,7 +5,7 @@ import type { WriteGuard } from '@radondb/kube/client/write-guard';
 import { keepCertificates } from '@radondb/kube/webhook-certificates/keep';
 import {
   CERTIFICATE_NAMES,
-  KubeCall,
+  type KubeCall,
   kubeCertificateStore,
 } from '@radondb/kube/webhook-certificates/kube-store';
 import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { aFolder } from '../../tools/test/builders.ts';
 import { findStale, writeStale } from '../src/generated/generator.ts';
-import { aFolder } from './builders.ts';
 
 const GENERATORS = [
   { output: 'a.txt', produce: async () => 'A\n' },

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { aFolder } from '../../tools/test/builders.ts';
 import { buildFolder, renderDocuments } from '../src/generated/kustomize.ts';
-import { aFolder } from './builders.ts';
 
 const DEPLOYMENT = `# why
 kind: Deployment

@@ -3,14 +3,14 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runCommand } from '../src/command.ts';
+import { runCommand } from '@radondb/tools/command';
+import { aFolder } from '../../tools/test/builders.ts';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
 import { slowestFirst } from '../src/testing/file-times.ts';
 import { runTier } from '../src/testing/run-tier.ts';
 import { runTestFile } from '../src/testing/test-process.ts';
 import { countRecords, parseRecords, type TestRecord } from '../src/testing/test-record.ts';
 import { listTestFiles } from '../src/testing/tiers.ts';
-import { aFolder } from './builders.ts';
 
 const RUNNER = fileURLToPath(new URL('../src/run-tests.ts', import.meta.url));
 

@@ -5,7 +5,7 @@ import { mkdir, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { userCacheDir } from '@radondb/scripts/mysqld/cache';
+import { userCacheDir } from '@radondb/tools/cache';
 
 /** CI tests against the last release, and the long tier against the first. */
 export const FIRST_RELEASE = '430f9bd2842d2ef29109b0fef103b00a1352ef53';

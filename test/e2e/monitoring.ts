@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1/monitoring';
-import { findOnPath } from '@radondb/scripts';
+import { findOnPath } from '@radondb/tools';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';
 import { layoutArchive } from '../nodes/layout-archive.ts';

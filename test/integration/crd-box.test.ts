@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApiServer } from '@radondb/box/api-server/index';
-import { findKubeParts } from '@radondb/scripts';
+import { findKubeParts } from '@radondb/tools';
 import { describeKinds, type Server } from './crd/suite.ts';
 
 const LOG = { info: () => {}, warn: () => {}, error: () => {}, debug: () => {} };

@@ -16,7 +16,7 @@ import { takeBackup } from '@radondb/backup/job/take-backup';
 import { verifyBackup } from '@radondb/backup/job/verify';
 import { VolumeStore } from '@radondb/backup/store/volume-store';
 import { withPrivateServer } from '@radondb/mysql/server/private-server';
-import { findOnPath } from '@radondb/scripts';
+import { findOnPath } from '@radondb/tools';
 import { findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
 
 const run = promisify(execFile);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { startApiServer } from '@radondb/box/api-server/index';
-import { findKubeParts } from '@radondb/scripts';
+import { findKubeParts } from '@radondb/tools';
 import { startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import type { KubectlTarget } from '../support/kube/kubectl.ts';

@@ -8,7 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { KINDS } from '@radondb/api/crd';
-import { findOnPath } from '@radondb/scripts';
+import { findOnPath } from '@radondb/tools';
 import { parseAllDocuments } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import { startController } from '../integration/controller/controller-process.ts';

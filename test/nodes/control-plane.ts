@@ -6,7 +6,7 @@ import { openCredentials } from '@radondb/box/kube/credentials';
 import { renderKubeconfig } from '@radondb/box/kube/identity-kubeconfig';
 import { type KubeProcess, startProcess } from '@radondb/box/kube/kube-process';
 import { issueLeaf } from '@radondb/kube/x509/issue';
-import { type CommandResult, runCommand } from '@radondb/scripts';
+import { type CommandResult, runCommand } from '@radondb/tools';
 import { dnsConfig, proxyConfig } from './configuration.ts';
 import { HOST_ADDRESS, SERVICE_NETWORK } from './places.ts';
 import type { Programs } from './programs.ts';

@@ -1,5 +1,5 @@
 /** The bridge between the nodes and the cables to it. A node is cut off by taking its cable's end down. */
-import { runCommand } from '@radondb/scripts';
+import { runCommand } from '@radondb/tools';
 import { HOST_ADDRESS, type Place } from './places.ts';
 
 const BRIDGE = 'nodes';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { SOURCE_PRIVILEGES } from '@radondb/migration/check/server-rules';
 import type { ServerLogin } from '@radondb/mysql/client/login';
-import type { MysqlInstallation } from '@radondb/scripts';
+import type { MysqlInstallation } from '@radondb/tools';
 import mysql, { type Connection } from 'mysql2/promise';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';

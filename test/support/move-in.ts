@@ -7,7 +7,7 @@ import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { boxLayout, clusterLayout } from '@radondb/box';
-import { findMysqld, findOnPath } from '@radondb/scripts';
+import { findMysqld, findOnPath } from '@radondb/tools';
 import mysql from 'mysql2/promise';
 import { DemoCluster } from './radondb-command.ts';
 import { CLI, finish } from './single-server.ts';

@@ -1,6 +1,6 @@
 /** The real server of a MySQL series, for tests that need a particular one. */
-import type { MysqlInstallation } from '@radondb/scripts';
-import { findMysqlSeries, howToInstall } from '@radondb/scripts/mysqld/series';
+import type { MysqlInstallation } from '@radondb/tools';
+import { findMysqlSeries, howToInstall } from '@radondb/tools/mysqld/series';
 import { findRealMysqld } from './mysqld-sandbox.ts';
 
 /** Pass `skip` to the test. It is false if and only if there is an installation. */

@@ -14,7 +14,7 @@ import {
 import { createMysqldServer } from '@radondb/agent/mysqld/index';
 import type { MysqldServer, ReplicationSource } from '@radondb/agent/ports';
 import type { Logger } from '@radondb/runtime/ports';
-import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/scripts';
+import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/tools';
 import mysql, { type Connection } from 'mysql2/promise';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';

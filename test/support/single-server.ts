@@ -6,7 +6,7 @@ import { copyFile, mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { clientCnf, clusterLayout, openDataFolder } from '@radondb/box';
-import type { MysqlInstallation } from '@radondb/scripts';
+import type { MysqlInstallation } from '@radondb/tools';
 import { openMysqldSandbox } from './mysqld-sandbox.ts';
 
 export const CLI = [

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { open, readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findOnPath } from '@radondb/scripts';
+import { findOnPath } from '@radondb/tools';
 
 const POLL_MS = 20;
 

@@ -2,8 +2,8 @@
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { seriesOf } from '@radondb/api/series';
-import { findMysqld, type MysqlInstallation } from '@radondb/scripts';
-import { findMysqlSeries, howToInstall } from '@radondb/scripts/mysqld/series';
+import { findMysqld, type MysqlInstallation } from '@radondb/tools';
+import { findMysqlSeries, howToInstall } from '@radondb/tools/mysqld/series';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { UnsupportedPodError } from './container-process.ts';
 

@@ -7,9 +7,9 @@ import {
   timeInName,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1/backup';
-import { printable } from '@radondb/box/sql-text';
 import { ApiError } from '@radondb/kube/client/api-error';
 import { BACKUPS } from '@radondb/kube/resources';
+import { printable } from '@radondb/mysql/sql/names';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';

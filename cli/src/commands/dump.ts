@@ -1,5 +1,6 @@
 import type { Login } from '@radondb/box';
-import { limitGarbage, printable, quoteName } from '@radondb/box/sql-text';
+import { limitGarbage } from '@radondb/mysql/sql/memory';
+import { printable, quoteName } from '@radondb/mysql/sql/names';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
@@ -23,7 +24,7 @@ export function dumpCommand(context: Context): Command {
 
 async function runDump({ terminal }: Context, login: Login, names: readonly string[]) {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { SqlError } = await import('@radondb/box/sql-session');
+  const { SqlError } = await import('@radondb/mysql/client/connection');
   const { connectToPrimary } = await import('../transfer/connection.ts');
   const { Dumper } = await import('../dump/dumper.ts');
   const connection = await connectToPrimary(login);

@@ -1,5 +1,6 @@
 import type { Login } from '@radondb/box';
-import { isSystemSchema, limitGarbage } from '@radondb/box/sql-text';
+import { limitGarbage } from '@radondb/mysql/sql/memory';
+import { isSystemSchema } from '@radondb/mysql/sql/names';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';

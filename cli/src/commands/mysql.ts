@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientCnf, type Login, MachineError } from '@radondb/box';
-import { findMysqld, findOnPath, ToolMissingError } from '@radondb/scripts';
+import { findMysqld, findOnPath, ToolMissingError } from '@radondb/tools';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { ExitError } from '../exit-codes.ts';

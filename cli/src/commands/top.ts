@@ -90,7 +90,7 @@ async function sample(
   show: (activity: Activity) => boolean,
 ): Promise<void> {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { SqlError } = await import('@radondb/box/sql-session');
+  const { SqlError } = await import('@radondb/mysql/client/connection');
   const { connectToPrimary } = await import('../transfer/connection.ts');
   const connection = await connectToPrimary(login);
   const next = async () => {

@@ -1,7 +1,7 @@
 /** The schemas on the server, and the objects that existed before the import and still do. */
 
-import type { ObjectKind } from '@radondb/box/sql-text';
-import { quoteName } from '@radondb/box/sql-text';
+import { quoteName } from '@radondb/mysql/sql/names';
+import type { ObjectKind } from '@radondb/mysql/sql/statement';
 
 export interface SchemaObject {
   readonly kind: ObjectKind;

@@ -1,6 +1,7 @@
 /** The messages of an import that is running or has stopped early. Pure. */
-import { SqlError } from '@radondb/box/sql-session';
-import { InputError, printable, quoteName } from '@radondb/box/sql-text';
+import { SqlError } from '@radondb/mysql/client/connection';
+import { InputError } from '@radondb/mysql/sql/input-error';
+import { printable, quoteName } from '@radondb/mysql/sql/names';
 import { megabytes } from '../transfer/progress.ts';
 import type { Importer } from './importer.ts';
 

@@ -1,7 +1,7 @@
 /** Turns a file or standard input into SQL bytes: decompresses gzip and converts UTF-16. */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { InputError } from '@radondb/box/sql-text';
+import { InputError } from '@radondb/mysql/sql/input-error';
 
 export interface Input {
   /** Byte strings. */

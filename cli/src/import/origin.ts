@@ -1,7 +1,7 @@
 /** What a dump says about its source and about its own completeness. */
 
-import type { Statement } from '@radondb/box/sql-text';
-import { InputError } from '@radondb/box/sql-text';
+import { InputError } from '@radondb/mysql/sql/input-error';
+import type { Statement } from '@radondb/mysql/sql/statement';
 
 /** The first and last lines of `radondb dump`. The last one is also mysqldump's. */
 export const DUMP_HEADER = '-- RadonDB MySQL dump';

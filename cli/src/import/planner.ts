@@ -1,24 +1,16 @@
 /** Decides what to do with each statement of a dump. It does no I/O, so a dry run can use it too. */
 
-import type { Change, Rewrite } from '@radondb/box/sql-text';
+import type { Change, Rewrite } from '@radondb/mysql/sql/changes';
+import { mapMariadbCollations, nameDefaultCollation } from '@radondb/mysql/sql/collation-rules';
 import {
-  applyEdits,
   convertTables,
-  InputError,
-  isInsert,
-  isSystemSchema,
-  mapMariadbCollations,
-  matches,
-  nameDefaultCollation,
   parenthesizeDefaults,
-  qualifiers,
-  quoteName,
-  remove,
   removeDefiner,
-  replace,
-  type Statement,
-  toBytes,
-} from '@radondb/box/sql-text';
+} from '@radondb/mysql/sql/definition-rules';
+import { InputError } from '@radondb/mysql/sql/input-error';
+import { isSystemSchema, quoteName, toBytes } from '@radondb/mysql/sql/names';
+import { isInsert, qualifiers, type Statement } from '@radondb/mysql/sql/statement';
+import { applyEdits, matches, remove, replace } from '@radondb/mysql/sql/tokens';
 import {
   Catalog,
   describe,

@@ -1,6 +1,8 @@
 /** Statements that import skips or refuses whatever schema they are in. Pure. */
-import type { Change, Statement } from '@radondb/box/sql-text';
-import { InputError, tokenize } from '@radondb/box/sql-text';
+import type { Change } from '@radondb/mysql/sql/changes';
+import { InputError } from '@radondb/mysql/sql/input-error';
+import type { Statement } from '@radondb/mysql/sql/statement';
+import { tokenize } from '@radondb/mysql/sql/tokens';
 
 /** Matched against the first keywords. */
 const SKIPPED: readonly (readonly [RegExp, Change['kind']])[] = [

@@ -1,15 +1,10 @@
 /** Rewrites SET statements, and follows the settings that decide how later statements are read. */
 
-import type { Dialect, Rewrite, Statement } from '@radondb/box/sql-text';
-import {
-  matches,
-  OBSOLETE_MODES,
-  remove,
-  replace,
-  splitAt,
-  type Token,
-  unquote,
-} from '@radondb/box/sql-text';
+import type { Rewrite } from '@radondb/mysql/sql/changes';
+import type { Dialect } from '@radondb/mysql/sql/lexis';
+import { OBSOLETE_MODES } from '@radondb/mysql/sql/sql-modes';
+import type { Statement } from '@radondb/mysql/sql/statement';
+import { matches, remove, replace, splitAt, type Token, unquote } from '@radondb/mysql/sql/tokens';
 
 interface Assignment {
   readonly tokens: readonly Token[];

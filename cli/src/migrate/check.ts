@@ -34,7 +34,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   if (password === undefined)
     throw new UsageError('The password is missing: use --password-file, or set MYSQL_PWD');
   const ca = caFile === undefined ? undefined : await readManifestText(caFile);
-  const { checkSource } = await import('@radondb/box/source-check');
+  const { checkSource } = await import('@radondb/migration/check/check-source');
   const source = { host, port, user, password, tls: { mode, ca } };
   const check = await checkSource(source, { series: options.to, reservedUsers: ['app'] });
   const text = {

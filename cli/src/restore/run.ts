@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol/restore';
 import { describeRestoreTo, targetOrDefault } from '@radondb/api/restore-point';
 import type { RestoreTo } from '@radondb/api/v1/restore-source';
-import { printable } from '@radondb/box/sql-text';
+import { printable } from '@radondb/mysql/sql/names';
 import { ConnectionError, ForbiddenError, NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { explainKubeError } from '../kube/explain-error.ts';

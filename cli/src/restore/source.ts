@@ -105,7 +105,7 @@ export async function findIn(
   });
 }
 
-type Inspector = typeof import('@radondb/box/cluster/inspect-store');
+type Inspector = typeof import('@radondb/backup/restore/inspect');
 
 interface Question<Answer> {
   agent(
@@ -130,7 +130,7 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
   if (target === null && access.isBox) {
     const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
     const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
-    return await question.local(await import('@radondb/box/cluster/inspect-store'), source, local);
+    return await question.local(await import('@radondb/backup/restore/inspect'), source, local);
   }
   if (target === null)
     throw new ConnectionError(`No member of ${resolved.name} is running that could read the store`);

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Login } from '@radondb/box';
-import { ByteConnection } from '@radondb/box/sql-session';
+import { ByteConnection } from '@radondb/mysql/client/connection';
 import { NotDoneError } from '../exit-codes.ts';
 
 /** @throws NotDoneError */

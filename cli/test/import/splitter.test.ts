@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Splitter } from '@radondb/box/sql-text';
+import { Splitter } from '@radondb/mysql/sql/splitter';
 import fc from 'fast-check';
 
 const DEFAULT = {

@@ -2,19 +2,19 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createWorkDir } from '../mysqld/cache.ts';
-import { chooseDebianMirror, readAptSources } from '../mysqld/debian-mirror.ts';
-import { downloadAll } from '../mysqld/download.ts';
-import { type LockedPackage, lockedPackages } from '../mysqld/lock-file.ts';
-import type { DebianArchitecture } from '../mysqld/platform.ts';
-import type { PackageFile } from '../mysqld/print-uris.ts';
+import { createWorkDir } from '@radondb/tools/cache';
+import { chooseDebianMirror, readAptSources } from '@radondb/tools/mysqld/debian-mirror';
+import { downloadAll } from '@radondb/tools/mysqld/download';
+import { type LockedPackage, lockedPackages } from '@radondb/tools/mysqld/lock-file';
+import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
+import type { PackageFile } from '@radondb/tools/mysqld/print-uris';
 import {
   createPrivateApt,
   namedPackages,
   type PrivateApt,
   updateLists,
-} from '../mysqld/private-apt.ts';
-import { unpackAll } from '../mysqld/unpack.ts';
+} from '@radondb/tools/mysqld/private-apt';
+import { unpackAll } from '@radondb/tools/mysqld/unpack';
 import { ImageInputError } from './lock.ts';
 import { DEBIAN_PACKAGES, DEBIAN_SUITE } from './product.ts';
 

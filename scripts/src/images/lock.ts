@@ -1,7 +1,7 @@
 /** What the images are made of besides this repository and package-lock.json: names and digests, checked in. */
 import { readFile } from 'node:fs/promises';
-import type { LockedPackage } from '../mysqld/lock-file.ts';
-import type { DebianArchitecture } from '../mysqld/platform.ts';
+import type { LockedPackage } from '@radondb/tools/mysqld/lock-file';
+import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
 
 export interface ImagesLock {
   readonly format: 1;

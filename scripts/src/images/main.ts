@@ -2,8 +2,12 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { ARCHITECTURES, type DebianArchitecture, thisArchitecture } from '../mysqld/platform.ts';
-import { ToolMissingError } from '../mysqld/tool-missing-error.ts';
+import {
+  ARCHITECTURES,
+  type DebianArchitecture,
+  thisArchitecture,
+} from '@radondb/tools/mysqld/platform';
+import { ToolMissingError } from '@radondb/tools/mysqld/tool-missing-error';
 import { type Built, buildImages, productVersion, ROOT } from './build.ts';
 import { tarOfFiles } from './layer.ts';
 import { ImageInputError } from './lock.ts';

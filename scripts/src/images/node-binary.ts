@@ -3,9 +3,9 @@ import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runCommand } from '../command.ts';
-import { createWorkDir } from '../mysqld/cache.ts';
-import { type DebianArchitecture, thisArchitecture } from '../mysqld/platform.ts';
+import { createWorkDir } from '@radondb/tools/cache';
+import { runCommand } from '@radondb/tools/command';
+import { type DebianArchitecture, thisArchitecture } from '@radondb/tools/mysqld/platform';
 import { ImageInputError, type ImagesLock } from './lock.ts';
 
 export interface NodeSource {

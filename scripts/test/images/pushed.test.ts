@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
+import { ARCHITECTURES } from '@radondb/tools/mysqld/platform';
 import fc from 'fast-check';
 import { layerOf } from '../../src/images/layer.ts';
 import { ImageInputError } from '../../src/images/lock.ts';
@@ -11,7 +12,6 @@ import { AGENT, IMAGES } from '../../src/images/product.ts';
 import { pushWithDocker, requireProgram } from '../../src/images/push.ts';
 import { manifestFor, parseRegistry } from '../../src/images/pushed.ts';
 import { treeOf } from '../../src/images/tree.ts';
-import { ARCHITECTURES } from '../../src/mysqld/platform.ts';
 
 const DIGEST = `sha256:${'ab'.repeat(32)}`;
 

@@ -1,4 +1,6 @@
 // `npm run tools [-- --fetch] [--kube] [--json] [--update-lock]`: which programs are used, and from where.
+
+import { userCacheDir } from './cache.ts';
 import { findKubeParts } from './kube/find.ts';
 import { BUILD_COMMAND, KubeMissingError } from './kube/kube-missing-error.ts';
 import {
@@ -9,15 +11,14 @@ import {
   NODE_PARTS,
 } from './kube/parts.ts';
 import { describeBuild } from './kube/report.ts';
-import { userCacheDir } from './mysqld/cache.ts';
+import { fetchMinio } from './minio.ts';
 import { findMysqld } from './mysqld/find.ts';
 import { fetchMysqlSeries, INSTALLABLE_SERIES } from './mysqld/series.ts';
 import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 import { updateLock } from './mysqld/update-lock.ts';
 import { createPrinter, createProgressPrinter } from './progress-printer.ts';
-import { fetchMinio } from './tools/minio.ts';
-import { describeParts } from './tools/parts.ts';
-import { formatReport } from './tools/table.ts';
+import { describeParts } from './report/parts.ts';
+import { formatReport } from './report/table.ts';
 
 const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--minio] [--mysql-SERIES] [--json]
   --fetch        fetch a missing MySQL into the user's cache
@@ -29,7 +30,7 @@ const USAGE = `npm run tools -- [--fetch] [--kube | --nodes | --kube-all] [--min
   --mysql-5.7, --mysql-8.0, --mysql-8.4
                  install a missing MySQL of that series, for migrations and upgrades, from conda-forge
   --json         print the report as JSON
-  --update-lock  write scripts/mysql.lock.json anew from the mirror (for maintainers)
+  --update-lock  write tools/mysql.lock.json anew from the mirror (for maintainers)
 `;
 
 /** For the tests and for `npm start -- --kube`. */
@@ -54,7 +55,7 @@ async function main(args: readonly string[], env: NodeJS.ProcessEnv): Promise<nu
   }
   if (args.includes('--update-lock')) {
     await updateLock({ env, cacheDir: userCacheDir(env) });
-    process.stdout.write('scripts/mysql.lock.json is written; read its difference\n');
+    process.stdout.write('tools/mysql.lock.json is written; read its difference\n');
     return 0;
   }
   // The report may go to a program: progress is for the person, beside it.

@@ -1,6 +1,6 @@
 import { mkdir, mkdtemp, rm, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { makeWorkDir, removeAbandonedWork } from '../mysqld/cache.ts';
+import { makeWorkDir, removeAbandonedWork } from '../cache.ts';
 import { acquireFetchLock } from '../mysqld/fetch-lock.ts';
 import { withSignalGuard } from '../mysqld/signal-guard.ts';
 import { executableIn, isComplete, moveIntoPlace, partFolder } from './cache.ts';

@@ -1,9 +1,9 @@
 /** MinIO, the S3 server that the backup tests and benchmarks run against. */
 import { access } from 'node:fs/promises';
 import { join } from 'node:path';
-import { userCacheDir } from '../mysqld/cache.ts';
-import { findOnPath } from '../on-path.ts';
+import { userCacheDir } from './cache.ts';
 import { installFromConda } from './conda.ts';
+import { findOnPath } from './on-path.ts';
 
 const PACKAGE = 'minio-server=2025.01.20';
 

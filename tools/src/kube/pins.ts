@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { KUBE_PARTS, type KubePartName } from './parts.ts';
 
 /** The Go modules of this repository that pin the versions: `go.mod` and `helm/go.mod`. */
-export const PINS_DIR = fileURLToPath(new URL('../../../tools/kube/', import.meta.url));
+export const PINS_DIR = fileURLToPath(new URL('../../kube/', import.meta.url));
 
 /** The version that a part is pinned to. @throws Error when its go.mod requires none */
 export async function pinnedVersionOf(pinsDir: string, part: KubePartName): Promise<string> {

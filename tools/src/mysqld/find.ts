@@ -1,8 +1,8 @@
 import { stat } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
+import { listRoots, readMarker, userCacheDir } from '../cache.ts';
 import type { CommandSpec } from '../command.ts';
 import { findOnPath } from '../on-path.ts';
-import { listRoots, readMarker, userCacheDir } from './cache.ts';
 import { fetchMysql } from './fetch.ts';
 import { inspectMysqld, isMysqlClient } from './inspect.ts';
 import { type DebianArchitecture, thisArchitecture } from './platform.ts';

@@ -1,6 +1,7 @@
 import { type CommandSpec, runCommand } from '../command.ts';
 import { KubeMissingError } from '../kube/kube-missing-error.ts';
 import { describeKubeParts, describeSource } from '../kube/report.ts';
+import { findMinio, MINIO_MISSING } from '../minio.ts';
 import {
   findMysqlSeries,
   howToInstall,
@@ -10,7 +11,6 @@ import {
 import { ToolMissingError } from '../mysqld/tool-missing-error.ts';
 import type { MysqlInstallation, PassedOver } from '../mysqld/types.ts';
 import { findOnPath } from '../on-path.ts';
-import { findMinio, MINIO_MISSING } from './minio.ts';
 
 /** One program that this project runs. */
 export type Part = {

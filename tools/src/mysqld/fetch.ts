@@ -1,6 +1,6 @@
 import { access, mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { createWorkDir, markerPath, prepareCache, removeAbandonedWork } from './cache.ts';
+import { createWorkDir, markerPath, prepareCache, removeAbandonedWork } from '../cache.ts';
 import { chooseDebianMirror, type DebianMirror, readAptSources } from './debian-mirror.ts';
 import { APT_HELPER, downloadAll } from './download.ts';
 import { acquireFetchLock } from './fetch-lock.ts';

@@ -1,6 +1,6 @@
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { userCacheDir } from '../mysqld/cache.ts';
+import { userCacheDir } from '../cache.ts';
 import type { KubePartName } from './parts.ts';
 
 const STAMP = 'radondb-complete.json';

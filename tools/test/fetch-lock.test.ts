@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { mkdir, readdir, readFile, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { createWorkDir, removeAbandonedWork } from '../src/mysqld/cache.ts';
+import { createWorkDir, removeAbandonedWork } from '../src/cache.ts';
 import { ABANDONED_AFTER_MS, acquireFetchLock } from '../src/mysqld/fetch-lock.ts';
 import { currentOwner, formatOwner, parseOwner, stateOfOwner } from '../src/mysqld/owner.ts';
 import { aFolder } from './builders.ts';

@@ -1,6 +1,6 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createWorkDir } from './cache.ts';
+import { createWorkDir } from '../cache.ts';
 import { chooseDebianMirror, readAptSources } from './debian-mirror.ts';
 import { LOCK_FILE, lockedPackages, type MysqlLock, readLock } from './lock-file.ts';
 import { ARCHITECTURES } from './platform.ts';

@@ -1,9 +1,9 @@
 /** Servers of older MySQL series, for migrations and upgrades. They are installed only on request. */
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { userCacheDir } from '../cache.ts';
 import { runCommand } from '../command.ts';
-import { installFromConda } from '../tools/conda.ts';
-import { userCacheDir } from './cache.ts';
+import { installFromConda } from '../conda.ts';
 import { ToolMissingError } from './tool-missing-error.ts';
 import type { MysqlInstallation } from './types.ts';
 import { parseMysqldVersion } from './version.ts';

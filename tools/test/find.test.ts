@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { markerPath } from '../src/mysqld/cache.ts';
+import { markerPath } from '../src/cache.ts';
 import { findMysqld } from '../src/mysqld/find.ts';
 import { thisArchitecture } from '../src/mysqld/platform.ts';
 import { NEEDED_PLUGINS } from '../src/mysqld/plugins.ts';

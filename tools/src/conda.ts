@@ -1,8 +1,8 @@
 /** Installs programs from conda-forge into the user's cache. */
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { runCommand } from '../command.ts';
-import { findOnPath } from '../on-path.ts';
+import { runCommand } from './command.ts';
+import { findOnPath } from './on-path.ts';
 
 /** Resolves to null, or to the reason why the packages could not be installed. */
 export async function installFromConda(

@@ -1,10 +1,10 @@
 import { mkdir, mkdtemp, readdir, readFile, rm, statfs } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
-import { ABANDONED_AFTER_MS, isOlderThan } from './fetch-lock.ts';
-import { currentOwner, formatOwner, parseOwner, stateOfOwner } from './owner.ts';
-import type { DebianArchitecture } from './platform.ts';
-import { ToolMissingError } from './tool-missing-error.ts';
+import { ABANDONED_AFTER_MS, isOlderThan } from './mysqld/fetch-lock.ts';
+import { currentOwner, formatOwner, parseOwner, stateOfOwner } from './mysqld/owner.ts';
+import type { DebianArchitecture } from './mysqld/platform.ts';
+import { ToolMissingError } from './mysqld/tool-missing-error.ts';
 
 /** Packages (63 MB), lists (60 MB) and the unpacked files (409 MB) together, with a reserve. */
 export const NEEDED_BYTES = 700 * 1024 * 1024;
