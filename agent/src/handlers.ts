@@ -11,7 +11,6 @@ import { Accounts } from '@radondb/mysql/accounts/accounts';
 import { checkPassword } from '@radondb/mysql/accounts/check-password';
 import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
 import type { PeerWatch } from './cluster/peer-watch.ts';
-import { type Settings, SettingsRefusedError } from './config/settings.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
@@ -25,6 +24,7 @@ import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
+import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 import type { Verifier } from './verify/verifier.ts';
 
 export interface HandlerParts {

@@ -34,7 +34,7 @@ for (const [from, name, mode] of [
 // Set only in a pod with the mysqld_exporter sidecar.
 const { RADONDB_EXPORTER_OPTIONS, RADONDB_INTERNAL_DIR = '', RADONDB_MYSQL_PORT } = process.env;
 if (RADONDB_EXPORTER_OPTIONS !== undefined) {
-  const { writeExporterOptions } = await import('./metrics/exporter-account.ts');
+  const { writeExporterOptions } = await import('./config/exporter-account.ts');
   await writeExporterOptions(
     RADONDB_EXPORTER_OPTIONS,
     RADONDB_INTERNAL_DIR,

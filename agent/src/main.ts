@@ -11,12 +11,12 @@ import { Cluster } from './cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './cluster/directory.ts';
 import { openRaft } from './cluster/raft-node.ts';
 import { ConfigError, dropMallocSettings, readSettings, type Settings } from './config/config.ts';
-import { openSettings } from './config/open-settings.ts';
-import { withSettings } from './config/settings.ts';
 import { MemberFile } from './disk/member-file.ts';
 import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';
 import { createMysqldServer } from './mysqld/index.ts';
+import { openSettings } from './settings/open-settings.ts';
+import { withSettings } from './settings/settings.ts';
 import { InstalledSeries } from './upgrade/installed-series.ts';
 
 /** sysexits.h: what it was given is wrong; starting it again changes nothing. */

@@ -6,7 +6,7 @@
 import type { CallOptions } from '@radondb/agent-client/peer-client';
 import type { GtidSet } from '@radondb/api';
 import type { AgentClient } from '@radondb/api/agent-protocol/client';
-import type { SettingChange } from './config/settings.ts';
+import type { SettingLiteral } from '@radondb/api/my-cnf/dynamic-variables';
 
 /** Address of a MySQL server. */
 export interface MysqlAddress {
@@ -413,3 +413,9 @@ export interface RaftStatus {
 
 /** The other members' endpoints, called by member name. */
 export type Peers = AgentClient<'member', string, [options?: CallOptions]>;
+
+/** One `SET GLOBAL name = value`; null: the server's own default. */
+export interface SettingChange {
+  readonly name: string;
+  readonly value: SettingLiteral | null;
+}

@@ -4,7 +4,7 @@ import { runWorker } from '@radondb/runtime/workers/worker-side';
  * `worker.mjs NAME`: the agent's child processes and the programs of Jobs. They are a separate
  * bundle so that their libraries cost the agent no memory.
  */
-import { WORKERS } from './workers/table.ts';
+import { WORKERS } from './worker-table.ts';
 
 const load = WORKERS.get(process.argv[2] ?? '');
 if (load === undefined) {

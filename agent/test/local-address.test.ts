@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { spokenFrom } from '../src/cluster/local-address.ts';
+import { spokenFrom } from '../src/config/local-address.ts';
 
 test('a member speaks from the one address that it listens on, and from any when it listens on all', () => {
   for (const host of ['127.3.0.1', '10.1.2.3', 'fd00::7'])

@@ -4,13 +4,13 @@ import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
 import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
 import { DAMAGED, IN_USE } from '@radondb/mysql/server/log-tail';
 import { MysqldStartError } from '@radondb/mysql/server/start-error';
-import { CheckedConfig } from '../src/config/checked-config.ts';
+import { CheckedConfig } from '../src/settings/checked-config.ts';
 import {
   Settings,
   SettingsRefusedError,
   settingChanges,
   withSettings,
-} from '../src/config/settings.ts';
+} from '../src/settings/settings.ts';
 import { aConfig } from './member/fakes/a-member.ts';
 
 function aCluster(config: ClusterConfig['mysql']['config']): ClusterConfig {

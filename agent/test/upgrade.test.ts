@@ -3,11 +3,11 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
 import fc from 'fast-check';
-import { CheckedConfig } from '../src/config/checked-config.ts';
+import { CheckedConfig } from '../src/settings/checked-config.ts';
 import { UpgradeChecks } from '../src/upgrade/checks.ts';
 import { InstalledSeries } from '../src/upgrade/installed-series.ts';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
 
 const codeOf = (text, mode = '') => splitProgram(text, mode).code;
 

@@ -88,7 +88,6 @@ export {
 export { dropUnwritable } from './log-output.ts';
 export { checkConfig } from './my-cnf/check-config.ts';
 export { withoutRefusedLater } from './my-cnf/refused-later.ts';
-export { type MyCnfInput, renderMyCnf, UnsafeConfigError } from './my-cnf/render.ts';
 export {
   anyServiceName,
   CLUSTER_LABEL,
@@ -128,6 +127,7 @@ export {
   writeFencedMembers,
   writeRequest,
 } from './operations.ts';
+export { type MyCnfInput, renderMyCnf, UnsafeConfigError } from './render-my-cnf.ts';
 export type { FieldProblem } from './schema/field-problem.ts';
 export { computeStatus, type StatusInput } from './status.ts';
 export {

@@ -4,7 +4,7 @@ import { DEFAULT_MYSQL_CLUSTER_SPEC } from '../src/defaults/mysql-cluster.ts';
 import { DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '../src/my-cnf/dynamic-variables.ts';
 import { whyForbidden } from '../src/my-cnf/forbidden-variables.ts';
 import { KNOWN_VARIABLES } from '../src/my-cnf/known-variables.ts';
-import { renderMyCnf } from '../src/my-cnf/render.ts';
+import { renderMyCnf } from '../src/render-my-cnf.ts';
 
 suite('settings that need no restart', () => {
   test('are known, allowed, and none of those that we render', () => {

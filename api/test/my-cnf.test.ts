@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import { applyDefaults, DEFAULT_MYSQL_CLUSTER_SPEC } from '../src/defaults/mysql-cluster.ts';
-import { type MyCnfInput, renderMyCnf, UnsafeConfigError } from '../src/my-cnf/render.ts';
+import { type MyCnfInput, renderMyCnf, UnsafeConfigError } from '../src/render-my-cnf.ts';
 import { aCluster } from './builders.ts';
 
 export function aMyCnfInput(changes: Partial<MyCnfInput> = {}): MyCnfInput {

@@ -1,9 +1,9 @@
 /** What each cluster of the fleet uses beyond its three members. */
 import { API_VERSION } from '../../api/src/index.ts';
 import { SCHEDULE_LABEL } from '../../api/src/v1/backup.ts';
-import type { StoredBackup } from '../../controller/src/kinds/backup/backups.ts';
 import { withConditions } from '../../controller/src/kinds/backup/conditions.ts';
 import { FIELD_MANAGER } from '../../controller/src/kinds/backup/reconcile.ts';
+import type { StoredBackup } from '../../controller/src/kinds/stored-backups.ts';
 import { isAlreadyExists, unless } from '../../kube/src/client/api-error.ts';
 import type { KubeObject, ObjectToWrite, Resource } from '../../kube/src/kube-object.ts';
 import type { KubeClient } from '../../kube/src/ports.ts';

@@ -1,7 +1,7 @@
 /** What a row comparison at its default load costs a saturated cluster. See README.md. */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { verifyAccount } from '@radondb/agent/verify/account';
+import { verifyAccount } from '@radondb/agent/mysqld/verify-account';
 import { startWorker } from '@radondb/agent/workers/start-worker';
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
 import { agentPassword } from '../../test/support/agent-login.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { convert } from '../src/convert/convert.ts';
 import { checkLines } from '../src/migrate/check.ts';
-import { migrationLines } from '../src/migrate/lines.ts';
+import { migrationLines } from '../src/output/migration-lines.ts';
 
 test('convert --migrate makes a second cluster that follows the leader of the old one', () => {
   const old = {

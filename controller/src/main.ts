@@ -14,7 +14,7 @@ import { ConfigError, readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';
-import { registerConditionMetrics } from './kinds/cluster/status/metrics.ts';
+import { registerConditionMetrics } from './kinds/cluster/metrics.ts';
 import { registerVerifyMetrics } from './kinds/cluster/verify/metrics.ts';
 import { createSources } from './sources.ts';
 import { keepWebhookCertificates } from './webhook-certificates.ts';

@@ -5,7 +5,7 @@ import { MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/kube/resources';
 import { aFakeApi, silent, type TestApi } from '../../kube/test/support/builders.ts';
 import { create, put } from '../../kube/test/support/direct.ts';
 import { eventually } from '../../kube/test/support/eventually.ts';
-import { mysqlClusterKind } from '../src/kinds/cluster/kind.ts';
+import { mysqlClusterKind } from '../src/kinds/cluster-kind.ts';
 import { createSources } from '../src/sources.ts';
 
 const OURS = { 'app.kubernetes.io/managed-by': 'radondb-mysql', 'radondb.com/cluster': 'demo' };

@@ -1,7 +1,7 @@
 // `npm run generate [-- --check]`: writes the generated files, or names the stale ones and fails.
 import { fileURLToPath } from 'node:url';
 import { findStale, writeStale } from './generated/generator.ts';
-import { GENERATORS } from './generated/generators.ts';
+import { GENERATORS } from './generators.ts';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const total = `${GENERATORS.length} generated file${GENERATORS.length === 1 ? '' : 's'}`;

@@ -8,7 +8,7 @@ import {
   type ExporterAccount,
   exporterAccount,
   writeExporterOptions,
-} from '@radondb/agent/metrics/exporter-account';
+} from '@radondb/agent/config/exporter-account';
 import { ServerMetrics } from '@radondb/agent/metrics/server-metrics';
 import { createMysqldServer } from '@radondb/agent/mysqld/index';
 import type { MysqldServer } from '@radondb/agent/ports';

@@ -4,7 +4,7 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import mysql from 'mysql2/promise';
-import { TlsReloader } from '../../agent/src/config/tls-reloader.ts';
+import { TlsReloader } from '../../agent/src/settings/tls-reloader.ts';
 import { TlsFiles } from '../../agent-client/src/tls-files.ts';
 import { checkServerCertificate } from '../../controller/src/certificates/server-certificate.ts';
 import { corporateCertificate } from '../support/corporate-ca.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { verifyAccount } from '@radondb/agent/verify/account';
-import { GainedKeys } from '@radondb/agent/verify/gained-keys';
+import { verifyAccount } from '@radondb/agent/mysqld/verify-account';
+import { GainedKeys } from '@radondb/agent/tasks/gained-keys';
 import { startWorker } from '@radondb/agent/workers/start-worker';
 import { compareServers } from '@radondb/mysql/rows/compare-servers';
 import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { CheckedConfig } from '@radondb/agent/config/checked-config';
-import { readLastGood, saveLastGood } from '@radondb/agent/config/last-good';
 import { createMysqldServer } from '@radondb/agent/mysqld/index';
 import { validateConfig } from '@radondb/agent/mysqld/validate-config';
-import { USER_SECTION } from '@radondb/api/my-cnf/render';
+import { CheckedConfig } from '@radondb/agent/settings/checked-config';
+import { readLastGood, saveLastGood } from '@radondb/agent/settings/last-good';
+import { USER_SECTION } from '@radondb/api/render-my-cnf';
 import {
   DEADLINE_MS,
   findRealMysqld,

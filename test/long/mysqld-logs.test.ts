@@ -5,7 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { tableFiles } from '@radondb/agent/logs/log-files';
 import { readQueryLogs } from '@radondb/agent/logs/query-logs';
-import { capQueryLogs, rotateQueryLogs } from '@radondb/agent/logs/rotate';
+import { capQueryLogs, rotateQueryLogs } from '@radondb/agent/tasks/rotate-logs';
 import { logSettingsOf } from '@radondb/api/logs/settings';
 import { Sessions } from '@radondb/mysql/client/sessions';
 import { activityOf } from '../../cli/src/top/activity.ts';

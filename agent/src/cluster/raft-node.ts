@@ -6,8 +6,8 @@ import { Raft, type StateMachine } from '@radondb/raft';
 import { FileLog, FileLogError, TcpTransport, type TlsIdentity } from '@radondb/raft/node';
 import type { Logger } from '@radondb/runtime/ports';
 import type { AgentConfig } from '../config/agent-config.ts';
+import { spokenFrom } from '../config/local-address.ts';
 import { setRaftAside } from '../mysqld/earlier-disk.ts';
-import { spokenFrom } from './local-address.ts';
 
 /**
  * @param config with living peers: a joiner's certificate is checked by what the log says of it

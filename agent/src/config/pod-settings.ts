@@ -4,9 +4,9 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, parseClusterConfig } from '@radondb/api/cluster-config';
 import { listenHostOf } from '@radondb/api/ip';
-import { exporterAccount } from '../metrics/exporter-account.ts';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { containerLimits } from './container-limits.ts';
+import { exporterAccount } from './exporter-account.ts';
 import { type PodPlace, podAgentConfig, podMyCnf } from './pod-config.ts';
 import { asStarted, readStarted } from './started-with.ts';
 

@@ -3,7 +3,6 @@
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol/link';
 import type { TaskStatus } from '@radondb/runtime/supervisor';
-import type { Settings } from '../config/settings.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
 import { createSiteMetrics } from '../links/metrics.ts';
 import type { AgentMetrics } from '../metrics/agent-metrics.ts';
@@ -13,6 +12,7 @@ import { createMigrationMetrics } from '../migration/metrics.ts';
 import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
+import type { Settings } from '../settings/settings.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import type { MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';

@@ -12,8 +12,8 @@ import type { Logger } from '@radondb/runtime/ports';
 import type { RecoveredHistory } from '../core/cluster-log.ts';
 import type { MemberRecord } from '../disk/member-file.ts';
 import type { MysqldServer } from '../ports.ts';
-import { swapRestored } from '../restore/folders.ts';
 import { mysqldLayout } from './layout.ts';
+import { swapRestored } from './restored-folders.ts';
 import { renewServerUuid } from './rewind.ts';
 
 /** The member that the cluster was to begin anew from has nothing to begin with. */

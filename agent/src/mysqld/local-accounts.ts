@@ -5,8 +5,8 @@
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AgentCredentials } from '../config/agent-config.ts';
-import { exporterAccountStatements } from '../metrics/exporter-account.ts';
-import { verifyAccountStatements } from '../verify/account.ts';
+import { exporterAccountStatements } from '../config/exporter-account.ts';
+import { verifyAccountStatements } from './verify-account.ts';
 
 const INIT_FILE = '--init-file=';
 

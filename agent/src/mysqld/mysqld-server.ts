@@ -8,9 +8,8 @@ import type { MysqldProcess } from '@radondb/mysql/server/mysqld-process';
 import { runServer } from '@radondb/mysql/server/run-server';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files/durable-files';
 import type { Logger } from '@radondb/runtime/ports';
-import { spokenFrom } from '../cluster/local-address.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import { logArgs, repairLogTables } from '../logs/before-start.ts';
+import { spokenFrom } from '../config/local-address.ts';
 import type {
   DiskContent,
   Loader,
@@ -31,6 +30,7 @@ import { isClosing } from './foreign-end.ts';
 import { type MysqldLayout, mysqldLayout, SOCKET_FILE } from './layout.ts';
 import { loadData } from './load.ts';
 import { withLocalAccounts } from './local-accounts.ts';
+import { logArgs, repairLogTables } from './log-tables.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { isEndingProcess, isStoppedProcess } from './process-state.ts';
 import { RelayWriteback } from './relay-writeback.ts';

@@ -1,19 +1,19 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { quote, quoteName } from '@radondb/mysql/client/quote';
 import { only, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
-import type { SettingChange } from '../config/settings.ts';
 import type {
   MysqldSql,
   MysqlObservation,
   ProxiedSessions,
   ReplicaAccount,
   ReplicationSource,
+  SettingChange,
 } from '../ports.ts';
-import { PROXIED } from '../proxy/proxied-variable.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
 import { ping } from './ping.ts';
+import { PROXIED } from './proxied-variable.ts';
 import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';
 import { SemiSync } from './semi-sync.ts';

@@ -20,8 +20,12 @@ import {
 import type { Logger } from '@radondb/runtime/ports';
 import { Turn } from '@radondb/runtime/turn';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import {
+  type RestoreLayout,
+  readRestoreRecord,
+  restoreLayout,
+} from '../mysqld/restored-folders.ts';
 import { startWorker } from '../workers/start-worker.ts';
-import { type RestoreLayout, readRestoreRecord, restoreLayout } from './folders.ts';
 import type { RestoreInput } from './worker.ts';
 
 const KILL_MS = 10_000;

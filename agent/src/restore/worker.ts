@@ -20,8 +20,8 @@ import { openStore } from '@radondb/backup/store/open-store';
 import type { Store } from '@radondb/backup/store/store';
 import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
+import { restoreLayout } from '../mysqld/restored-folders.ts';
 import { requireCompatible } from './adopt.ts';
-import { restoreLayout } from './folders.ts';
 import { stageData } from './stage.ts';
 
 const PATIENCE_MS = 5 * 60_000;

@@ -1,5 +1,3 @@
-import { capQueryLogs, rotateQueryLogs } from '../logs/rotate.ts';
-import { shipErrorLog, shipQueryLogs } from '../logs/ship.ts';
 import { archive } from './archive.ts';
 import { archiveFill } from './archive-fill.ts';
 import { binlogRetention } from './binlog-retention.ts';
@@ -8,6 +6,8 @@ import { eventStatus } from './event-status.ts';
 import { initSql } from './init-sql.ts';
 import { measureLoad } from './load.ts';
 import { primaryKeys } from './primary-keys.ts';
+import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
+import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
 import { volumeUsage } from './volume-usage.ts';
 

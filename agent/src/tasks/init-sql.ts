@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aborted } from '@radondb/runtime/aborted';
-import { spokenFrom } from '../cluster/local-address.ts';
+import { spokenFrom } from '../config/local-address.ts';
 import { podPlace, readCredentials } from '../config/pod-settings.ts';
 import { readProgress } from '../init-sql/progress.ts';
 import { digestOf } from '../init-sql/run-script.ts';

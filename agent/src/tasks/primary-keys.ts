@@ -7,7 +7,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import { only, type Session } from '@radondb/mysql/client/sessions';
 import { nameList } from '@radondb/runtime/name-list';
-import { GainedKeys } from '../verify/gained-keys.ts';
+import { GainedKeys } from './gained-keys.ts';
 import type { BackgroundTask } from './task.ts';
 
 const INTERVAL_MS = 10_000;

@@ -19,9 +19,9 @@ import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { currentPrimaryship, readersOf } from '../core/cluster-log.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
+import { verifyAccount } from '../mysqld/verify-account.ts';
 import type { MemberView } from '../tasks/task.ts';
 import { startWorker } from '../workers/start-worker.ts';
-import { verifyAccount } from './account.ts';
 import type { VerifyInput, VerifyProgress } from './worker.ts';
 
 export interface VerifierParts {

@@ -1,4 +1,5 @@
 /** The keys of a store, relative to its prefix. See docs/reference/backup-format.md. */
+import { BACKUP_ID_PATTERN } from '../v1/restore-source.ts';
 
 /** One history of one cluster (B3). */
 export interface Timeline {
@@ -38,9 +39,6 @@ export const BACKUP_FILES = Object.freeze({
   manifest: 'manifest.json',
   verified: 'verified.json',
 });
-
-/** The UTC time at which the backup started, and a random suffix: `20260314T020000Z-5f3a9c1e`. */
-export const BACKUP_ID_PATTERN = '^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$';
 
 export function isBackupId(text: string): boolean {
   return new RegExp(BACKUP_ID_PATTERN).test(text);

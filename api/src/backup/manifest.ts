@@ -5,7 +5,8 @@ import { parseGtidSet } from '../gtid.ts';
 import { isRecord } from '../record.ts';
 import { makeParser } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
-import { BACKUP_FILES, BACKUP_ID_PATTERN } from './layout.ts';
+import { BACKUP_ID_PATTERN } from '../v1/restore-source.ts';
+import { BACKUP_FILES } from './layout.ts';
 
 /** Readers ignore unknown fields, so the version changes only when they would misread a backup. */
 export const BACKUP_FORMAT_VERSION = 1;

@@ -1,9 +1,11 @@
 /** What to restore, and to which point. `spec.bootstrap.restore` and `Restore` share these fields. */
 import { type Static, Type } from 'typebox';
-import { BACKUP_ID_PATTERN } from '../backup/layout.ts';
 import { backupStoreSchema, referenceSchema } from './backup-store.ts';
 import { closed, rules } from './structural.ts';
 import { nameSchema } from './values.ts';
+
+/** The UTC time at which the backup started, and a random suffix: `20260314T020000Z-5f3a9c1e`. */
+export const BACKUP_ID_PATTERN = '^[0-9]{8}T[0-9]{6}Z-[0-9a-f]{8}$';
 
 export const TIME_PATTERN =
   '^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\\.[0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$';

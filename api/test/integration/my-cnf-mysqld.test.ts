@@ -7,7 +7,7 @@ import { describe, it } from 'node:test';
 import { applyDefaults } from '../../src/defaults/mysql-cluster.ts';
 import { forbiddenVariables } from '../../src/my-cnf/forbidden-variables.ts';
 import { KNOWN_VARIABLES } from '../../src/my-cnf/known-variables.ts';
-import { renderMyCnf } from '../../src/my-cnf/render.ts';
+import { renderMyCnf } from '../../src/render-my-cnf.ts';
 import { aCluster } from '../builders.ts';
 
 interface Mysqld {

@@ -1,2 +1,2 @@
-export type { UserInfo } from './http/authenticate.ts';
+export type { UserInfo } from './admission/request.ts';
 export { type ApiServer, type ApiServerOptions, startApiServer } from './server.ts';

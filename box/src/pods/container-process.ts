@@ -4,7 +4,7 @@
  */
 import { isAbsolute, join } from 'node:path';
 import type { KubeObject } from '@radondb/kube/kube-object';
-import type { Container, EnvVar } from './pod-spec.ts';
+import type { Container, EnvVar } from '../kube/pod-spec.ts';
 
 export interface ContainerPlace {
   readonly pod: KubeObject;

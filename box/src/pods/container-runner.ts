@@ -1,7 +1,8 @@
 /** One container of a pod: its process is kept running and probed. */
+
+import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 import { type AgentState, AgentSupervisor } from '../kubelet/agent-supervisor.ts';
 import type { ContainerProcess } from './container-process.ts';
-import type { Container, HttpProbe } from './pod-spec.ts';
 import type { ContainerView } from './pod-status.ts';
 import { ask, type ProbeState, probed, UNPROBED } from './probe.ts';
 

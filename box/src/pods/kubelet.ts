@@ -13,9 +13,9 @@ import {
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
+import { podSpecOf } from '../kube/pod-spec.ts';
 import type { PodAddresses } from './addresses.ts';
 import { PodRunner } from './pod-runner.ts';
-import { podSpecOf } from './pod-spec.ts';
 import { runsOnce } from './pod-status.ts';
 
 export interface KubeletOptions {

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { KubeClient, KubeObject } from '@radondb/kube';
 import { messageOf } from '../errors.ts';
+import { type Container, podSpecOf } from '../kube/pod-spec.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import {
   type ContainerProcess,
@@ -11,7 +12,6 @@ import {
 } from './container-process.ts';
 import { ContainerRunner } from './container-runner.ts';
 import { OneTimeContainer } from './one-time-container.ts';
-import { type Container, podSpecOf } from './pod-spec.ts';
 import {
   type ContainerView,
   endedEarlier,

@@ -1,6 +1,6 @@
 /** A pod's status out of what is known of its containers. Pure. */
 import type { KubeObject } from '@radondb/kube/kube-object';
-import { podSpecOf } from './pod-spec.ts';
+import { podSpecOf } from '../kube/pod-spec.ts';
 
 export type ContainerState =
   | { readonly phase: 'waiting'; readonly reason: string; readonly message: string }

@@ -1,6 +1,6 @@
 /** The kubelet's probes: what a row of answers means (pure), and asking over HTTP. */
 import { get } from 'node:http';
-import type { Container, HttpProbe } from './pod-spec.ts';
+import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 
 /** What probing has found so far about one container. */
 export interface ProbeState {

@@ -6,8 +6,8 @@ import { Tokens } from '../api-server/http/authenticate.ts';
 import type { ApiAddress } from '../control-plane/supervise.ts';
 import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
+import { podSpecOf } from '../kube/pod-spec.ts';
 import { requestServiceAccountToken } from '../kube/service-account-token.ts';
-import { podSpecOf } from './pod-spec.ts';
 
 /** A token for a pod's service account. */
 export type IssueToken = (

@@ -3,7 +3,7 @@ import { mkdir, readdir, readFile, rename, rm, symlink, writeFile } from 'node:f
 import { join } from 'node:path';
 import { isNotFound, type KubeClient, type KubeObject } from '@radondb/kube';
 import { CONFIG_MAPS, SECRETS } from '@radondb/kube/resources';
-import { podSpecOf, type Volume } from './pod-spec.ts';
+import { podSpecOf, type Volume } from '../kube/pod-spec.ts';
 
 export interface VolumeFolders {
   /** For emptyDir, ConfigMaps and Secrets: gone with the pod. */

@@ -1,6 +1,6 @@
 /** Which address of a Service leads to which pods. Pure. */
 import type { KubeObject } from '@radondb/kube/kube-object';
-import { podSpecOf } from '../pods/pod-spec.ts';
+import { podSpecOf } from '../kube/pod-spec.ts';
 import { isReady } from '../stateful-set/plan.ts';
 
 export interface Target {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { KubeObject } from '@radondb/kube/kube-object';
+import type { Container } from '../../src/kube/pod-spec.ts';
 import { containerProcess } from '../../src/pods/container-process.ts';
-import type { Container } from '../../src/pods/pod-spec.ts';
 
 const POD: KubeObject = {
   apiVersion: 'v1',

@@ -10,8 +10,8 @@ import { NotDoneError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { STATUS_FORMATS } from '../output/status-format.ts';
 import { findCommand } from './restore.ts';
-import { STATUS_FORMATS } from './status-format.ts';
 
 const WAIT_MS = 24 * 3_600_000;
 

@@ -6,7 +6,7 @@ import { timelineLines } from '../explain/timeline.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
-import { parseStatusFormat, type StatusFormat } from './status-format.ts';
+import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 
 interface Options extends KubeOptions {
   readonly last: number;

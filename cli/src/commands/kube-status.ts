@@ -7,12 +7,12 @@ import type { Context } from '../context.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
-import { kubeClusterLines } from '../output/kube-cluster-lines.ts';
 import { createScreen } from '../output/screen.ts';
+import { objectOf, type StatusFormat } from '../output/status-format.ts';
+import { kubeClusterLines } from '../status/kube-cluster-lines.ts';
 import { lookAround, NOTHING_AROUND } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
-import { objectOf, type StatusFormat } from './status-format.ts';
 
 const WATCH_EVERY_MS = 1_000;
 

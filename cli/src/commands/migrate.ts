@@ -14,8 +14,8 @@ import {
   verifyRows,
 } from '../migrate/actions.ts';
 import { type CheckOptions, runCheck } from '../migrate/check.ts';
-import { migrationLines } from '../migrate/lines.ts';
-import { parseStatusFormat, type StatusFormat } from './status-format.ts';
+import { migrationLines } from '../output/migration-lines.ts';
+import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 
 const DAY_MS = 86_400_000;
 

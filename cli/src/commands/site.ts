@@ -5,6 +5,8 @@ import { durationOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { siteLines } from '../output/site-lines.ts';
+import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 import { type PairOptions, pairSites } from '../sites/pair.ts';
 import {
   getSite,
@@ -14,9 +16,7 @@ import {
   withPeerOptions,
 } from '../sites/peer.ts';
 import { discardSite, promoteSite } from '../sites/promote.ts';
-import { siteLines } from '../sites/status-lines.ts';
 import { switchSites } from '../sites/switch.ts';
-import { parseStatusFormat, type StatusFormat } from './status-format.ts';
 
 export function siteCommand(context: Context): Command {
   return new Command('site')

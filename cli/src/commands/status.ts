@@ -20,9 +20,9 @@ import { isKube, withKubeOptions } from '../kube/kube-options.ts';
 import { requireCluster } from '../login.ts';
 import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';
+import { objectOf, parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 import type { Terminal } from '../terminal.ts';
 import { type KubeStatusOptions, kubeStatus } from './kube-status.ts';
-import { objectOf, parseStatusFormat, type StatusFormat } from './status-format.ts';
 
 const WATCH_EVERY_MS = 1_000;
 

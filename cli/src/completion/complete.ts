@@ -3,12 +3,12 @@
  * kubectl and our own shell scripts read the same: one candidate a line, then `:4` (no file names) or `:0` (file names are fine).
  */
 import type { Argument, Command, Option } from 'commander';
-import { STATUS_FORMATS } from '../commands/status-format.ts';
 import type { Context } from '../context.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
 import { CREDENTIAL_FORMATS } from '../output/credential-formats.ts';
+import { STATUS_FORMATS } from '../output/status-format.ts';
 import { SHELLS } from './scripts.ts';
 
 const NO_FILES = ':4\n';

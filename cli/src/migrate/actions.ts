@@ -10,8 +10,8 @@ import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { patientLook } from '../kube/patient-look.ts';
+import { oneLine, verificationLines } from '../output/migration-lines.ts';
 import type { Terminal } from '../terminal.ts';
-import { oneLine, verificationLines } from './lines.ts';
 
 const LOOK_MS = { soon: 100, later: 1_000 };
 const PROGRESS_EVERY_MS = 5_000;

@@ -2,12 +2,12 @@
 import type { SourceCheck } from '@radondb/api/agent-protocol/data-copy';
 import type { SourceTlsMode } from '@radondb/api/v1/migration';
 import { stringify } from 'yaml';
-import type { StatusFormat } from '../commands/status-format.ts';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
+import { oneLine } from '../output/migration-lines.ts';
+import type { StatusFormat } from '../output/status-format.ts';
 import { count, megabytes } from '../transfer/progress.ts';
-import { oneLine } from './lines.ts';
 
 export interface CheckOptions {
   readonly host: string;

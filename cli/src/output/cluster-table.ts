@@ -3,11 +3,11 @@ import { isMigrating } from '@radondb/api/status/migration';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { isSiteCondition } from '@radondb/api/status/sites';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
-import { migrationSummary } from '../migrate/lines.ts';
-import { siteSummary } from '../sites/status-lines.ts';
 import type { Terminal } from '../terminal.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';
+import { migrationSummary } from './migration-lines.ts';
 import { recoverableOf } from './recoverable.ts';
+import { siteSummary } from './site-lines.ts';
 import { renderTable } from './table.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'CONNECTIONS', 'PORT', 'MYSQLD', 'AGENT'];

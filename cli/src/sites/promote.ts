@@ -1,5 +1,6 @@
 /** A forced promotion, and the return of the site that was left behind. */
 import { NotDoneError, UsageError } from '../exit-codes.ts';
+import { lagOf, lossLines } from '../output/site-lines.ts';
 import type { Terminal } from '../terminal.ts';
 import {
   acceptsWrites,
@@ -10,7 +11,6 @@ import {
   requireReconciled,
 } from './change.ts';
 import type { Site } from './peer.ts';
-import { lagOf, lossLines } from './status-lines.ts';
 
 interface Request {
   readonly terminal: Terminal;

@@ -11,11 +11,11 @@ import {
   PODS,
 } from '@radondb/kube/resources';
 import { aFakeApi, silent } from '../../../kube/test/support/builders.ts';
-import { BY_CLUSTER } from '../../src/kinds/backup/backups.ts';
 import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';
 import { createScheduleReconcile } from '../../src/kinds/backup-schedule/kind.ts';
 import { clusterConfig } from '../../src/kinds/cluster/resources/config-map.ts';
+import { BY_CLUSTER } from '../../src/kinds/stored-backups.ts';
 import { World } from '../accounts/world.ts';
 import { aModel } from '../desired/a-model.ts';
 

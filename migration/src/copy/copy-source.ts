@@ -4,11 +4,11 @@
  */
 import type { CopyProgress } from '@radondb/api/agent-protocol/data-copy';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
+import { findCorrections } from '@radondb/mysql/client/exact-columns';
 import type { ServerLogin } from '@radondb/mysql/client/login';
 import { isDropped } from '@radondb/mysql/rows/definitions';
 import { openReader, withSessions } from '@radondb/mysql/rows/session';
 import { TableWalk } from '@radondb/mysql/rows/table-walk';
-import { findCorrections } from '@radondb/mysql/sql/exact-columns';
 import { limitGarbage } from '@radondb/mysql/sql/memory';
 import { quoteName } from '@radondb/mysql/sql/names';
 import { CopyError, sourceChanged } from './copy-error.ts';

@@ -1,4 +1,3 @@
-import type { UserInfo } from '../http/authenticate.ts';
 import type { KubeObject } from '../object.ts';
 
 export type Operation = 'CREATE' | 'UPDATE' | 'DELETE' | 'CONNECT';
@@ -61,4 +60,11 @@ export function ruleMatches(rule: Rule, request: AdmissionRequest): boolean {
     names(rule.apiVersions, resource.version) &&
     rule.resources?.some((one) => patterns.includes(one)) === true
   );
+}
+
+/** Who asks: authentication.k8s.io/v1 UserInfo. */
+export interface UserInfo {
+  readonly username: string;
+  readonly uid?: string;
+  readonly groups: readonly string[];
 }

@@ -1,5 +1,6 @@
 import type { EventLog } from '@radondb/runtime/event-log';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
+import type { UserInfo } from '../admission/request.ts';
 import { aggregated, group, groupList, resourceList } from '../discovery/discovery.ts';
 import { NOT_SERVED, notServed } from '../kinds/registry.ts';
 import type { Api } from '../lifecycle/context.ts';
@@ -7,7 +8,7 @@ import type { JsonObject } from '../object.ts';
 import { JSON_DOCUMENT, PROTOBUF_TYPE, protobufDocument } from '../openapi/v2.ts';
 import { document, index } from '../openapi/v3.ts';
 import { StatusError } from '../status-error.ts';
-import { authenticate, type Tokens, type UserInfo } from './authenticate.ts';
+import { authenticate, type Tokens } from './authenticate.ts';
 import { acceptsAggregated } from './media-type.ts';
 import { parsePath } from './parse-path.ts';
 import { handleResource } from './resource-handler.ts';

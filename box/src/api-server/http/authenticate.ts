@@ -1,13 +1,7 @@
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
+import type { UserInfo } from '../admission/request.ts';
 import { StatusError } from '../status-error.ts';
-
-/** Who asks: authentication.k8s.io/v1 UserInfo. */
-export interface UserInfo {
-  readonly username: string;
-  readonly uid?: string;
-  readonly groups: readonly string[];
-}
 
 /** Tokens that this server issued. They say who holds them and need no list: the key of the data folder signs them. */
 export class Tokens {

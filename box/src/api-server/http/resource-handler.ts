@@ -1,4 +1,5 @@
 import type { Request, Response } from 'express';
+import type { UserInfo } from '../admission/request.ts';
 import { notServed } from '../kinds/registry.ts';
 import type { Resource } from '../kinds/resource.ts';
 import { type Api, type Subresource, served, type WriteRequest } from '../lifecycle/context.ts';
@@ -18,7 +19,6 @@ import {
   unsupportedMediaType,
 } from '../status-error.ts';
 import { includeObjectOf } from '../table/table.ts';
-import type { UserInfo } from './authenticate.ts';
 import { list, type Query } from './list.ts';
 import { representationOf } from './media-type.ts';
 import { isServedSubresource, type ResourcePath } from './parse-path.ts';

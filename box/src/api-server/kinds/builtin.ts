@@ -1,4 +1,4 @@
-import { builtinColumns } from '../table/builtin-columns.ts';
+import { builtinColumns } from './builtin-columns.ts';
 import { type BuiltinEntry, builtinEntries, builtinSchema } from './builtin-schemas.ts';
 import { eventFromCore, eventToCore } from './event-versions.ts';
 import type { Resource } from './resource.ts';

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import type { AdmissionRequest, Operation } from '../admission/request.ts';
-import type { UserInfo } from '../http/authenticate.ts';
+import type { AdmissionRequest, Operation, UserInfo } from '../admission/request.ts';
 import type { Registry } from '../kinds/registry.ts';
 import { apiVersionOf, type Resource, storageKey } from '../kinds/resource.ts';
 import type { JsonObject, KubeObject } from '../object.ts';

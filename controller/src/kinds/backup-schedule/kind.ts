@@ -2,12 +2,12 @@ import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
 import { keyOf, nameOfKey } from '@radondb/kube/kube-object';
 import type { Reconcile } from '@radondb/kube/ports';
 import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../backup/backups.ts';
 import { createBackup } from '../backup/cluster-backups.ts';
 import { BACKUP_EVENT_REASONS } from '../backup/reasons.ts';
 import { type BackupDeps, writeStatus } from '../backup/reconcile.ts';
 import { readSourceCluster } from '../backup/source-cluster.ts';
 import type { Kind } from '../kind.ts';
+import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
 import { planSchedule } from './plan.ts';
 
 /** Timers do not follow the wall clock when it is set or the machine sleeps. */

@@ -5,8 +5,6 @@ import type { BackupSchedule, BackupScheduleStatus } from '@radondb/api/v1/backu
 import { validateBackupSchedule } from '@radondb/api/validate/backup';
 import type { KubeObject } from '@radondb/kube/kube-object';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
-import type { StoredBackup } from '../backup/backups.ts';
-import { taskOf } from '../backup/plan.ts';
 import { BACKUP_REASONS as R } from '../backup/reasons.ts';
 import {
   conditionOf,
@@ -14,6 +12,7 @@ import {
   type SourceCluster,
   whyNoStore,
 } from '../backup/source-cluster.ts';
+import { type StoredBackup, taskOf } from '../stored-backups.ts';
 
 export interface ScheduleObservation {
   readonly nowMs: number;

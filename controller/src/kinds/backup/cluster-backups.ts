@@ -4,7 +4,7 @@ import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/
 import { isAlreadyExists, isNotFound, unless } from '@radondb/kube/client/api-error';
 import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
 import { BACKUPS } from '@radondb/kube/resources';
-import { backupsOf } from './backups.ts';
+import { backupsOf } from '../stored-backups.ts';
 import { stamped } from './conditions.ts';
 import {
   automaticBackupReason,

@@ -2,7 +2,7 @@
 import type { Condition } from '@radondb/api';
 import type { BackupStatus } from '@radondb/api/v1/backup';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
-import type { StoredBackup } from './backups.ts';
+import type { StoredBackup } from '../stored-backups.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
 
 export type ConditionDraft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;

@@ -23,7 +23,7 @@ import {
 } from '../cluster/resources/pod-settings.ts';
 import { installer, PAYLOAD, RESTRICTED, SECRET_MODE } from '../cluster/resources/pod-template.ts';
 import { mounted, storeAccess, userSecret } from '../cluster/resources/store-access.ts';
-import type { StoredBackup } from './backups.ts';
+import type { StoredBackup } from '../stored-backups.ts';
 import { JOB_CONTAINER } from './job-run.ts';
 import type { SourceCluster } from './source-cluster.ts';
 

@@ -9,7 +9,7 @@ import {
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
-import { BY_CLUSTER, changedBeyondProgress } from './backups.ts';
+import { BY_CLUSTER, changedBeyondProgress } from '../stored-backups.ts';
 import { fetchProgress } from './job-run.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';

@@ -4,7 +4,7 @@ import { nameOfKey } from '@radondb/kube/kube-object';
 import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../sources.ts';
-import { backupsOf, isUsable } from './backups.ts';
+import { backupsOf, isUsable } from '../stored-backups.ts';
 import { currentBackups, maxAgeMs } from './protection.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 

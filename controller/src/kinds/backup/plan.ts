@@ -14,7 +14,13 @@ import {
 } from '@radondb/api/v1/backup';
 import type { KubeObject } from '@radondb/kube/kube-object';
 import type { Verdict } from '../accounts/verdict.ts';
-import { isSamePlace, isUnfinished, retentionOf, type StoredBackup } from './backups.ts';
+import {
+  isSamePlace,
+  isUnfinished,
+  retentionOf,
+  type StoredBackup,
+  taskOf,
+} from '../stored-backups.ts';
 import { withConditions } from './conditions.ts';
 import { type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
@@ -87,16 +93,6 @@ export function planBackup(seen: BackupObservation): BackupPlan {
 
 function progressWithoutAnswer(last: BackupStatus['progress']) {
   return last === undefined || last.phase === 'Starting' ? { phase: 'Running' } : last;
-}
-
-/** The task that is still to be done, whether or not its Job runs. */
-export function taskOf({ metadata, spec, status = {} }: StoredBackup): BackupTask | null {
-  if (metadata.deletionTimestamp !== undefined) return 'delete';
-  if (status.id === undefined) return status.failure === undefined ? 'backup' : null;
-  const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
-  const { verification } = status;
-  if (request !== '' && request !== verification?.request) return 'verify';
-  return spec.verify !== false && verification === undefined ? 'verify' : null;
 }
 
 /** The status with the next Job in it, or the same status and what it is waiting for. */

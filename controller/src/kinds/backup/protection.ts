@@ -3,7 +3,7 @@ import { type MysqlClusterStatus, parseDurationMs } from '@radondb/api';
 import { isNewerSeries, seriesOf } from '@radondb/api/series';
 import { AUTOMATIC_LABEL, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
 import { type ClusterBackupSpec, DEFAULT_BACKUP_MAX_AGE } from '@radondb/api/v1/cluster-backup';
-import { isSamePlace, isUnfinished, isUsable, type StoredBackup } from './backups.ts';
+import { isSamePlace, isUnfinished, isUsable, type StoredBackup } from '../stored-backups.ts';
 import { type ConditionDraft, sentence } from './conditions.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
 import { conditionOf, type SourceCluster, whyNotAvailable } from './source-cluster.ts';

@@ -9,7 +9,7 @@ import type { KubeWriter, Reconcile, Store } from '@radondb/kube/ports';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { agentImageFor } from '../cluster/agent-image.ts';
 import type { KindContext } from '../kind.ts';
-import { backupsOf, clusterKeyOf, type StoredBackup } from './backups.ts';
+import { backupsOf, clusterKeyOf, type StoredBackup } from '../stored-backups.ts';
 import { backupJob, jobNameOf } from './job.ts';
 import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
 import { type BackupObservation, planBackup } from './plan.ts';

@@ -8,10 +8,10 @@ import type { SecretTexts } from '@radondb/kube/clusters/objects';
 import type { ObjectToWrite, OwnerReference, Resource } from '@radondb/kube/kube-object';
 import type { Cluster } from '../../certificates/certificates.ts';
 import type { CertificateDecision } from '../../certificates/decide.ts';
-import type { StageOrder } from '../restore/stage.ts';
 import type { OperationOrder } from './operations/operation.ts';
 import type { DesiredObject } from './resources/model.ts';
 import type { SecretOwner } from './resources/secrets.ts';
+import type { StageOrder } from './restore/stage.ts';
 
 /** Reasons of the events, for good: programs may key on them. */
 export const EVENT_REASONS = Object.freeze({

@@ -9,7 +9,6 @@ import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '@radondb/k
 import type { KubeReader, KubeWriter } from '@radondb/kube/ports';
 import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { renewCertificates } from '../../certificates/certificates.ts';
-import { sendStage } from '../restore/stage.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
 import { newPassword } from './generate.ts';
@@ -24,6 +23,7 @@ import {
   internalSecret,
   tlsSecret,
 } from './resources/secrets.ts';
+import { sendStage } from './restore/stage.ts';
 import { applyClaim, deleteClaim } from './storage/carry-out.ts';
 
 /** One name for everything that the controller applies: what it no longer sends is taken away. */

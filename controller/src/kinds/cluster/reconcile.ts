@@ -6,7 +6,6 @@ import type { MysqlClusterStatus } from '@radondb/api';
 import { type KubeObject, nameOfKey, type ObjectToWrite } from '@radondb/kube/kube-object';
 import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '@radondb/kube/ports';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
-import type { ClusterBackups } from '../backup/cluster-backups.ts';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
 import { HandOverPauses } from './hand-over-pauses.ts';
@@ -22,7 +21,10 @@ export interface MysqlClusterDeps extends ObserveDeps {
   readonly client: ApplyDeps['client'] & Pick<KubeReader, 'list'>;
   readonly members: MemberClient;
   readonly events: EventRecorder<EventReason>;
-  readonly backups?: ClusterBackups;
+  readonly backups?: {
+    withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus;
+    maintain(cluster: KubeObject, status: MysqlClusterStatus, signal: AbortSignal): Promise<void>;
+  };
   /** How many there are; default 1. */
   readonly clusters?: () => number;
   /** In [0, 1). */

@@ -1,8 +1,8 @@
 import { keysFrom } from '@radondb/kube/keys-from';
 import { keyOf } from '@radondb/kube/kube-object';
 import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
-import { BY_CLUSTER, changedBeyondProgress } from '../backup/backups.ts';
 import type { Kind } from '../kind.ts';
+import { BY_CLUSTER, changedBeyondProgress } from '../stored-backups.ts';
 import { createRestoreReconcile, RESTORE_EVENT_REASONS } from './reconcile.ts';
 
 /** A Restore that is under way polls its cluster twice a second. */

@@ -10,7 +10,7 @@ import { type ResolvedSource, SourceError } from '@radondb/kube/clusters/restore
 import { contentDigest } from '../../content-digest.ts';
 import type { Verdict } from '../accounts/verdict.ts';
 import { openPrimary } from '../cluster/open-primary.ts';
-import type { StageOrder } from './stage.ts';
+import type { StageOrder } from '../cluster/restore/stage.ts';
 
 export type RestoreFields = Omit<RestoreStatus, 'conditions' | 'observedGeneration'>;
 

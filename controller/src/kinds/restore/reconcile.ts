@@ -16,9 +16,9 @@ import { conditionsOf } from '../accounts/verdict.ts';
 import { readConfig } from '../cluster/kept.ts';
 import type { Observation } from '../cluster/observation.ts';
 import { observe } from '../cluster/observe.ts';
+import { sendStage } from '../cluster/restore/stage.ts';
 import type { KindContext } from '../kind.ts';
 import { failed, planRestore, type RestoreStep, restoreIdOf, type SeenCluster } from './plan.ts';
-import { sendStage } from './stage.ts';
 
 const FIELD_MANAGER = 'radondb-controller';
 const STATUS_MANAGER = 'radondb-controller-status';

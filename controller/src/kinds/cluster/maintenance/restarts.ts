@@ -8,7 +8,7 @@ import { isCurrent } from '../plan-rollout.ts';
 import type { PodFacts } from '../pod-facts.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { storedStatus } from '../status/part.ts';
-import { tlsStateOf } from '../tls/state.ts';
+import { tlsStateOf } from '../tls-state.ts';
 import { isRequested, type MaintenanceGate } from './gate.ts';
 
 /** Certificates are renewed four months early. Only an old agent needs a restart for them. */

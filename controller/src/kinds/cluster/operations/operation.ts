@@ -6,7 +6,7 @@ import type { ClusterView } from '@radondb/api/status/view';
 import type { KubeObject } from '@radondb/kube/kube-object';
 import type { PodFacts } from '../pod-facts.ts';
 import type { RolloutStep } from '../rollout.ts';
-import type { TlsState } from '../tls/state.ts';
+import type { TlsState } from '../tls-state.ts';
 
 export interface OperationsInput {
   readonly cluster: KubeObject;

@@ -12,10 +12,10 @@ import {
 } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube/kube-object';
 import type { PlannedEvent } from '../actions.ts';
-import { isScheduled, scheduledVerify } from '../verify/schedule.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';
 import { ended, eventOf, warningOf } from './record.ts';
 import { isOperationName, operationNamed } from './table.ts';
+import { isScheduled, scheduledVerify } from './verify-schedule.ts';
 
 export interface OperationsPlan {
   /** `status.operations` as it should be; null: as it is. */

@@ -1,7 +1,7 @@
 /** Replaces the operator's CA of a cluster. `tls/plan.ts` takes the steps; this tracks them. Pure. */
 import type { OperationStatus } from '@radondb/api';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
-import type { TlsState } from '../tls/state.ts';
+import type { TlsState } from '../tls-state.ts';
 import { again } from './checks.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

@@ -1,10 +1,10 @@
 import { membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { DATA_VOLUME } from '@radondb/api/names';
 import { STATEFUL_SETS } from '@radondb/kube/resources';
-import { DECLARED_CLASS } from '../storage/volume.ts';
 import { claimLabels, memberSelector, objectOf, readerSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 import { podTemplate, readerTemplate } from './pod-template.ts';
+import { DECLARED_CLASS } from './volume-claim.ts';
 
 /**
  * The voters. OnDelete: the controller restarts them in its order. Parallel: they need each other to become ready. Volumes stay

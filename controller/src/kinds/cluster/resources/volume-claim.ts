@@ -26,3 +26,5 @@ export function volumeClaim(
     spec: { resources: { requests: { storage: size } } },
   };
 }
+
+export const DECLARED_CLASS = 'radondb.com/declared-class';

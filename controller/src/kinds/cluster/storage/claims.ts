@@ -3,11 +3,10 @@ import type { ObjectToWrite } from '@radondb/kube/kube-object';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { covers } from '../resources/covers.ts';
 import type { ClusterModel } from '../resources/model.ts';
-import { volumeClaim } from '../resources/volume-claim.ts';
+import { DECLARED_CLASS, volumeClaim } from '../resources/volume-claim.ts';
 import type { Growth } from './growth.ts';
 import {
   bytesOf,
-  DECLARED_CLASS,
   DECLARED_SIZE,
   type Declared,
   hasOldClass,

@@ -6,13 +6,13 @@ import { recordOf } from '@radondb/api/record';
 import { objectKey } from '@radondb/kube/clusters/objects';
 import type { KubeObject } from '@radondb/kube/kube-object';
 import type { Observation } from '../observation.ts';
+import { DECLARED_CLASS } from '../resources/volume-claim.ts';
 
 /**
  * The size and the class that the spec last asked of this claim. Only a spec that has changed
  * since causes a replacement, so a claim that was expanded or created by hand is left alone.
  */
 export const DECLARED_SIZE = 'radondb.com/declared-size';
-export const DECLARED_CLASS = 'radondb.com/declared-class';
 /** Why the API server refused the last request for another size. */
 export const RESIZE_REFUSED = 'radondb.com/resize-refused';
 

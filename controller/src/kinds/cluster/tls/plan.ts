@@ -25,9 +25,9 @@ import { recordsOf } from '../operations/plan.ts';
 import { rotationIdOf } from '../operations/rotate-ca.ts';
 import { podFacts } from '../pod-facts.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
+import { type TlsState, tlsStateOf } from '../tls-state.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings } from './settings.ts';
-import { type TlsState, tlsStateOf } from './state.ts';
 
 export interface TlsPlan extends TlsState {
   /** They come first, because pods need the Secrets. */

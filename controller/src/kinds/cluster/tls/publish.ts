@@ -12,9 +12,9 @@ import { covers } from '../resources/covers.ts';
 import { APPLIED_ANNOTATION, objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
+import type { TlsState } from '../tls-state.ts';
 import { storedSettings, type TlsSettings } from './settings.ts';
 import { CERTIFICATES } from './source.ts';
-import type { TlsState } from './state.ts';
 
 /** A change of a pod makes the kubelet refresh its volumes at once instead of within a minute. */
 const REFRESH_ANNOTATION = 'radondb.com/tls-revision';

@@ -2,8 +2,7 @@
 import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import { timeInName } from '@radondb/api/v1/backup';
 import { objectKey } from '@radondb/kube/clusters/objects';
-import { isUsable, type StoredBackup } from '../../backup/backups.ts';
-import { taskOf } from '../../backup/plan.ts';
+import { isUsable, type StoredBackup, taskOf } from '../../stored-backups.ts';
 import { installerImageOf } from '../agent-image.ts';
 import { openPrimary } from '../open-primary.ts';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';

@@ -2,14 +2,14 @@
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@radondb/runtime/ports';
+import type { AgentConfig } from '../config/agent-config.ts';
+import { podMyCnf } from '../config/pod-config.ts';
+import type { PodSettings } from '../config/pod-settings.ts';
+import { keepStarted } from '../config/started-with.ts';
 import { validateConfig } from '../mysqld/validate-config.ts';
-import type { AgentConfig } from './agent-config.ts';
 import { CheckedConfig } from './checked-config.ts';
 import { readLastGood, saveLastGood } from './last-good.ts';
-import { podMyCnf } from './pod-config.ts';
-import type { PodSettings } from './pod-settings.ts';
 import { Settings } from './settings.ts';
-import { keepStarted } from './started-with.ts';
 
 /** Writes my.cnf with the settings that the spec asks for. */
 export async function openSettings(

@@ -3,8 +3,8 @@ import type { MysqlCluster } from '@radondb/api';
 import { needsAttention } from '@radondb/api/status/polarity';
 import { describeLag, isSiteCondition } from '@radondb/api/status/sites';
 import type { SitesStatus } from '@radondb/api/v1/sites-status';
-import { renderTable } from '../output/table.ts';
 import type { Terminal } from '../terminal.ts';
+import { renderTable } from './table.ts';
 
 export function lagOf(status: SitesStatus): string {
   return `standby lag ${describeLag(status)}`;

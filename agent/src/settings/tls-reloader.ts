@@ -10,9 +10,9 @@ import { MysqlUnreachableError } from '@radondb/mysql/client/errors';
 import { quote } from '@radondb/mysql/client/quote';
 import { Sessions } from '@radondb/mysql/client/sessions';
 import type { Logger } from '@radondb/runtime/ports';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { MysqldServer } from '../ports.ts';
-import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 
 const INTERVAL_MS = 1_000;
 /** mysqld first waits for the handshakes that are in progress. */

@@ -3,11 +3,11 @@ import type { Restore } from '@radondb/api/v1/restore';
 import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
 import { type KubeObject, keyOf, type Resource } from '@radondb/kube/kube-object';
 import * as resources from '@radondb/kube/resources';
-import { changedBeyondProgress, clusterKeyOf } from '../backup/backups.ts';
-import { ClusterBackups } from '../backup/cluster-backups.ts';
-import type { Kind } from '../kind.ts';
-import { EVENT_REASONS } from './actions.ts';
-import { createMysqlClusterReconcile } from './reconcile.ts';
+import { ClusterBackups } from './backup/cluster-backups.ts';
+import { EVENT_REASONS } from './cluster/actions.ts';
+import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
+import type { Kind } from './kind.ts';
+import { changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
 
 const CHILDREN: readonly Resource[] = [
   resources.STATEFUL_SETS,

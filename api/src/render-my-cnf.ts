@@ -1,12 +1,12 @@
-import type { CompleteMysqlClusterSpec } from '../defaults/mysql-cluster.ts';
-import type { FieldProblem } from '../schema/field-problem.ts';
-import type { ConfigValue } from '../v1/values.ts';
-import { checkConfig } from './check-config.ts';
-import { planMemory } from './memory.ts';
-import { withoutOperatorValues } from './operator-values.ts';
-import { threadSettings } from './threads.ts';
-import { readVariableName } from './variable-name.ts';
-import { configText, wholeNumber } from './variable-value.ts';
+import type { CompleteMysqlClusterSpec } from './defaults/mysql-cluster.ts';
+import { checkConfig } from './my-cnf/check-config.ts';
+import { planMemory } from './my-cnf/memory.ts';
+import { withoutOperatorValues } from './my-cnf/operator-values.ts';
+import { threadSettings } from './my-cnf/threads.ts';
+import { readVariableName } from './my-cnf/variable-name.ts';
+import { configText, wholeNumber } from './my-cnf/variable-value.ts';
+import type { FieldProblem } from './schema/field-problem.ts';
+import type { ConfigValue } from './v1/values.ts';
 
 /** What a member's my.cnf depends on. */
 export interface MyCnfInput {

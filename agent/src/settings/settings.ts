@@ -6,21 +6,15 @@ import type { ClusterConfig } from '@radondb/api/cluster-config';
 import {
   type Config,
   DYNAMIC_VARIABLES,
-  type SettingLiteral,
   settingLiteral,
   splitConfig,
 } from '@radondb/api/my-cnf/dynamic-variables';
 import { settingsRejected } from '@radondb/api/status/rejected-settings';
 import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import type { AgentConfig } from '../config/agent-config.ts';
 import type { StartGuard } from '../mysqld/start-guard.ts';
-import type { AgentConfig } from './agent-config.ts';
+import type { SettingChange } from '../ports.ts';
 import { type CheckedConfig, isSameConfig } from './checked-config.ts';
-
-/** One `SET GLOBAL name = value`; null: the server's own default. */
-export interface SettingChange {
-  readonly name: string;
-  readonly value: SettingLiteral | null;
-}
 
 /** The settings cannot be applied now, or not at all; `details` says which. */
 export class SettingsRefusedError extends Error {

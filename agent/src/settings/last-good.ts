@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
-import { USER_SECTION } from '@radondb/api/my-cnf/render';
+import { USER_SECTION } from '@radondb/api/render-my-cnf';
 import { exists, readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs/settings';
 import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
 import { only, type Session } from '@radondb/mysql/client/sessions';
-import type { BackgroundTask } from '../tasks/task.ts';
-import { statIfExists } from './file-tail.ts';
-import { type LogTable, tableFiles } from './log-files.ts';
+import { statIfExists } from '../logs/file-tail.ts';
+import { type LogTable, tableFiles } from '../logs/log-files.ts';
+import type { BackgroundTask } from './task.ts';
 
 const ROTATE_BYTES = 16 * 1024 ** 2;
 const CAP_BYTES = 128 * 1024 ** 2;

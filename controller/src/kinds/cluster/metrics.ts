@@ -2,10 +2,10 @@
 
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
-import type { Sources } from '../../../sources.ts';
-import { STORAGE_CONDITIONS } from '../storage/reasons.ts';
-import { storedStatus } from './part.ts';
-import { CONTROLLER_CONDITIONS as T } from './reasons.ts';
+import type { Sources } from '../../sources.ts';
+import { storedStatus } from './status/part.ts';
+import { CONTROLLER_CONDITIONS as T } from './status/reasons.ts';
+import { STORAGE_CONDITIONS } from './storage/reasons.ts';
 
 const TYPES: readonly string[] = [
   ...Object.values(STORAGE_CONDITIONS),

@@ -2,19 +2,19 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { customResourceDefinition, KINDS, renderApiReference } from '@radondb/api/crd';
-import { renderDockerfile } from '../images/dockerfile.ts';
-import { monitoringGenerators } from '../monitoring/generators.ts';
-import { renderArgoConfigMap } from './argocd-config-map.ts';
-import type { Generator } from './generator.ts';
-import { renderPlot } from './ha-plot.ts';
-import { type Benches, renderResults } from './ha-results.ts';
-import { readRuns } from './ha-run.ts';
-import { renderChart, renderHelmDefinitions, renderHelmTemplates } from './helm-chart.ts';
-import { fillKinds, renderYaml } from './kinds.ts';
-import { buildFolder, renderDocuments } from './kustomize.ts';
-import { renderRootPackage } from './root-package.ts';
+import { renderArgoConfigMap } from './generated/argocd-config-map.ts';
+import type { Generator } from './generated/generator.ts';
+import { renderPlot } from './generated/ha-plot.ts';
+import { type Benches, renderResults } from './generated/ha-results.ts';
+import { readRuns } from './generated/ha-run.ts';
+import { renderChart, renderHelmDefinitions, renderHelmTemplates } from './generated/helm-chart.ts';
+import { fillKinds, renderYaml } from './generated/kinds.ts';
+import { buildFolder, renderDocuments } from './generated/kustomize.ts';
+import { renderRootPackage } from './generated/root-package.ts';
+import { renderDockerfile } from './images/dockerfile.ts';
+import { monitoringGenerators } from './monitoring/generators.ts';
 
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const NOTICE = '# Generated from api/src/v1 by npm run generate.\n';
 
 /** One CustomResourceDefinition a file. */

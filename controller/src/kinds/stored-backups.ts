@@ -3,7 +3,13 @@ import { isDeepStrictEqual } from 'node:util';
 import { parseDurationMs } from '@radondb/api';
 import type { Retention } from '@radondb/api/backup/job';
 import { recordOf } from '@radondb/api/record';
-import { AUTOMATIC_LABEL, type Backup, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
+import {
+  AUTOMATIC_LABEL,
+  type Backup,
+  type BackupTask,
+  SCHEDULE_LABEL,
+  VERIFY_ANNOTATION,
+} from '@radondb/api/v1/backup';
 import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
 import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
 import { validateBackupSchedule } from '@radondb/api/validate/backup';
@@ -85,4 +91,14 @@ export function retentionOf(
       .filter((backup) => !isUnderRetention(backup, schedules))
       .flatMap(({ status }) => status?.id ?? []),
   };
+}
+
+/** The task that is still to be done, whether or not its Job runs. */
+export function taskOf({ metadata, spec, status = {} }: StoredBackup): BackupTask | null {
+  if (metadata.deletionTimestamp !== undefined) return 'delete';
+  if (status.id === undefined) return status.failure === undefined ? 'backup' : null;
+  const request = metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
+  const { verification } = status;
+  if (request !== '' && request !== verification?.request) return 'verify';
+  return spec.verify !== false && verification === undefined ? 'verify' : null;
 }

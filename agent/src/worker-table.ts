@@ -3,11 +3,11 @@ import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
 /** Each module exports `main`. Only the one that runs is loaded. */
 export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
   ['archiver', () => import('@radondb/backup/archiver/worker')],
-  ['backup-job', () => import('../backup-job/main.ts')],
-  ['init-sql', () => import('../init-sql/worker.ts')],
+  ['backup-job', () => import('./backup-job/main.ts')],
+  ['init-sql', () => import('./init-sql/worker.ts')],
   ['migration', () => import('@radondb/migration/worker')],
-  ['query-logs', () => import('../logs/query-logs-worker.ts')],
-  ['restore', () => import('../restore/worker.ts')],
-  ['site-catch-up', () => import('../links/archive-worker.ts')],
-  ['verify', () => import('../verify/worker.ts')],
+  ['query-logs', () => import('./logs/query-logs-worker.ts')],
+  ['restore', () => import('./restore/worker.ts')],
+  ['site-catch-up', () => import('./links/archive-worker.ts')],
+  ['verify', () => import('./verify/worker.ts')],
 ]);

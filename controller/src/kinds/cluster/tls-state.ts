@@ -2,9 +2,9 @@ import { tlsSecretName } from '@radondb/api';
 import { authoritySecretName } from '@radondb/api/names';
 import { TLS_FILES } from '@radondb/api/tls';
 import { type SecretTexts, secretTexts } from '@radondb/kube/clusters/objects';
-import { STATE_KEYS } from '../../../certificates/certificates.ts';
-import type { Observation } from '../observation.ts';
-import { podFacts } from '../pod-facts.ts';
+import { STATE_KEYS } from '../../certificates/certificates.ts';
+import type { Observation } from './observation.ts';
+import { podFacts } from './pod-facts.ts';
 
 /** Who has loaded what. Only members whose pod is on a node count. */
 export interface TlsState {

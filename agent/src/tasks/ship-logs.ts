@@ -1,15 +1,15 @@
 /** The background tasks that copy mysqld's logs to standard output. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { DEFAULT_LOG_SETTINGS, LOG_TYPES, type LogSettings } from '@radondb/api/logs/settings';
-import type { BackgroundTask, TaskContext } from '../tasks/task.ts';
+import { type Batch, Batcher, BatchWriter } from '../logs/batch.ts';
+import { errorRecord, isShown, parseErrorLines } from '../logs/error-log.ts';
+import { FileTail } from '../logs/file-tail.ts';
+import { errorLogFiles } from '../logs/log-files.ts';
+import { standardOutput } from '../logs/output.ts';
+import type { QueryLogsRequest } from '../logs/query-logs.ts';
+import type { LogOrigin } from '../logs/record.ts';
 import { startWorker } from '../workers/start-worker.ts';
-import { type Batch, Batcher, BatchWriter } from './batch.ts';
-import { errorRecord, isShown, parseErrorLines } from './error-log.ts';
-import { FileTail } from './file-tail.ts';
-import { errorLogFiles } from './log-files.ts';
-import { standardOutput } from './output.ts';
-import type { QueryLogsRequest } from './query-logs.ts';
-import type { LogOrigin } from './record.ts';
+import type { BackgroundTask, TaskContext } from './task.ts';
 
 const EVERY_MS = 250;
 /** Each chunk is parsed in a turn of its own of the event loop. */

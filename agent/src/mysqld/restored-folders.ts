@@ -8,7 +8,7 @@ import {
   renameDurably,
   writeJsonDurably,
 } from '@radondb/runtime/files/durable-files';
-import { mysqldLayout } from '../mysqld/layout.ts';
+import { mysqldLayout } from './layout.ts';
 
 export interface RestoreLayout {
   readonly data: string;

@@ -1,7 +1,7 @@
 /** `status.migration` as lines of text. Names come from the source, so they are made printable. */
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
-import { renderTable } from '../output/table.ts';
 import { count } from '../transfer/progress.ts';
+import { renderTable } from './table.ts';
 
 export function migrationLines(name: string, status: MigrationStatus): readonly string[] {
   const { phase, reason, message, lead, progress, verification, warnings = [] } = status;

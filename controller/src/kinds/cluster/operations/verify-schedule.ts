@@ -2,7 +2,7 @@
 import type { OperationRequest, OperationStatus } from '@radondb/api';
 import { isWithin, windowAt } from '@radondb/api/maintenance-window';
 import { DEFAULT_VERIFY_LOAD_PERCENT, type Verify } from '@radondb/api/v1/verify';
-import type { OperationsInput } from '../operations/operation.ts';
+import type { OperationsInput } from './operation.ts';
 
 /** The ID of an annotation cannot contain a slash. */
 const PREFIX = 'schedule/';

@@ -2,8 +2,9 @@
  * Corrects what SHOW CREATE TABLE prints inexactly: it rounds the default of a FLOAT to six digits,
  * and it shows an emoji in a member of an ENUM or SET as "?". MySQL 5.7 does that in defaults too.
  */
-import type { ByteConnection } from '../client/connection.ts';
-import { quoteName, textLiteral, toBytes } from './names.ts';
+
+import { quoteName, textLiteral, toBytes } from '../sql/names.ts';
+import type { ByteConnection } from './connection.ts';
 
 export interface Correction {
   /** Quoted and qualified. */

@@ -2,7 +2,7 @@ import type { MysqlCluster } from '@radondb/api';
 import { resolveSource, SourceError, withSecrets } from '@radondb/kube/clusters/restore-source';
 import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
 import type { KubeReader } from '@radondb/kube/ports';
-import type { Observation } from '../cluster/observation.ts';
+import type { Observation } from '../observation.ts';
 
 interface Readers {
   readonly read: (resource: Resource, name: ObjectName) => KubeObject | undefined;

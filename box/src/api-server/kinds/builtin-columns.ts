@@ -1,4 +1,4 @@
-import type { PrinterColumn } from '../kinds/resource.ts';
+import type { PrinterColumn } from './resource.ts';
 
 /** `jsonPath` of a built-in column may name a computed cell: `=ready`. */
 const AGE: PrinterColumn = { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' };

@@ -1,7 +1,7 @@
-import { clusterFolders } from '../cluster/cluster-folders.ts';
-import { type LocalState, readLocalState } from '../cluster/local-state.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { type NamedPort, requireFreePorts } from './require-free.ts';
+import { type NamedPort, requireFreePorts } from '../ports/require-free.ts';
+import { clusterFolders } from './cluster-folders.ts';
+import { type LocalState, readLocalState } from './local-state.ts';
 
 /** Every port of a cluster, with words for a person. */
 export function namedPorts(cluster: string, { ports }: LocalState): readonly NamedPort[] {

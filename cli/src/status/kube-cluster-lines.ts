@@ -2,15 +2,15 @@
 
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
 import { isTrue } from '@radondb/box';
-import { migrationSummary } from '../migrate/lines.ts';
-import { siteSummary } from '../sites/status-lines.ts';
-import type { Complaint } from '../status/why-not-ready.ts';
+import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
+import { failoverEstimateOf } from '../output/failover-estimate.ts';
+import { migrationSummary } from '../output/migration-lines.ts';
+import { recoverableOf } from '../output/recoverable.ts';
+import { siteSummary } from '../output/site-lines.ts';
+import { storageLineOf } from '../output/storage-line.ts';
+import { renderTable } from '../output/table.ts';
 import type { Terminal } from '../terminal.ts';
-import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from './cluster-table.ts';
-import { failoverEstimateOf } from './failover-estimate.ts';
-import { recoverableOf } from './recoverable.ts';
-import { storageLineOf } from './storage-line.ts';
-import { renderTable } from './table.ts';
+import type { Complaint } from './why-not-ready.ts';
 
 const HEADER = ['MEMBER', 'ROLE', 'STATE', 'LAG', 'FENCED', 'VERSION'];
 
