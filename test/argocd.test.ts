@@ -1,8 +1,8 @@
 /** Argo CD's view of our kinds, in a Lua VM: its own test files, and every state that conditions can be in. */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { OPERATION_ANNOTATIONS, readRequest } from '@radondb/api';
 import { customResourceDefinition, KINDS } from '@radondb/api/crd';
-import { OPERATION_ANNOTATIONS, readRequest } from '@radondb/api/operations';
 import { type Customization, readCustomizations } from './support/argocd/customizations.ts';
 import { runLua } from './support/argocd/lua-vm.ts';
 

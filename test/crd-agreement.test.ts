@@ -12,8 +12,7 @@ import {
   validateMysqlUser,
   validateMysqlUserUpdate,
 } from '@radondb/api';
-import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
-import { validateRestore } from '@radondb/api/validate/restore';
+import { validateBackup, validateBackupSchedule, validateRestore } from '@radondb/api/validate';
 import { ACCOUNT_CASES } from './integration/crd/account-cases.ts';
 import { BACKUP_CASES } from './integration/crd/backup-cases.ts';
 import { goodObject, type Kind, named, objectOf } from './integration/crd/case.ts';

@@ -6,10 +6,10 @@ import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { LinkKeys } from '@radondb/agent/links/keys';
-import { splice } from '@radondb/agent/links/splice';
-import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
+import { issueLinkKeys } from '@radondb/box/sites';
 import fc from 'fast-check';
+import { LinkKeys } from '../agent/src/links/keys.ts';
+import { splice } from '../agent/src/links/splice.ts';
 import { aLink, linkedSites, WRITER } from './support/linked-sites.ts';
 
 async function twoSites(t) {

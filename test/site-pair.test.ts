@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { LinkKeys } from '@radondb/agent/links/keys';
-import { startApiServer } from '@radondb/box/api-server/index';
-import { clientOf } from '@radondb/box/control-plane/connection';
-import { installDefinitions } from '@radondb/box/control-plane/definitions';
 import { MYSQL_CLUSTERS, SECRETS, SERVICES } from '@radondb/kube/resources';
+import { LinkKeys } from '../agent/src/links/keys.ts';
+import { startApiServer } from '../box/src/api-server/index.ts';
+import { clientOf } from '../box/src/control-plane/connection.ts';
+import { installDefinitions } from '../box/src/control-plane/definitions.ts';
 import { runCli } from '../cli/test/run-cli.ts';
 
 const SILENT = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,7 +1,7 @@
 /** Who is speaking, by the certificate that the TLS handshake has checked. */
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
-import type { CallerKind } from '@radondb/api/agent-protocol/endpoint';
+import type { CallerKind } from '@radondb/api/agent-protocol';
 
 /** A member of this cluster, or somebody who operates it: the controller, the box, a person's command line. */
 export interface Caller {

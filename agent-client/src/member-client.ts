@@ -1,13 +1,8 @@
 /** Talks to the agents' HTTPS API, as an operator: the certificate of the cluster's own CA says so, on both sides. */
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request } from 'node:https';
-import { parseApiError } from '@radondb/api';
-import {
-  type AgentCall,
-  type AgentClient,
-  createAgentClient,
-} from '@radondb/api/agent-protocol/client';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS, parseApiError } from '@radondb/api';
+import { type AgentCall, type AgentClient, createAgentClient } from '@radondb/api/agent-protocol';
 import { MemberConnections } from './connections.ts';
 import type { MemberTarget } from './member-target.ts';
 

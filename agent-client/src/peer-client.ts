@@ -3,12 +3,12 @@ import { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import {
+  AGENT_ENDPOINTS,
   type AgentCall,
   type AgentClient,
   createAgentClient,
-} from '@radondb/api/agent-protocol/client';
-import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
-import type { EventLog } from '@radondb/runtime/event-log';
+} from '@radondb/api/agent-protocol';
+import type { EventLog } from '@radondb/runtime';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
 import { prepareParsers } from './prepare-parsers.ts';

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import { type Agent, request } from 'node:https';
 import { parseApiError } from '@radondb/api';
-import type { AgentCall } from '@radondb/api/agent-protocol/client';
+import type { AgentCall } from '@radondb/api/agent-protocol';
 import { PeerRefusedError, PeerUnreachableError } from './peer-errors.ts';
 
 /** A PeerConfig is one. */

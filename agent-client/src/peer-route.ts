@@ -3,7 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseRoute, type Route } from '@radondb/api';
-import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol';
 import { PeerUnreachableError } from './peer-errors.ts';
 import { type PeerEndpoint, refusal } from './peer-request.ts';
 import type { TlsClientOptions } from './tls-client.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 import { MemberConnections } from '../src/connections.ts';
 import type { MemberTarget } from '../src/member-client.ts';
 

@@ -4,12 +4,12 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { suite, type TestContext, test } from 'node:test';
 import type { SecureContextOptions, TLSSocket } from 'node:tls';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import {
   type CertificateSecrets,
   planCertificates,
   renewCertificates,
-} from '@radondb/controller/certificates/certificates';
+} from '../../controller/src/certificates/certificates.ts';
 import { converge } from '../../controller/test/mysql-cluster/reconcile-once.ts';
 import { World } from '../../controller/test/mysql-cluster/world.ts';
 import { createMemberClient, MemberError, type MemberTarget } from '../src/member-client.ts';

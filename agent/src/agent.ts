@@ -2,13 +2,11 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createPeerClient, type PeerClient } from '@radondb/agent-client/peer-client';
-import type { TlsFiles } from '@radondb/agent-client/tls-files';
+import { createPeerClient, type PeerClient, type TlsFiles } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
 import type { Raft } from '@radondb/raft';
-import { spaceOf } from '@radondb/runtime/files/disk-space';
-import type { Clock, Logger } from '@radondb/runtime/ports';
-import { Supervisor, type Task } from '@radondb/runtime/supervisor';
+import { type Clock, type Logger, Supervisor, type Task } from '@radondb/runtime';
+import { spaceOf } from '@radondb/runtime/files';
 import type { AddressBook } from './cluster/address-book.ts';
 import { catchUp } from './cluster/catch-up.ts';
 import type { Cluster } from './cluster/cluster.ts';

@@ -6,10 +6,8 @@ import type {
   SwitchoverAnswer,
   SwitchoverRequest,
 } from '@radondb/api';
-import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol/members';
-import { Accounts } from '@radondb/mysql/accounts/accounts';
-import { checkPassword } from '@radondb/mysql/accounts/check-password';
-import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
+import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol';
+import { Accounts, checkPassword, NotPrimaryError } from '@radondb/mysql/accounts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';

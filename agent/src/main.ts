@@ -2,7 +2,7 @@
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TlsFiles } from '@radondb/agent-client/tls-files';
+import { TlsFiles } from '@radondb/agent-client';
 import { lockDirectory } from '@radondb/raft/node';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';

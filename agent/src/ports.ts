@@ -3,10 +3,10 @@
  * member's steps know nothing else. Every wait takes an AbortSignal or has a deadline of its own.
  */
 
-import type { CallOptions } from '@radondb/agent-client/peer-client';
+import type { CallOptions } from '@radondb/agent-client';
 import type { GtidSet } from '@radondb/api';
-import type { AgentClient } from '@radondb/api/agent-protocol/client';
-import type { SettingLiteral } from '@radondb/api/my-cnf/dynamic-variables';
+import type { AgentClient } from '@radondb/api/agent-protocol';
+import type { SettingLiteral } from '@radondb/api/my-cnf';
 
 /** Address of a MySQL server. */
 export interface MysqlAddress {

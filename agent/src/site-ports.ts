@@ -5,7 +5,7 @@ import type {
   SiteStatus,
   SiteToken,
   SiteWriter,
-} from '@radondb/api/agent-protocol/sites';
+} from '@radondb/api/agent-protocol';
 import type { ReplicaAccount, ReplicationSource } from './ports.ts';
 
 /** Identifies a primaryship of the active site. */

@@ -1,8 +1,8 @@
-import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import type { WorkerMain } from '@radondb/runtime/worker';
 
 /** Each module exports `main`. Only the one that runs is loaded. */
 export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }>>([
-  ['archiver', () => import('@radondb/backup/archiver/worker')],
+  ['archiver', () => import('@radondb/backup/archiver-worker')],
   ['backup-job', () => import('./backup-job/main.ts')],
   ['init-sql', () => import('./init-sql/worker.ts')],
   ['migration', () => import('@radondb/migration/worker')],

@@ -1,5 +1,5 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-import { runWorker } from '@radondb/runtime/workers/worker-side';
+import { runWorker } from '@radondb/runtime/worker';
 /**
  * `worker.mjs NAME`: the agent's child processes and the programs of Jobs. They are a separate
  * bundle so that their libraries cost the agent no memory.

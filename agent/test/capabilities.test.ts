@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CAPABILITIES, membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import { CAPABILITIES, membersLacking } from '@radondb/api/agent-protocol';
 import { Cluster } from '../src/cluster/cluster.ts';
 import { ENTRY_CAPABILITIES, encodeEntry } from '../src/core/entry-codec.ts';
 

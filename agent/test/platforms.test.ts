@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import { AddressBook } from '../src/cluster/address-book.ts';
 import { PeerWatch } from '../src/cluster/peer-watch.ts';
 import { podMyCnf } from '../src/config/pod-config.ts';

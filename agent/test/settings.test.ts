@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
-import { DAMAGED, IN_USE } from '@radondb/mysql/server/log-tail';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
+import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client';
+import { DAMAGED, IN_USE, MysqldStartError } from '@radondb/mysql/server';
 import { CheckedConfig } from '../src/settings/checked-config.ts';
 import {
   Settings,

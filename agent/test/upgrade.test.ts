@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
 import fc from 'fast-check';
 import { CheckedConfig } from '../src/settings/checked-config.ts';
 import { UpgradeChecks } from '../src/upgrade/checks.ts';

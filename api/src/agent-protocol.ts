@@ -2,21 +2,17 @@
  * What agents say to each other, to the controller and to the command line, over HTTP. Every type
  * has a parse function: unknown in, typed out, or a ProtocolError that lists all problems.
  */
-export {
-  type AccountGrant,
-  type AccountLimits,
-  type AccountOwner,
-  type AccountProblem,
-  type AccountsAnswer,
-  type AccountsRequest,
-  type AccountTls,
-  type EnsureAccountRequest,
-  type EnsureSchemaRequest,
-  parseAccountsAnswer,
-  parseAccountsRequest,
-  type ReleaseAccountRequest,
-  type ReleaseSchemaRequest,
-} from './agent-protocol/accounts.ts';
+
+export * from './agent-protocol/accounts.ts';
+export * from './agent-protocol/archive.ts';
+export * from './agent-protocol/backlog.ts';
+export * from './agent-protocol/backup.ts';
+export * from './agent-protocol/binlog-retention.ts';
+export * from './agent-protocol/capabilities.ts';
+export * from './agent-protocol/client.ts';
+export * from './agent-protocol/comparison.ts';
+export * from './agent-protocol/configure.ts';
+export * from './agent-protocol/data-copy.ts';
 export {
   type MemberHealth,
   type PromiseAnswer,
@@ -25,25 +21,29 @@ export {
   parsePromiseAnswer,
   parsePromiseRequest,
 } from './agent-protocol/election.ts';
+export * from './agent-protocol/endpoint.ts';
+export * from './agent-protocol/endpoints.ts';
+export * from './agent-protocol/events.ts';
+export * from './agent-protocol/force-apply.ts';
+export * from './agent-protocol/init-sql.ts';
+export * from './agent-protocol/link.ts';
 export {
   type MarkAnswer,
   type MarkRequest,
   parseMarkAnswer,
   parseMarkRequest,
 } from './agent-protocol/mark.ts';
-export {
-  type FailoverRecord,
-  type Finding,
-  type LogReport,
-  type MemberReport,
-  type MemberState,
-  type MysqlReport,
-  parseFailoverRecord,
-  parseMemberReport,
-  type RaftReport,
-} from './agent-protocol/member-report.ts';
+export * from './agent-protocol/member-report.ts';
+export * from './agent-protocol/members.ts';
+export * from './agent-protocol/migration.ts';
+export * from './agent-protocol/password-check.ts';
 export { ProtocolError } from './agent-protocol/protocol-error.ts';
+export * from './agent-protocol/rebuild.ts';
+export * from './agent-protocol/restore.ts';
+export * from './agent-protocol/roles.ts';
 export { parseRoute, type Route, type RouteTarget } from './agent-protocol/route.ts';
+export * from './agent-protocol/site-settings.ts';
+export * from './agent-protocol/sites.ts';
 export {
   type ApiError,
   type AppliedRequest,
@@ -54,3 +54,6 @@ export {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from './agent-protocol/switchover.ts';
+export * from './agent-protocol/upgrade.ts';
+export * from './agent-protocol/verify.ts';
+export * from './agent-protocol/volume.ts';

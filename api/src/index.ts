@@ -44,6 +44,9 @@ export {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from './agent-protocol.ts';
+export * from './backup-config.ts';
+export * from './binlog-retention.ts';
+export * from './cluster-config.ts';
 export { CONDITION_REASONS, CONDITION_TYPES, type ConditionReason } from './conditions.ts';
 export {
   applyDefaults,
@@ -61,6 +64,7 @@ export {
   type CompleteMysqlUser,
   type CompleteMysqlUserSpec,
 } from './defaults/mysql-user.ts';
+export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';
 export {
   collectGtids,
@@ -85,34 +89,16 @@ export {
   uuidsOfGtids,
   withoutUuid,
 } from './gtid.ts';
+export * from './images.ts';
+export * from './ip.ts';
+export * from './local-store.ts';
 export { dropUnwritable } from './log-output.ts';
+export * from './maintenance-window.ts';
+export * from './memo.ts';
 export { checkConfig } from './my-cnf/check-config.ts';
 export { withoutRefusedLater } from './my-cnf/refused-later.ts';
-export {
-  anyServiceName,
-  CLUSTER_LABEL,
-  type ClusterRef,
-  clusterLabels,
-  clusterOfMember,
-  configMapName,
-  credentialsSecretName,
-  internalSecretName,
-  isReaderName,
-  MOST_VOTERS,
-  memberName,
-  memberNames,
-  memberOrdinal,
-  membersServiceName,
-  possibleMembers,
-  primaryServiceName,
-  READER_LABEL,
-  ROLE_LABEL,
-  readerNames,
-  readersSetName,
-  replicasServiceName,
-  statefulSetName,
-  tlsSecretName,
-} from './names.ts';
+export * from './names.ts';
+export * from './operations/annotations.ts';
 export {
   ANNOTATION_OF,
   type BadRequest,
@@ -127,9 +113,18 @@ export {
   writeFencedMembers,
   writeRequest,
 } from './operations.ts';
-export { type MyCnfInput, renderMyCnf, UnsafeConfigError } from './render-my-cnf.ts';
+export * from './quantity.ts';
+export * from './reader-count.ts';
+export * from './record.ts';
+export * from './references.ts';
+export * from './render-my-cnf.ts';
+export * from './restore-point.ts';
+export * from './schema/checker.ts';
 export type { FieldProblem } from './schema/field-problem.ts';
+export * from './series.ts';
+export * from './sites.ts';
 export { computeStatus, type StatusInput } from './status.ts';
+export * from './tls.ts';
 export {
   API_VERSION,
   type Condition,

@@ -1,4 +1,4 @@
-import type { JobFailureReason } from '@radondb/api/backup/job';
+import type { JobFailureReason } from '@radondb/api/backup';
 
 /** A backup cannot be taken, read or deleted, for a reason that the user is told. */
 export class BackupError extends Error {

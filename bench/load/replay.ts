@@ -2,11 +2,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { replaySpans } from '@radondb/backup/restore/replay';
-import { withRestoredData } from '@radondb/backup/restore/restore-data';
-import { readPlan } from '@radondb/backup/restore/source';
-import { readLogIndex } from '@radondb/mysql/binlog/index';
-import type { Session } from '@radondb/mysql/client/sessions';
+import { readPlan, replaySpans, withRestoredData } from '@radondb/backup/restore';
+import { readLogIndex } from '@radondb/mysql/binlog';
+import type { Session } from '@radondb/mysql/client';
 
 import { openBackedUpServer } from '../../test/support/backed-up-server.ts';
 import { findRealMysqld } from '../../test/support/mysqld-sandbox.ts';

@@ -1,5 +1,5 @@
 /** Runs one copy in a process of its own, as the agent's worker does. */
-import { copySource } from '@radondb/migration/copy/copy-source';
+import { copySource } from '../../migration/src/copy/copy-source.ts';
 
 const logins = JSON.parse(process.env['LOGINS'] ?? '');
 const result = await copySource(logins, { signal: new AbortController().signal });

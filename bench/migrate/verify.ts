@@ -1,9 +1,9 @@
 /** What a row comparison at its default load costs a saturated cluster. See README.md. */
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { verifyAccount } from '@radondb/agent/mysqld/verify-account';
-import { startWorker } from '@radondb/agent/workers/start-worker';
-import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
+import { verifyAccount } from '../../agent/src/mysqld/verify-account.ts';
+import { startWorker } from '../../agent/src/workers/start-worker.ts';
 import { agentPassword } from '../../test/support/agent-login.ts';
 import { DemoCluster } from '../../test/support/radondb-command.ts';
 import { prepare, run } from '../load/sysbench.ts';

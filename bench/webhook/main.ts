@@ -7,10 +7,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { secretAfter } from '@radondb/kube/webhook-certificates/apply-step';
-import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
-import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
 import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
+import { secretAfter } from '../../kube/src/webhook-certificates/apply-step.ts';
+import {
+  DEFAULT_CERTIFICATE_TIMES,
+  SECRET_KEYS,
+} from '../../kube/src/webhook-certificates/index.ts';
 import { type LoadResult, loadAtFullSpeed, loadAtRate, type Target } from './load.ts';
 
 const WEBHOOK = fileURLToPath(new URL('../../webhook/src/main.ts', import.meta.url));

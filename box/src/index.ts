@@ -10,6 +10,7 @@ export {
 } from './cluster/cluster-view.ts';
 export { type ApplicationCredentials, readCredentials } from './cluster/credentials.ts';
 export { readLocalState } from './cluster/local-state.ts';
+export * from './command-name.ts';
 export { type BoxClient, connectBox } from './control/client.ts';
 export type { BoxInfo } from './control/server.ts';
 export {

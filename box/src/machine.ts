@@ -1,8 +1,7 @@
 /** This machine as a node: where pods' files are, and what pods need to run here. */
 import { join } from 'node:path';
-import { clusterOfMember, possibleMembers } from '@radondb/api';
-import { LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
-import { BACKUP_OF_LABEL } from '@radondb/api/v1/backup';
+import { clusterOfMember, LOCAL_STORE_CLAIM, possibleMembers } from '@radondb/api';
+import { BACKUP_OF_LABEL } from '@radondb/api/v1';
 import type { KubeClient, KubeObject } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { localName } from './cluster/cluster-folders.ts';

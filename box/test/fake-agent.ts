@@ -1,10 +1,10 @@
 /** An agent without a mysqld: it is told what a pod is told, and serves the real API over mutual TLS. The first member is primary. */
 import { parseArgs } from 'node:util';
-import { readPodSettings } from '@radondb/agent/config/pod-settings';
-import { createAgentApi } from '@radondb/agent/http/agent-api';
-import { listenHttps } from '@radondb/agent/http/listen';
-import { RouteTable } from '@radondb/agent/proxy/route-table';
+import { RouteTable } from '@radondb/agent/proxy';
 import type { MemberReport } from '@radondb/api';
+import { readPodSettings } from '../../agent/src/config/pod-settings.ts';
+import { createAgentApi } from '../../agent/src/http/agent-api.ts';
+import { listenHttps } from '../../agent/src/http/listen.ts';
 
 const { values } = parseArgs({ options: { 'cluster-config': { type: 'string' } } });
 const { config } = await readPodSettings(values['cluster-config'] ?? '', process.env);

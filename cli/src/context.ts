@@ -1,5 +1,4 @@
-import { type BoxLayout, boxLayout, defaultDataFolder } from '@radondb/box';
-import { quote } from '@radondb/box/command-name';
+import { type BoxLayout, boxLayout, defaultDataFolder, quote } from '@radondb/box';
 import type { Terminal } from './terminal.ts';
 
 export { quote };

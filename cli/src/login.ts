@@ -2,6 +2,7 @@ import {
   type BoxLayout,
   clusterLayout,
   clusterNames,
+  commandName,
   isDataFolder,
   LOOPBACK,
   type Login,
@@ -9,7 +10,6 @@ import {
   readCredentials,
   readLocalState,
 } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
 
 /** How the application account of a cluster logs in. @throws NotFoundError when there is no such cluster. */
 export async function readLogin(

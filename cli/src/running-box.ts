@@ -1,5 +1,10 @@
-import { type BoxClient, type BoxLayout, connectBox, NotFoundError } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
+import {
+  type BoxClient,
+  type BoxLayout,
+  commandName,
+  connectBox,
+  NotFoundError,
+} from '@radondb/box';
 
 /** The running box. @throws NotFoundError that says how to start one. */
 export async function requireBox(layout: BoxLayout): Promise<BoxClient> {

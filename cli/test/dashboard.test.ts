@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { failoverStatus } from '@radondb/api/status/failovers';
-import { renderClusters } from '@radondb/box/page/render';
-import { LOCAL_SOURCE } from '@radondb/box/page/source';
+import { LOCAL_SOURCE } from '@radondb/box/page';
+import { failoverStatus } from '../../api/src/status/failovers.ts';
+import { renderClusters } from '../../box/src/page/render.ts';
 import { kubeView } from '../src/dashboard/kube-view.ts';
 
 const aFailover = (epoch, openedAtMs) => ({

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { formatTimeUs, parseTimeUs } from '@radondb/api/restore-point';
+import { formatTimeUs, parseTimeUs } from '@radondb/api';
 import fc from 'fast-check';
 import { specOf } from '../src/restore/into.ts';
 import { parseGtid, parseTime } from '../src/restore/options.ts';

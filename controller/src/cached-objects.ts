@@ -3,8 +3,8 @@
  * reconciler that looks at something more needs it added, and the test beside this shows that it plans the same as from the whole object.
  */
 
-import { recordOf } from '@radondb/api/record';
-import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube/kube-object';
+import { recordOf } from '@radondb/api';
+import type { KubeObject, ObjectMeta, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { INSTALLER, installerImageOf } from './kinds/cluster/agent-image.ts';
 import { isPodReady } from './kinds/cluster/pod-facts.ts';

@@ -1,9 +1,8 @@
 /** The only reader of the controller's environment and arguments. */
 
 import { parseArgs } from 'node:util';
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
-import { listenHostOf } from '@radondb/api/ip';
-import type { KubeconfigSource } from '@radondb/kube/client/kubeconfig-connection';
+import { DEFAULT_MYSQL_IMAGES, listenHostOf } from '@radondb/api';
+import type { KubeconfigSource } from '@radondb/kube/kubeconfig';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 
 /** The controller was started with something that it cannot work with. */

@@ -1,10 +1,12 @@
 /** The controller's work while it leads: reconcilers over shared caches. */
 
-import { createMemberClient } from '@radondb/agent-client/member-client';
-import { createEventRecorder } from '@radondb/kube/events/event-recorder';
-import type { RuntimeMetrics } from '@radondb/kube/metrics';
-import type { KubeClient } from '@radondb/kube/ports';
-import { runController } from '@radondb/kube/run-controller';
+import { createMemberClient } from '@radondb/agent-client';
+import {
+  createEventRecorder,
+  type KubeClient,
+  type RuntimeMetrics,
+  runController,
+} from '@radondb/kube';
 import type { Logger } from 'pino';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
 import { KINDS } from './kinds/table.ts';

@@ -3,11 +3,8 @@
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
-import { createKubeClient } from '@radondb/kube/client/kube-client';
-import { connectByKubeconfig } from '@radondb/kube/client/kubeconfig-connection';
-import { createTransport } from '@radondb/kube/client/transport';
-import { runElected } from '@radondb/kube/leader/run-elected';
-import { createRuntimeMetrics } from '@radondb/kube/metrics';
+import { createKubeClient, createRuntimeMetrics, createTransport, runElected } from '@radondb/kube';
+import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { ConfigError, readSettings, type Settings } from './config.ts';

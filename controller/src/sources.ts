@@ -1,13 +1,15 @@
 /** The caches that reconcilers read from: one reflector a kind, children by their label. */
 
-import { Gate } from '@radondb/kube/gate';
-import { type KubeObject, keyOf, type Resource } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
 import {
+  Gate,
+  type KubeObject,
+  type KubeReader,
+  keyOf,
   Reflector,
   type ReflectorObserver,
   type ReflectorOptions,
-} from '@radondb/kube/reflector/reflector';
+  type Resource,
+} from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { cachedPart, onlyVersion } from './cached-objects.ts';

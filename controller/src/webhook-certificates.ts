@@ -1,14 +1,13 @@
 /** The webhook's certificates are looked after by the controller that leads: the webhook itself writes nothing. */
 
-import type { Transport } from '@radondb/kube/client/transport';
-import type { WriteGuard } from '@radondb/kube/client/write-guard';
-import { keepCertificates } from '@radondb/kube/webhook-certificates/keep';
+import type { Transport, WriteGuard } from '@radondb/kube';
 import {
   CERTIFICATE_NAMES,
+  DEFAULT_CERTIFICATE_TIMES,
   type KubeCall,
+  keepCertificates,
   kubeCertificateStore,
-} from '@radondb/kube/webhook-certificates/kube-store';
-import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
+} from '@radondb/kube/webhook-certificates';
 import type { Logger } from 'pino';
 
 /** The Service, as the manifests call it. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { cachedPart, onlyVersion } from '../src/cached-objects.ts';
 import { observe } from '../src/kinds/cluster/observe.ts';

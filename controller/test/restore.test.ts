@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { resolveSource } from '@radondb/kube/clusters/restore-source';
+import { resolveSource } from '@radondb/kube/clusters';
 import { incarnationNow } from '../src/kinds/cluster/incarnation.ts';
 import { planBootstrap } from '../src/kinds/cluster/plan-bootstrap.ts';
 import { checkUndoCopies, fencedForRestore } from '../src/kinds/cluster/restores.ts';

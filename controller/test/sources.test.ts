@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import type { ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS, PODS, SECRETS } from '@radondb/kube/resources';
 import { aFakeApi, silent, type TestApi } from '../../kube/test/support/builders.ts';
 import { create, put } from '../../kube/test/support/direct.ts';

@@ -1,17 +1,10 @@
 /** The controller's runtime: everything between the Kubernetes API and a reconcile function. Knows nothing of MySQL. */
 export { type Backoff, backoffDelayMs } from './backoff.ts';
-export {
-  ApiError,
-  type ApiErrorDetails,
-  ApiUnreachableError,
-  isAlreadyExists,
-  isConflict,
-  isGone,
-  isNotFound,
-  WatchSilentError,
-} from './client/api-error.ts';
+export * from './client/answers.ts';
+export * from './client/api-error.ts';
 export type { Credentials, KubeConnection, TlsMaterial } from './client/connection.ts';
 export { createKubeClient, type KubeClientOptions } from './client/kube-client.ts';
+export * from './client/paths.ts';
 export { createTransport, type Transport } from './client/transport.ts';
 export type { WriteGuard } from './client/write-guard.ts';
 export { type Clock, leaseClock, sleep, systemClock } from './clock.ts';
@@ -21,6 +14,7 @@ export {
   type EventRecorderOptions,
   type RunningEventRecorder,
 } from './events/event-recorder.ts';
+export * from './gate.ts';
 export { changedBeyondStatus, type KeySource, keysFrom } from './keys-from.ts';
 export * from './kube-object.ts';
 export {
@@ -33,12 +27,7 @@ export {
 export { LeadershipLostError, Term } from './leader/term.ts';
 export { createRuntimeMetrics, type RuntimeMetrics } from './metrics.ts';
 export type * from './ports.ts';
-export {
-  REFLECTOR_TIMES,
-  Reflector,
-  type ReflectorOptions,
-  type ReflectorTimes,
-} from './reflector/reflector.ts';
+export * from './reflector/reflector.ts';
 export {
   CONTROLLER_TIMES,
   type ControllerOptions,

@@ -1,9 +1,15 @@
 /** The resources of Kubernetes that the controller reads or writes. */
 
-import { type KindDescription, MYSQL_CLUSTER, MYSQL_DATABASE, MYSQL_USER } from '@radondb/api/crd';
-import { BACKUP, BACKUP_SCHEDULE } from '@radondb/api/crd/backup-kinds';
-import { RESTORE } from '@radondb/api/crd/restore-kind';
-import { API_GROUP } from '@radondb/api/v1/group';
+import {
+  BACKUP,
+  BACKUP_SCHEDULE,
+  type KindDescription,
+  MYSQL_CLUSTER,
+  MYSQL_DATABASE,
+  MYSQL_USER,
+  RESTORE,
+} from '@radondb/api/crd';
+import { API_GROUP } from '@radondb/api/v1';
 import type { Resource } from './kube-object.ts';
 
 function core(plural: string, kind: string): Resource {

@@ -1,6 +1,6 @@
-import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { printable } from '@radondb/mysql/sql/names';
-import { nameList } from '@radondb/runtime/name-list';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import { printable } from '@radondb/mysql/sql';
+import { nameList } from '@radondb/runtime';
 
 export function error(reason: string, message: string, fix: string): SourceFinding {
   return { severity: 'error', reason, message, fix };

@@ -1,8 +1,8 @@
 /** The child process that checks, copies or compares the source of a migration. */
 
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { compareServers } from '@radondb/mysql/rows/compare-servers';
-import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
+import type { ServerLogin } from '@radondb/mysql/client';
+import { compareServers } from '@radondb/mysql/rows';
+import type { WorkerContext } from '@radondb/runtime/worker';
 import { checkSource } from './check/check-source.ts';
 import { copySource } from './copy/copy-source.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { planSchema } from '@radondb/mysql/accounts/plan-schema';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { cutOverStatements, importAccounts } from '../src/account-sync.ts';
+import { MysqlStatementError } from '@radondb/mysql/client';
+import { planSchema } from '../../mysql/src/accounts/plan-schema.ts';
+import { cutOverStatements, importAccounts } from '../src/accounts/account-sync.ts';
 
 const account = (user: string, ...statements: string[]) => ({ user, host: '%', statements });
 

@@ -1,7 +1,7 @@
 /** What would behave differently after the cutover, although the comparison finds no difference. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseAccount } from '@radondb/mysql/accounts/parse-rows';
+import { parseAccount } from '@radondb/mysql/accounts';
 import { planSourceAccounts } from '../src/accounts/plan-accounts.ts';
 import * as rules from '../src/check/schema-rules.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { it } from 'node:test';
-import { replayArgs } from '@radondb/backup/restore/restore-data';
+import { replayArgs } from '@radondb/backup/restore';
 
 it('replays with the full-text and strict mode settings of the cluster', () => {
   const settings = {

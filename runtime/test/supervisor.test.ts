@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { TaskHost } from '@radondb/agent/tasks/task-host';
 import { Registry } from 'prom-client';
+import { TaskHost } from '../../agent/src/tasks/task-host.ts';
 import { aborted } from '../src/aborted.ts';
 import { Supervisor } from '../src/supervisor.ts';
 

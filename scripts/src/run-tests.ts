@@ -1,8 +1,6 @@
 // `npm test [-- unit|smoke|integration|chaos|long] [--verbose] [part of a file's path …]`
 import { fileURLToPath } from 'node:url';
-import { findMysqld } from '@radondb/tools/mysqld/find';
-import { ToolMissingError } from '@radondb/tools/mysqld/tool-missing-error';
-import { createProgressPrinter } from '@radondb/tools/progress-printer';
+import { createProgressPrinter, findMysqld, ToolMissingError } from '@radondb/tools';
 import { applyFilters, parseArguments, type RunTestsArguments } from './testing/arguments.ts';
 import { formatSlowest, readTimes, saveTimes, slowestFirst } from './testing/file-times.ts';
 import { runTier, type TierResult } from './testing/run-tier.ts';

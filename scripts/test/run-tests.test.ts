@@ -3,7 +3,7 @@ import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { runCommand } from '@radondb/tools/command';
+import { runCommand } from '@radondb/tools';
 import { aFolder } from '../../tools/test/builders.ts';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
 import { slowestFirst } from '../src/testing/file-times.ts';

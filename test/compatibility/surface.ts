@@ -100,8 +100,9 @@ async function* metrics({ read, load, has }) {
   const list = 'agent/src/tasks/index.ts';
   const tasks = has(list) ? (await load(list)).BACKGROUND_TASKS : [];
   for (const { name } of tasks.flatMap((task) => task.metrics ?? [])) yield `metric agent ${name}`;
-  for (const program of ['controller', 'webhook'])
-    for (const [, name] of matches(read(`${program}/src/**/metrics.ts`), /'([a-z]+(?:_[a-z]+)+)'/g))
+  const packages = { controller: '{controller,kube}', webhook: 'webhook' };
+  for (const [program, folder] of Object.entries(packages))
+    for (const [, name] of matches(read(`${folder}/src/**/metrics.ts`), /'([a-z]+(?:_[a-z]+)+)'/g))
       yield `metric ${program} ${name}`;
   for (const [, name] of matches(read('manifests/monitoring/rules.yaml'), /alert: (\w+)/g))
     yield `alert ${name}`;
@@ -133,7 +134,7 @@ function* reasons({ read }) {
     'proxy',
   ];
   const texts = read(
-    '{api,agent,controller}/src/**/*.ts',
+    '{api,agent,mysql,backup,migration,controller}/src/**/*.ts',
     internal.map((folder) => `**/${folder}/**`),
   );
   const literal = /(?<!(?:\bname|[kK]ind)(?::| =| [=!]==) )'([A-Z][a-z]+(?:[A-Z][a-z]*)*)'/g;

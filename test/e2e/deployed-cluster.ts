@@ -1,8 +1,12 @@
 /** A MysqlCluster on real nodes as the tests see it: its pods, its Services, its Secret. */
 import { join } from 'node:path';
-import { anyServiceName, credentialsSecretName, primaryServiceName } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { caBundleName } from '@radondb/api/tls';
+import {
+  anyServiceName,
+  caBundleName,
+  credentialsSecretName,
+  MEMBER_PORTS,
+  primaryServiceName,
+} from '@radondb/api';
 import type { Credentials } from '../chaos/mysql-database.ts';
 import type { NodeCluster } from '../nodes/cluster.ts';
 import { applyTo } from '../nodes/control-plane.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1/monitoring';
+import { DEFAULT_EXPORTER_IMAGE, EXPORTER_PORT } from '@radondb/api/v1';
 import { findOnPath } from '@radondb/tools';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';

@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { RULES_FOLDER } from '@radondb/scripts/monitoring/alert-rules';
 import { stringify } from 'yaml';
+import { RULES_FOLDER } from '../../scripts/src/monitoring/alert-rules.ts';
 import { FEATURES, promtoolRules, promtoolTests, ROOT } from '../support/monitoring/alert-cases.ts';
 import { skipWithout } from '../support/monitoring/programs.ts';
 

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { openStore } from '@radondb/backup/store/open-store';
+import { openStore } from '@radondb/backup/store';
 import { aFolder, collect, inChunks } from '../../backup/test/backups/chunks.ts';
 import { testStoreContract } from '../../backup/test/backups/store-contract.ts';
 import { startMinio, withoutMinio } from '../support/minio.ts';

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type ApiServer, startApiServer } from '@radondb/box/api-server/index';
+import { type ApiServer, startApiServer } from '../../box/src/api-server/index.ts';
 import { startTestWebhook } from '../long/api-conformance/webhook.ts';
 
 /** What the box does beyond kube-apiserver: the parts of kube-controller-manager our objects need, and staying. */
@@ -431,7 +431,7 @@ describe("the box's API server", () => {
 /** A server in its own process, so that it can be killed. */
 async function spawnServer(folder: string): Promise<Client & { kill(): Promise<void> }> {
   const code = `
-    import { startApiServer } from '@radondb/box/api-server/index';
+    import { startApiServer } from '${new URL('../../box/src/api-server/index.ts', import.meta.url)}';
     const quiet = { debug() {}, info() {}, warn() {} };
     const server = await startApiServer({ dataDir: process.argv[1], log: quiet, signal: new AbortController().signal });
     console.log(JSON.stringify({ url: server.url, caPem: server.caPem, token: server.token }));`;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { before, describe, it } from 'node:test';
-import { Accounts } from '@radondb/mysql/accounts/accounts';
+import { Accounts } from '@radondb/mysql/accounts';
 import mysql from 'mysql2/promise';
 import { accountsOnServers, aGrant, anAccount, skip } from '../support/accounts-on-servers.ts';
 import {

@@ -5,15 +5,15 @@ import { createServer } from 'node:net';
 import { getPriority } from 'node:os';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { isEmptyGtids, parseGtidSet } from '@radondb/api';
+import { MYSQLD_NICENESS } from '@radondb/mysql/server';
 import {
   createMysqldServer,
   MysqldStartError,
   MysqldStateError,
-} from '@radondb/agent/mysqld/index';
-import { BASE_FILE } from '@radondb/agent/mysqld/layout';
-import { RelayWriteback } from '@radondb/agent/mysqld/relay-writeback';
-import { isEmptyGtids, parseGtidSet } from '@radondb/api';
-import { MYSQLD_NICENESS } from '@radondb/mysql/server/mysqld-process';
+} from '../../agent/src/mysqld/index.ts';
+import { BASE_FILE } from '../../agent/src/mysqld/layout.ts';
+import { RelayWriteback } from '../../agent/src/mysqld/relay-writeback.ts';
 import {
   eventually,
   findRealMysqld,

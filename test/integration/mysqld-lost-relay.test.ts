@@ -4,7 +4,7 @@ import { open, readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { formatGtidSet, type GtidSet, gapsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
-import { readLogIndex } from '@radondb/mysql/binlog/index';
+import { readLogIndex } from '@radondb/mysql/binlog';
 import type { Connection } from 'mysql2/promise';
 import {
   DEADLINE_MS,

@@ -4,17 +4,17 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
+import { EXPORTER_COLLECTORS } from '@radondb/api/v1';
+import pino from 'pino';
 import {
   type ExporterAccount,
   exporterAccount,
   writeExporterOptions,
-} from '@radondb/agent/config/exporter-account';
-import { ServerMetrics } from '@radondb/agent/metrics/server-metrics';
-import { createMysqldServer } from '@radondb/agent/mysqld/index';
-import type { MysqldServer } from '@radondb/agent/ports';
-import { EXPORTER_COLLECTORS } from '@radondb/api/v1/monitoring';
-import { withExporter } from '@radondb/controller/kinds/cluster/resources/exporter';
-import pino from 'pino';
+} from '../../agent/src/config/exporter-account.ts';
+import { ServerMetrics } from '../../agent/src/metrics/server-metrics.ts';
+import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
+import type { MysqldServer } from '../../agent/src/ports.ts';
+import { withExporter } from '../../controller/src/kinds/cluster/resources/exporter.ts';
 import { parseExposition, scrape } from '../support/monitoring/exposition.ts';
 import { skipWithout, startServer } from '../support/monitoring/programs.ts';
 import {

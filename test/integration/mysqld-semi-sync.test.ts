@@ -3,7 +3,7 @@ import { readdir } from 'node:fs/promises';
 import path from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, countGtids, equalGtids, subtractGtids } from '@radondb/api';
-import { type BinlogTransaction, scanBinlog } from '@radondb/mysql/binlog/index';
+import { type BinlogTransaction, scanBinlog } from '@radondb/mysql/binlog';
 import {
   DEADLINE_MS,
   eventually,

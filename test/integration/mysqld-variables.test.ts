@@ -1,7 +1,7 @@
 /** What we take for settings that need no restart, asked of a real server. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { DYNAMIC_VARIABLES, settingLiteral } from '@radondb/api/my-cnf/dynamic-variables';
+import { DYNAMIC_VARIABLES, settingLiteral } from '@radondb/api/my-cnf';
 import {
   findRealMysqld,
   type MysqldSandbox,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from 'node:test';
-import { verifyAccount } from '@radondb/agent/mysqld/verify-account';
-import { GainedKeys } from '@radondb/agent/tasks/gained-keys';
-import { startWorker } from '@radondb/agent/workers/start-worker';
-import { compareServers } from '@radondb/mysql/rows/compare-servers';
+import { compareServers } from '@radondb/mysql/rows';
+import { verifyAccount } from '../../agent/src/mysqld/verify-account.ts';
+import { GainedKeys } from '../../agent/src/tasks/gained-keys.ts';
+import { startWorker } from '../../agent/src/workers/start-worker.ts';
 import { DEADLINE_MS, findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
 import { openSingleServer } from '../support/single-server.ts';
 

@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { createProxy, type TcpProxy } from '@radondb/agent/proxy/proxy';
-import { RouteTable } from '@radondb/agent/proxy/route-table';
+import { createProxy, RouteTable, type TcpProxy } from '@radondb/agent/proxy';
 import type { Route, RouteTarget } from '@radondb/api';
 import mysql, { type Connection, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
 import {

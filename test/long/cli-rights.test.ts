@@ -7,7 +7,7 @@ import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { RIGHTS } from '@radondb/cli/kube/rights';
+import { RIGHTS } from '../../cli/src/kube/rights.ts';
 import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import {
   type ControllerProcess,

@@ -1,10 +1,10 @@
 /** `spec.initSql` on a real mysqld, interrupted after every statement that it sends. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { readProgress } from '@radondb/agent/init-sql/progress';
-import { runScript } from '@radondb/agent/init-sql/run-script';
-import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client';
 import type { Connection } from 'mysql2/promise';
+import { readProgress } from '../../agent/src/init-sql/progress.ts';
+import { runScript } from '../../agent/src/init-sql/run-script.ts';
 import {
   findRealMysqld,
   type MysqldSandbox,

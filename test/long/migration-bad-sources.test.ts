@@ -1,9 +1,9 @@
 /** Sources that a migration must refuse or wait for. */
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, it } from 'node:test';
-import { checkSource } from '@radondb/migration/check/check-source';
-import { copySource } from '@radondb/migration/copy/copy-source';
-import { compareServers } from '@radondb/mysql/rows/compare-servers';
+import { checkSource } from '@radondb/migration/check';
+import { compareServers } from '@radondb/mysql/rows';
+import { copySource } from '../../migration/src/copy/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../support/bare-server.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';
 import { eventually, NEVER } from '../support/mysqld-sandbox.ts';

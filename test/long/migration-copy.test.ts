@@ -1,11 +1,11 @@
 /** Check, copy, accounts and comparison against a real source of each series. SEED=n varies the rows. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { readAccounts } from '@radondb/migration/accounts/read-accounts';
-import { checkSource } from '@radondb/migration/check/check-source';
-import { copySource } from '@radondb/migration/copy/copy-source';
-import { compareServers } from '@radondb/mysql/rows/compare-servers';
+import { readAccounts } from '@radondb/migration/accounts';
+import { checkSource } from '@radondb/migration/check';
+import { compareServers } from '@radondb/mysql/rows';
 import fc from 'fast-check';
+import { copySource } from '../../migration/src/copy/copy-source.ts';
 import { type BareServer, LIKE_A_MEMBER, startBareServer } from '../support/bare-server.ts';
 import { name, TYPES } from '../support/column-values.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';

@@ -1,7 +1,7 @@
 /** docs/design/mysql-facts.md, 6: what shuts clients out, whom it lets in, and what runs on regardless. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import { Sessions } from '@radondb/mysql/client/sessions';
+import { Sessions } from '@radondb/mysql/client';
 import { type Connection, createConnection } from 'mysql2/promise';
 import {
   DEADLINE_MS,

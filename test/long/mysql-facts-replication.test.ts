@@ -2,8 +2,6 @@
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { after, before, describe, it } from 'node:test';
-import { mysqldLayout } from '@radondb/agent/mysqld/layout';
-import { startArgs } from '@radondb/agent/mysqld/server-args';
 import {
   containsGtids,
   countGtids,
@@ -13,8 +11,10 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { spawnMysqld } from '@radondb/mysql/server/mysqld-process';
+import { spawnMysqld } from '@radondb/mysql/server';
 import type { Connection } from 'mysql2/promise';
+import { mysqldLayout } from '../../agent/src/mysqld/layout.ts';
+import { startArgs } from '../../agent/src/mysqld/server-args.ts';
 import {
   DEADLINE_MS,
   eventually,

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { mysqldLayout } from '@radondb/agent/mysqld/layout';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
+import { mysqldLayout } from '../../agent/src/mysqld/layout.ts';
 import {
   DEADLINE_MS,
   eventually,

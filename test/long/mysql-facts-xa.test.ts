@@ -10,7 +10,7 @@ import {
   scanLogFile,
   TransactionTracker,
   xaInPayload,
-} from '@radondb/mysql/binlog/index';
+} from '@radondb/mysql/binlog';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
 import {
   DEADLINE_MS,

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { createMysqldServer } from '@radondb/agent/mysqld/index';
-import { validateConfig } from '@radondb/agent/mysqld/validate-config';
-import { CheckedConfig } from '@radondb/agent/settings/checked-config';
-import { readLastGood, saveLastGood } from '@radondb/agent/settings/last-good';
-import { USER_SECTION } from '@radondb/api/render-my-cnf';
+import { USER_SECTION } from '@radondb/api';
+import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
+import { validateConfig } from '../../agent/src/mysqld/validate-config.ts';
+import { CheckedConfig } from '../../agent/src/settings/checked-config.ts';
+import { readLastGood, saveLastGood } from '../../agent/src/settings/last-good.ts';
 import {
   DEADLINE_MS,
   findRealMysqld,

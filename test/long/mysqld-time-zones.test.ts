@@ -3,9 +3,7 @@ import assert from 'node:assert/strict';
 import { appendFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { NEW_IN_9 } from '@radondb/api/my-cnf/known-variables';
-import { OPERATOR_VALUES } from '@radondb/api/my-cnf/operator-values';
-import { checkWorkable, SQL_MODES } from '@radondb/api/my-cnf/unworkable-values';
+import { checkWorkable, NEW_IN_9, OPERATOR_VALUES, SQL_MODES } from '@radondb/api/my-cnf';
 import {
   DEADLINE_MS,
   findRealMysqld,

@@ -3,15 +3,13 @@ import assert from 'node:assert/strict';
 import { readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { stageData } from '@radondb/agent/restore/stage';
+import { restorePointOf } from '@radondb/api';
 import { subtractGtids } from '@radondb/api/gtid';
-import { restorePointOf } from '@radondb/api/restore-point';
-import { verifyBackup } from '@radondb/backup/job/verify';
-import { findStatements } from '@radondb/backup/restore/find';
-import { withRestoredData } from '@radondb/backup/restore/restore-data';
-import { readPlan, readTimeline } from '@radondb/backup/restore/source';
-// biome-ignore lint/correctness/noUndeclaredDependencies: the agent's library makes the test's keys
+import { readPlan, readTimeline, withRestoredData } from '@radondb/backup/restore';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { stageData } from '../../agent/src/restore/stage.ts';
+import { verifyBackup } from '../../backup/src/job/verify.ts';
+import { findStatements } from '../../backup/src/restore/find.ts';
 import { openBackedUpServer } from '../support/backed-up-server.ts';
 import { findRealMysqld, NEVER } from '../support/mysqld-sandbox.ts';
 

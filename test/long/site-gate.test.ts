@@ -4,9 +4,9 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, EMPTY_GTIDS } from '@radondb/api';
-import { archiveGtids } from '@radondb/backup/archiver/fill';
-import { openStore } from '@radondb/backup/store/open-store';
+import { openStore } from '@radondb/backup/store';
 import type { Connection } from 'mysql2/promise';
+import { archiveGtids } from '../../backup/src/archiver/fill.ts';
 import { linkedSites, serveTunnels, WRITER } from '../support/linked-sites.ts';
 import {
   DEADLINE_MS,

@@ -5,11 +5,11 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { InstalledSeries } from '@radondb/agent/upgrade/installed-series';
-import { openTables } from '@radondb/agent/upgrade/open-tables';
-import { precheck } from '@radondb/agent/upgrade/precheck';
-import { KNOWN_VARIABLES, NEW_IN_9 } from '@radondb/api/my-cnf/known-variables';
-import { Sessions } from '@radondb/mysql/client/sessions';
+import { KNOWN_VARIABLES, NEW_IN_9 } from '@radondb/api/my-cnf';
+import { Sessions } from '@radondb/mysql/client';
+import { InstalledSeries } from '../../agent/src/upgrade/installed-series.ts';
+import { openTables } from '../../agent/src/upgrade/open-tables.ts';
+import { precheck } from '../../agent/src/upgrade/precheck.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';
 import { NEVER, openMysqldSandbox, type SandboxMember } from '../support/mysqld-sandbox.ts';
 

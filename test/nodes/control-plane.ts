@@ -1,12 +1,12 @@
 /** etcd, the API server, its controllers, DNS, and the rules for Services on the machine that they and the clients are on. Each can be killed and started again. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { etcdArguments } from '@radondb/box/kube/arguments';
-import { openCredentials } from '@radondb/box/kube/credentials';
-import { renderKubeconfig } from '@radondb/box/kube/identity-kubeconfig';
-import { type KubeProcess, startProcess } from '@radondb/box/kube/kube-process';
-import { issueLeaf } from '@radondb/kube/x509/issue';
+import { issueLeaf } from '@radondb/kube/x509';
 import { type CommandResult, runCommand } from '@radondb/tools';
+import { etcdArguments } from '../../box/src/kube/arguments.ts';
+import { openCredentials } from '../../box/src/kube/credentials.ts';
+import { renderKubeconfig } from '../../box/src/kube/identity-kubeconfig.ts';
+import { type KubeProcess, startProcess } from '../../box/src/kube/kube-process.ts';
 import { dnsConfig, proxyConfig } from './configuration.ts';
 import { HOST_ADDRESS, SERVICE_NETWORK } from './places.ts';
 import type { Programs } from './programs.ts';

@@ -2,7 +2,7 @@
 import { access, mkdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { findMysqld, runCommand } from '@radondb/tools';
 import { layoutArchive } from './layout-archive.ts';
 

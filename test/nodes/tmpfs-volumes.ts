@@ -5,7 +5,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readQuantity } from '@radondb/api/quantity';
+import { readQuantity } from '@radondb/api';
 import type { NodeCluster } from './cluster.ts';
 import { applyTo } from './control-plane.ts';
 import { ok } from './operator.ts';

@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import type { MysqldServer, RewindOutcome } from '@radondb/agent/ports';
 import { type GtidSet, gtidsOfUuid, isEmptyGtids, subtractGtids, unionGtids } from '@radondb/api';
 import mysql, { type Connection } from 'mysql2/promise';
+import type { MysqldServer, RewindOutcome } from '../../agent/src/ports.ts';
 import type { Random } from '../checker/random.ts';
 import {
   DEADLINE_MS,

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, afterEach, before } from 'node:test';
 import type { AccountsAnswer, AccountsRequest, EnsureAccountRequest } from '@radondb/api';
-import { Accounts } from '@radondb/mysql/accounts/accounts';
-import type { Logger } from '@radondb/runtime/ports';
+import { Accounts } from '@radondb/mysql/accounts';
+import type { Logger } from '@radondb/runtime';
 import mysql, { type Connection } from 'mysql2/promise';
 import {
   findRealMysqld,

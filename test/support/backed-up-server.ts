@@ -1,12 +1,12 @@
 /** One real mysqld with a store, on which a test takes backups and archives binlogs by hand. */
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ensureBackupAccount } from '@radondb/agent/mysqld/backup-account';
-import { timelineFolder } from '@radondb/api/backup/layout';
+import { timelineFolder } from '@radondb/api/backup';
 import { EMPTY_GTIDS, subtractGtids } from '@radondb/api/gtid';
-import { archiveGtids } from '@radondb/backup/archiver/fill';
-import { takeBackup } from '@radondb/backup/job/take-backup';
-import { VolumeStore } from '@radondb/backup/store/volume-store';
+import { ensureBackupAccount } from '../../agent/src/mysqld/backup-account.ts';
+import { archiveGtids } from '../../backup/src/archiver/fill.ts';
+import { takeBackup } from '../../backup/src/job/take-backup.ts';
+import { VolumeStore } from '../../backup/src/store/volume-store.ts';
 import { NEVER, openMysqldSandbox } from './mysqld-sandbox.ts';
 
 const USE = { what: 'test', deadlineMs: 300_000, signal: NEVER };

@@ -4,16 +4,16 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { openClusterSource } from '@radondb/agent/backup-job/cluster-source';
-import { podPlace } from '@radondb/agent/config/pod-settings';
 import {
   JOB_NODE_ARGS,
   JOB_PROGRESS_PATH,
   JOB_PROGRESS_PORT,
   parseJobProgress,
   parseJobResult,
-} from '@radondb/api/backup/job';
+} from '@radondb/api/backup';
 import { pino } from 'pino';
+import { openClusterSource } from '../../agent/src/backup-job/cluster-source.ts';
+import { podPlace } from '../../agent/src/config/pod-settings.ts';
 import type { DemoCluster } from './radondb-command.ts';
 
 export async function backupJobsOf(demo: DemoCluster) {

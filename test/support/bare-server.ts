@@ -6,10 +6,10 @@ import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { SOURCE_PRIVILEGES } from '@radondb/migration/check/server-rules';
-import type { ServerLogin } from '@radondb/mysql/client/login';
+import type { ServerLogin } from '@radondb/mysql/client';
 import type { MysqlInstallation } from '@radondb/tools';
 import mysql, { type Connection } from 'mysql2/promise';
+import { SOURCE_PRIVILEGES } from '../../migration/src/check/server-rules.ts';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 

@@ -1,9 +1,9 @@
 /** Links of two sites on the loopback, with a stand-in for the member behind each. */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { EMPTY_CLUSTER } from '@radondb/agent/core/cluster-log';
-import { Link } from '@radondb/agent/links/link';
-import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
+import { issueLinkKeys } from '@radondb/box/sites';
+import { EMPTY_CLUSTER } from '../../agent/src/core/cluster-log.ts';
+import { Link } from '../../agent/src/links/link.ts';
 import { eventually, NEVER } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 

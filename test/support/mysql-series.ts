@@ -1,6 +1,5 @@
 /** The real server of a MySQL series, for tests that need a particular one. */
-import type { MysqlInstallation } from '@radondb/tools';
-import { findMysqlSeries, howToInstall } from '@radondb/tools/mysqld/series';
+import { findMysqlSeries, howToInstall, type MysqlInstallation } from '@radondb/tools';
 import { findRealMysqld } from './mysqld-sandbox.ts';
 
 /** Pass `skip` to the test. It is false if and only if there is an installation. */

@@ -6,16 +6,16 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import type { Logger } from '@radondb/runtime';
+import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/tools';
+import mysql, { type Connection } from 'mysql2/promise';
 import {
   type AgentConfig,
   type AgentCredentials,
   HA_TIMES,
-} from '@radondb/agent/config/agent-config';
-import { createMysqldServer } from '@radondb/agent/mysqld/index';
-import type { MysqldServer, ReplicationSource } from '@radondb/agent/ports';
-import type { Logger } from '@radondb/runtime/ports';
-import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/tools';
-import mysql, { type Connection } from 'mysql2/promise';
+} from '../../agent/src/config/agent-config.ts';
+import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
+import type { MysqldServer, ReplicationSource } from '../../agent/src/ports.ts';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';
 

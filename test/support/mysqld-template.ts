@@ -3,9 +3,9 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { cp, link, mkdir, mkdtemp, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import type { AgentConfig, AgentCredentials } from '@radondb/agent/config/agent-config';
-import { initFileContent } from '@radondb/agent/mysqld/init-sql';
-import { initialiseArgs } from '@radondb/agent/mysqld/server-args';
+import type { AgentConfig, AgentCredentials } from '../../agent/src/config/agent-config.ts';
+import { initFileContent } from '../../agent/src/mysqld/init-sql.ts';
+import { initialiseArgs } from '../../agent/src/mysqld/server-args.ts';
 
 /** Shared by all test processes of this checkout; `npm run clean` removes it. */
 const FOLDER = path.join(import.meta.dirname, '../../.build/mysqld-templates');

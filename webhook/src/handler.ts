@@ -1,6 +1,6 @@
 /** The webhook as an express app: `POST /validate` and `POST /default`. It knows HTTP; the decisions are in `review.ts`. */
 
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import express, {
   type Express,
   type NextFunction,

@@ -1,4 +1,5 @@
-export type { Logger } from '@radondb/runtime/ports';
+export type { Logger } from '@radondb/runtime';
+export * from './certificates/tls-source.ts';
 export { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
 export { cachedLookUp } from './look-up/cached-look-up.ts';
 export type { LookUp } from './look-up/look-up.ts';

@@ -1,4 +1,4 @@
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 
 export const SILENT: Logger = Object.freeze({
   debug: () => undefined,

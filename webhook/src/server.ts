@@ -1,8 +1,7 @@
 /** The webhook on a socket: HTTPS whose certificate can change under way, bounds against slow clients, and an orderly end. */
 import { createServer, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import type { KeyAndCertificate } from '@radondb/kube/x509/issue';
-import { readCertificate } from '@radondb/kube/x509/pem';
+import { type KeyAndCertificate, readCertificate } from '@radondb/kube/x509';
 import type { TlsSource } from './certificates/tls-source.ts';
 import { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
 import { guardConnections } from './http/connection-guard.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { mysqlClusterSchema, mysqlDatabaseSchema, mysqlUserSchema } from '@radondb/api';
-import { backupScheduleSchema } from '@radondb/api/v1/backup-schedule';
+import { backupScheduleSchema } from '@radondb/api/v1';
 import { parseAdmissionReview } from '../src/review/admission-review.ts';
 import { NO_FACTS } from '../src/review/facts.ts';
 import { reviewValidate } from '../src/review.ts';

@@ -1,10 +1,13 @@
 import { request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { Agent, request as httpsRequest } from 'node:https';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { secretAfter } from '@radondb/kube/webhook-certificates/apply-step';
-import { SECRET_KEYS, type SecretData } from '@radondb/kube/webhook-certificates/secret-data';
-import { DEFAULT_CERTIFICATE_TIMES } from '@radondb/kube/webhook-certificates/times';
-import type { KeyAndCertificate } from '@radondb/kube/x509/issue';
+import {
+  DEFAULT_CERTIFICATE_TIMES,
+  SECRET_KEYS,
+  type SecretData,
+} from '@radondb/kube/webhook-certificates';
+import type { KeyAndCertificate } from '@radondb/kube/x509';
+import { secretAfter } from '../../kube/src/webhook-certificates/apply-step.ts';
 import { TlsHolder } from '../src/certificates/tls-source.ts';
 import { type RunningWebhook, startWebhook, type WebhookOptions } from '../src/server.ts';
 

@@ -1,6 +1,6 @@
 import { mkdir, rename, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SECRET_KEYS, type SecretData } from '@radondb/kube/webhook-certificates/secret-data';
+import { SECRET_KEYS, type SecretData } from '@radondb/kube/webhook-certificates';
 
 /** A Secret as the kubelet mounts it: files are links into `..data`, itself a link that is swapped. */
 export class SecretMount {

@@ -1,13 +1,11 @@
 /** Reaches the primary's agent from a Job. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { createPeerClient } from '@radondb/agent-client/peer-client';
-import { PeerRefusedError } from '@radondb/agent-client/peer-errors';
-import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
-import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { BackupError, codeOf, messageOf } from '@radondb/backup/errors';
-import type { BackupSource } from '@radondb/backup/job/job';
-import type { EventLog } from '@radondb/runtime/event-log';
+import { createPeerClient, type PeerEndpoint, PeerRefusedError } from '@radondb/agent-client';
+import { parseClusterConfig } from '@radondb/api';
+import { BackupError, codeOf, messageOf } from '@radondb/backup';
+import type { BackupSource } from '@radondb/backup/job';
+import type { EventLog } from '@radondb/runtime';
 import { type PodPlace, podAgentConfig } from '../config/pod-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 

@@ -1,8 +1,8 @@
 /** Runs the backup Job in a pod that has a member's environment and certificates. */
 import { join } from 'node:path';
-import { JOB_VARIABLES } from '@radondb/api/backup/job';
-import { runJob } from '@radondb/backup/job/main';
-import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
+import { JOB_VARIABLES } from '@radondb/api/backup';
+import { runJob } from '@radondb/backup/job';
+import type { WorkerContext } from '@radondb/runtime/worker';
 import { podPlace } from '../config/pod-settings.ts';
 import { openClusterSource } from './cluster-source.ts';
 

@@ -1,4 +1,4 @@
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { RaftNode } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 

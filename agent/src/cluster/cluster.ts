@@ -1,8 +1,8 @@
 /** The cluster log as this agent has applied it: raft's state machine on one side, a watched value on the other. */
 
 import type { Finding } from '@radondb/api';
-import { type Capability, membersLacking } from '@radondb/api/agent-protocol/capabilities';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import { type Capability, membersLacking } from '@radondb/api/agent-protocol';
+import type { Clock, Logger } from '@radondb/runtime';
 import {
   applyEntry,
   type ClusterEntry,

@@ -1,7 +1,6 @@
 /** The raft leader's shell: keeps sight of the members, collects promises while an epoch is revoked, acts on core/coordinate.ts. */
 import { containsGtids, formatGtidSet, type PromiseAnswer, parseGtidSet } from '@radondb/api';
-import { aborted } from '@radondb/runtime/aborted';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import { aborted, type Clock, type Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { choosePrimary, type Promised } from '../core/choose.ts';
 import {

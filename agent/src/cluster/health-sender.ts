@@ -3,8 +3,7 @@
  * peer; the newest follows. Each costs both sides a millisecond, and most changes come while a primary is being elected.
  */
 import type { MemberHealth } from '@radondb/api';
-import { aborted } from '@radondb/runtime/aborted';
-import type { Logger } from '@radondb/runtime/ports';
+import { aborted, type Logger } from '@radondb/runtime';
 import type { Peers } from '../ports.ts';
 import type { HealthTable } from './health-table.ts';
 

@@ -1,6 +1,6 @@
 /** The last health report of every member, and since when its raft connection is broken; kept by every agent, so that a new leader knows at once. */
 import type { MemberHealth } from '@radondb/api';
-import type { Clock } from '@radondb/runtime/ports';
+import type { Clock } from '@radondb/runtime';
 
 interface Heard {
   readonly health: MemberHealth;

@@ -3,8 +3,7 @@
  * by a quorum after that moment, has answered. It bounds stale reads; no write's safety depends on it.
  */
 
-import type { Clock } from '@radondb/runtime/ports';
-import { Bell } from '@radondb/runtime/turn';
+import { Bell, type Clock } from '@radondb/runtime';
 import type { RaftNode } from '../ports.ts';
 
 /** More cannot help: an answer older than a lease renews nothing. */

@@ -1,8 +1,7 @@
 /** Keeps connections to the other members open, and tracks where they are and which are silent. */
 import type { Socket } from 'node:net';
 import type { MemberHealth } from '@radondb/api';
-import { aborted } from '@radondb/runtime/aborted';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import { aborted, type Clock, type Logger } from '@radondb/runtime';
 import type { AgentConfig, PeerConfig } from '../config/agent-config.ts';
 import type { AddressBook } from './address-book.ts';
 import type { Cluster } from './cluster.ts';

@@ -1,10 +1,10 @@
 /** Opens the member's raft node: its log in `raft/`, its network with the cluster's certificates, the cluster log as state machine. */
 import type { LookupFunction } from 'node:net';
 import { join } from 'node:path';
-import type { TlsFiles } from '@radondb/agent-client/tls-files';
+import type { TlsFiles } from '@radondb/agent-client';
 import { Raft, type StateMachine } from '@radondb/raft';
 import { FileLog, FileLogError, TcpTransport, type TlsIdentity } from '@radondb/raft/node';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
 import { setRaftAside } from '../mysqld/earlier-disk.ts';

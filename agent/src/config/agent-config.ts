@@ -1,9 +1,13 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
-import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
-import type { AutoscaleSettings, ElectionSettings } from '@radondb/api/agent-protocol/roles';
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import type { BackupConfig } from '@radondb/api/backup-config';
-import type { LogSettings } from '@radondb/api/logs/settings';
+
+import type { BackupConfig } from '@radondb/api';
+import type {
+  AutoscaleSettings,
+  BinlogRetention,
+  ElectionSettings,
+  SiteSettings,
+} from '@radondb/api/agent-protocol';
+import type { LogSettings } from '@radondb/api/logs';
 
 /** A program and the arguments that always come first (a private root needs its own loader, see scripts). */
 export interface CommandSpec {

@@ -5,7 +5,7 @@
 import { createHmac } from 'node:crypto';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { quote, quoteAccount } from '@radondb/mysql/client';
 
 export interface ExporterAccount {
   readonly user: string;

@@ -1,10 +1,15 @@
 /** What an agent in a pod is told: the cluster's file, the same for all members, and what only this pod knows. Pure. */
 
 import { join } from 'node:path';
-import { DEFAULT_MYSQL_CLUSTER_SPEC, renderMyCnf, withoutRefusedLater } from '@radondb/api';
-import type { ClusterConfig, ClusterConfigMember } from '@radondb/api/cluster-config';
-import { versionedDefaults } from '@radondb/api/defaults/versions';
-import { LINK_PORT } from '@radondb/api/sites';
+import {
+  type ClusterConfig,
+  type ClusterConfigMember,
+  DEFAULT_MYSQL_CLUSTER_SPEC,
+  LINK_PORT,
+  renderMyCnf,
+  versionedDefaults,
+  withoutRefusedLater,
+} from '@radondb/api';
 import { type AgentConfig, HA_TIMES, type LinkConfig, type PeerConfig } from './agent-config.ts';
 import type { ContainerLimits } from './container-limits.ts';
 

@@ -2,8 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterConfig, parseClusterConfig } from '@radondb/api/cluster-config';
-import { listenHostOf } from '@radondb/api/ip';
+import { type ClusterConfig, listenHostOf, parseClusterConfig } from '@radondb/api';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { containerLimits } from './container-limits.ts';
 import { exporterAccount } from './exporter-account.ts';

@@ -4,8 +4,8 @@
  */
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { type ClusterConfig, parseClusterConfig } from '@radondb/api/cluster-config';
-import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
+import { type ClusterConfig, parseClusterConfig } from '@radondb/api';
+import { splitConfig } from '@radondb/api/my-cnf';
 
 const FILE = 'started-with.json';
 

@@ -1,5 +1,5 @@
 /** Estimates how long a replica needs to apply its relay log, from samples of two counters. Pure. */
-import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+import type { Backlog } from '@radondb/api/agent-protocol';
 
 export interface BacklogSample {
   /** Monotonic milliseconds. */

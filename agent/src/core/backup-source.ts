@@ -1,6 +1,6 @@
 /** Which member a backup clones, and whether its content may be published. */
-import type { MemberHealth } from '@radondb/api';
-import type { BackupCheck } from '@radondb/api/agent-protocol/backup';
+import { type MemberHealth, seriesDiffer } from '@radondb/api';
+import type { BackupCheck } from '@radondb/api/agent-protocol';
 import {
   containsGtids,
   countGtids,
@@ -9,7 +9,6 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api/gtid';
-import { seriesDiffer } from '@radondb/api/series';
 import type { Primaryship } from './cluster-log.ts';
 import { beyond } from './content.ts';
 

@@ -1,7 +1,7 @@
 /** Decides which binlog files a member purges (B5). */
-import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import type { BinlogRetention } from '@radondb/api/agent-protocol';
 import { containsGtids, type GtidSet } from '@radondb/api/gtid';
-import type { DiskSpace } from '@radondb/runtime/files/disk-space';
+import type { DiskSpace } from '@radondb/runtime/files';
 import { type ClusterState, readersOf, wantedVoters } from './cluster-log.ts';
 import { judgeSpace, stopsBelowBytes } from './disk-space.ts';
 

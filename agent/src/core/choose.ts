@@ -13,7 +13,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol/roles';
+import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol';
 import { chooseLead } from './choose-lead.ts';
 import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './cluster-log.ts';
 import { skippedIn } from './content.ts';

@@ -2,8 +2,7 @@
  * The cluster log: what the members agree on, and the small pure state machine that it drives. Every member applies
  * the same entries in the same order and checks each in the same way; a refused entry changes nothing (X11).
  */
-import type { FailoverRecord } from '@radondb/api';
-import { newestSeries } from '@radondb/api/series';
+import { type FailoverRecord, newestSeries } from '@radondb/api';
 import type { History } from './history.ts';
 import type { Migrated } from './migration.ts';
 import {

@@ -2,9 +2,8 @@
  * What the raft leader does next for the cluster: found it, revoke an epoch whose primary is lost, choose among the
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
-import type { MemberHealth } from '@radondb/api';
-import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
-import { seriesDiffer } from '@radondb/api/series';
+import { type MemberHealth, seriesDiffer } from '@radondb/api';
+import type { ElectionSettings } from '@radondb/api/agent-protocol';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
 import {
   type ClusterState,

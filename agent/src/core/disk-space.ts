@@ -1,5 +1,5 @@
 /** When a member's disk counts as full. mysqld on a full disk waits in its commits for ever and raft's log can no longer be written, so both are kept from it. */
-import type { DiskSpace } from '@radondb/runtime/files/disk-space';
+import type { DiskSpace } from '@radondb/runtime/files';
 
 /** `low`: people are told. `none`: a primary takes no more writes. */
 export type SpaceVerdict = 'enough' | 'low' | 'none';

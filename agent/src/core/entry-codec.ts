@@ -1,5 +1,5 @@
 /** Bytes of the cluster log's entries and of its snapshot: JSON with a version, so that a later agent can tell what it reads. */
-import type { Capability } from '@radondb/api/agent-protocol/capabilities';
+import type { Capability } from '@radondb/api/agent-protocol';
 import type { ClusterEntry, ClusterState } from './cluster-log.ts';
 
 const VERSION = 1;

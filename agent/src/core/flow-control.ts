@@ -6,7 +6,7 @@
  * The delay changes by a factor, because the write rate of N clients is about N / (delay + their
  * own time), and neither N nor that time is known.
  */
-import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+import type { Backlog } from '@radondb/api/agent-protocol';
 
 export interface FlowState {
   /** The backlog is being steered. The delay may still be zero at times. */

@@ -1,5 +1,5 @@
 /** The load of a replica, for reader autoscaling. Pure. */
-import type { Load } from '@radondb/api/agent-protocol/roles';
+import type { Load } from '@radondb/api/agent-protocol';
 
 /** The controller reads the load every 10 s, and less often in a large fleet. */
 const WINDOW_MS = 15_000;

@@ -3,8 +3,8 @@
  * Pure.
  */
 import { equalGtids, formatGtidSet, type GtidSet, isEmptyGtids } from '@radondb/api';
-import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import type { MigrationVerification } from '@radondb/api/v1/migration-status';
+import type { SiteWriter } from '@radondb/api/agent-protocol';
+import type { MigrationVerification } from '@radondb/api/v1';
 import { ANY_SERVER } from './history.ts';
 
 /** The source can fail over or be a replica itself, so no `server_uuid` delimits its history. */

@@ -4,7 +4,7 @@
  * should have been refused makes a member differ for ever, and no GTID shows it. So whatever is not known is refused.
  */
 import { equalGtids, type GtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
-import type { BinlogTailSummary } from '@radondb/mysql/binlog/index';
+import type { BinlogTailSummary } from '@radondb/mysql/binlog';
 
 /** Everything that the decision rests on, read while mysqld was down. */
 export interface RewindFacts {

@@ -1,5 +1,5 @@
 /** `spec.primary` in an election. It only orders members that are equally safe (I4). Pure. */
-import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
+import type { ElectionSettings } from '@radondb/api/agent-protocol';
 import type { Promised } from './promised.ts';
 import { SIGNIFICANT_MS, timeToOpenMs } from './time-to-open.ts';
 

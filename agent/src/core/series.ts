@@ -3,7 +3,7 @@
  * older series may be unable to apply what a newer primary writes, and a clone works only within a
  * series. An unknown series, as of an older agent, never changes a decision. Pure.
  */
-import { isNewerSeries, seriesDiffer } from '@radondb/api/series';
+import { isNewerSeries, seriesDiffer } from '@radondb/api';
 import type { ClusterState } from './cluster-log.ts';
 import type { Promised } from './promised.ts';
 

@@ -1,7 +1,6 @@
 /** What a site tells the other one, from its cluster log. Pure. */
 import { formatGtidSet, parseGtidSet, unionGtids } from '@radondb/api';
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import type { SiteStatus, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import type { SiteSettings, SiteStatus, SiteWriter } from '@radondb/api/agent-protocol';
 import { type ClusterState, currentPrimaryship, lastOpened } from './cluster-log.ts';
 import { upstreamOf } from './site.ts';
 

@@ -3,8 +3,7 @@
  * site has said. Pure; the shell is agent/src/member/site/keeper.ts. Any member may act, because
  * the log checks each change again.
  */
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import type { SiteStatus, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import type { SiteSettings, SiteStatus, SiteToken, SiteWriter } from '@radondb/api/agent-protocol';
 import { type ClusterState, lastOpened } from './cluster-log.ts';
 import {
   isNewerWriter,

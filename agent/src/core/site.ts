@@ -10,7 +10,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import type { SiteLoss, SiteRole, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import type { SiteLoss, SiteRole, SiteToken, SiteWriter } from '@radondb/api/agent-protocol';
 import { outsideOf } from './history.ts';
 import { type CutOver, SOURCE_WRITER, type Verified } from './migration.ts';
 

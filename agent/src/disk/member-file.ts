@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isEarlierIncarnation } from '@radondb/api/cluster-config';
+import { isEarlierIncarnation } from '@radondb/api';
 import type { SiteIdentity } from '../core/site.ts';
 import type { Silence } from '../core/voter-change.ts';
 import { newestOf, readBytes, TwoSlotFile } from './two-slot-file.ts';

@@ -5,10 +5,9 @@
  * the record, the binary log (for a change too recent to be recorded), or a former primary (for
  * events that predate the table).
  */
-import type { EventState, EventStatus } from '@radondb/api/agent-protocol/events';
-import { isPassing } from '@radondb/mysql/accounts/errors';
-import type { WriteSession } from '@radondb/mysql/accounts/observe';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import type { EventState, EventStatus } from '@radondb/api/agent-protocol';
+import { isPassing, type WriteSession } from '@radondb/mysql/accounts';
+import { MysqlStatementError } from '@radondb/mysql/client';
 import {
   createRecordTable,
   deleteRecords,

@@ -1,5 +1,5 @@
 /** Parses as much of CREATE EVENT and ALTER EVENT as affects the status of an event. Pure. */
-import type { EventName, EventStatus } from '@radondb/api/agent-protocol/events';
+import type { EventName, EventStatus } from '@radondb/api/agent-protocol';
 
 export interface EventStatement {
   readonly event: EventName;

@@ -1,8 +1,7 @@
 /** The SQL that reads and changes events, and the replicated table that records their statuses. */
-import type { EventName, EventState, EventStatus } from '@radondb/api/agent-protocol/events';
-import type { WriteSession } from '@radondb/mysql/accounts/observe';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote, quoteAccount, quoteName } from '@radondb/mysql/client/quote';
+import type { EventName, EventState, EventStatus } from '@radondb/api/agent-protocol';
+import type { WriteSession } from '@radondb/mysql/accounts';
+import { MysqlStatementError, quote, quoteAccount, quoteName } from '@radondb/mysql/client';
 import type { ServerEvent } from './owner-status.ts';
 
 const TABLE = 'radondb.event_status';

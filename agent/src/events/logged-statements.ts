@@ -1,7 +1,12 @@
 /** Reads the most recent CREATE EVENT and ALTER EVENT statements from the local binary log. */
 import { stat } from 'node:fs/promises';
-import { EVENT_TYPE, isMissing, readEvents, readLogIndex } from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import {
+  BINLOG_INDEX,
+  EVENT_TYPE,
+  isMissing,
+  readEvents,
+  readLogIndex,
+} from '@radondb/mysql/binlog';
 import { type EventStatement, parseEventStatement } from './event-statement.ts';
 
 export interface LoggedStatement extends EventStatement {

@@ -1,5 +1,5 @@
 /** Determines the status that an event had on the previous primary. Pure. */
-import type { EventName, EventState, EventStatus } from '@radondb/api/agent-protocol/events';
+import type { EventName, EventState, EventStatus } from '@radondb/api/agent-protocol';
 import type { LoggedStatement } from './logged-statements.ts';
 
 export interface ServerEvent extends EventState {

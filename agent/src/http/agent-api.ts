@@ -3,13 +3,16 @@
  * it with `listenHttps`: every request without a client certificate is refused.
  */
 
-import { type Caller, callerOf } from '@radondb/agent-client/caller';
-import { prepareParsers } from '@radondb/agent-client/prepare-parsers';
+import { type Caller, callerOf, prepareParsers } from '@radondb/agent-client';
 import type { ApiError } from '@radondb/api';
-import type { AnswerOf, EndpointName, RequestOf } from '@radondb/api/agent-protocol/client';
-import type { Endpoint } from '@radondb/api/agent-protocol/endpoint';
-import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
-import type { EventLog } from '@radondb/runtime/event-log';
+import {
+  AGENT_ENDPOINTS,
+  type AnswerOf,
+  type Endpoint,
+  type EndpointName,
+  type RequestOf,
+} from '@radondb/api/agent-protocol';
+import type { EventLog } from '@radondb/runtime';
 import express, {
   type Express,
   type NextFunction,

@@ -1,8 +1,8 @@
 /** Listeners for the agent's apps. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
-import { openTlsFiles, type TlsSource } from '@radondb/agent-client/tls-files';
-import type { EventLog } from '@radondb/runtime/event-log';
+import { openTlsFiles, type TlsSource } from '@radondb/agent-client';
+import type { EventLog } from '@radondb/runtime';
 
 export interface ListenOptions {
   readonly host: string;

@@ -1,7 +1,7 @@
 /** The other members by name, wherever they are now. */
 
-import type { PeerClient } from '@radondb/agent-client/peer-client';
-import { endpointsFor } from '@radondb/api/agent-protocol/client';
+import type { PeerClient } from '@radondb/agent-client';
+import { endpointsFor } from '@radondb/api/agent-protocol';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { Peers } from '../ports.ts';
 

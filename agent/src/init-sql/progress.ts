@@ -1,6 +1,6 @@
 /** The record of how far `spec.initSql` has come. It replicates together with the script's work. */
-import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
-import type { Session } from '@radondb/mysql/client/sessions';
+import type { InitSqlReport } from '@radondb/api/agent-protocol';
+import type { Session } from '@radondb/mysql/client';
 
 export const PROGRESS_SCHEMA = 'radondb_init_sql';
 export const PROGRESS = `${PROGRESS_SCHEMA}.progress`;

@@ -6,9 +6,8 @@
  * has started. Only that one is in doubt after a failover, and MySQL's DDL is atomic.
  */
 import { createHash } from 'node:crypto';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import type { Session } from '@radondb/mysql/client/sessions';
-import { InputError } from '@radondb/mysql/sql/input-error';
+import { MysqlStatementError, type Session } from '@radondb/mysql/client';
+import { InputError } from '@radondb/mysql/sql';
 import {
   CREATE_PROGRESS,
   PROGRESS,

@@ -1,7 +1,6 @@
 /** Reads the script of `spec.initSql`, and decides how an interrupted run continues. Pure. */
 import { createHash } from 'node:crypto';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import { rejectClientCommand, Splitter } from '@radondb/mysql/sql/splitter';
+import { InputError, rejectClientCommand, Splitter } from '@radondb/mysql/sql';
 
 export interface Statement {
   readonly text: string;

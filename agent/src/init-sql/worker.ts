@@ -1,7 +1,6 @@
 /** Runs `spec.initSql` on the client port, so the fence applies to it as to any application. */
-import { quoteName } from '@radondb/mysql/client/quote';
-import { Sessions } from '@radondb/mysql/client/sessions';
-import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import { quoteName, Sessions } from '@radondb/mysql/client';
+import type { WorkerMain } from '@radondb/runtime/worker';
 import { runScript } from './run-script.ts';
 
 export interface InitSqlInput {

@@ -4,7 +4,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ROLE_LABEL, type Route } from '@radondb/api';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { PodIdentity } from '../config/pod-settings.ts';
 import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';

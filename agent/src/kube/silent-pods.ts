@@ -4,7 +4,7 @@
  * says otherwise at once, and is right.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { PodIdentity } from '../config/pod-settings.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 

@@ -4,14 +4,13 @@
  */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { LinkFacts, LinkReport } from '@radondb/api/agent-protocol/link';
-import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import { clusterFolder } from '@radondb/api/backup/layout';
-import { ARCHIVE_KEY_FILE } from '@radondb/api/sites';
-import { RELAY_FILE_PREFIX, removeReplayChannel } from '@radondb/backup/restore/applier';
-import { Sessions } from '@radondb/mysql/client/sessions';
-import { exists, writeFileDurably } from '@radondb/runtime/files/durable-files';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import { ARCHIVE_KEY_FILE } from '@radondb/api';
+import type { LinkFacts, LinkReport, SiteWriter } from '@radondb/api/agent-protocol';
+import { clusterFolder } from '@radondb/api/backup';
+import { RELAY_FILE_PREFIX, removeReplayChannel } from '@radondb/backup/restore';
+import { Sessions } from '@radondb/mysql/client';
+import type { Clock, Logger } from '@radondb/runtime';
+import { exists, writeFileDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { startWorker } from '../workers/start-worker.ts';

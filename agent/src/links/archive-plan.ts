@@ -1,7 +1,7 @@
 /** Which part of the active site's archive a standby may apply. Pure. */
 import { containsGtids, type GtidSet, gtidsOfUuid, parseGtidSet, unionGtids } from '@radondb/api';
-import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import { type Archive, followArchive, type Span } from '@radondb/backup/archiver/chain';
+import type { SiteWriter } from '@radondb/api/agent-protocol';
+import { type Archive, followArchive, type Span } from '@radondb/backup/archiver';
 
 export interface CatchUp {
   /** In the order of replay. */

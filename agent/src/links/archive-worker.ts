@@ -1,16 +1,14 @@
 /** The process in which a lead applies the active site's binlog archive. */
 import { readFile } from 'node:fs/promises';
-import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import { type StoreSettings, storeMounts } from '@radondb/api/backup/store';
+import type { SiteWriter } from '@radondb/api/agent-protocol';
+import { type StoreSettings, storeMounts } from '@radondb/api/backup';
 import { isEmptyGtids } from '@radondb/api/gtid';
-import { readArchive } from '@radondb/backup/archiver/catalog';
-import { readMarker } from '@radondb/backup/archiver/markers';
-import { parseIdentities } from '@radondb/backup/backups/encryption';
-import { executedGtids } from '@radondb/backup/restore/applier';
-import { replaySpans } from '@radondb/backup/restore/replay';
-import { openStore } from '@radondb/backup/store/open-store';
-import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
-import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import { readArchive, readMarker } from '@radondb/backup/archiver';
+import { parseIdentities } from '@radondb/backup/backups';
+import { executedGtids, replaySpans } from '@radondb/backup/restore';
+import { openStore } from '@radondb/backup/store';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client';
+import type { WorkerMain } from '@radondb/runtime/worker';
 import { planCatchUp } from './archive-plan.ts';
 import { replayServer } from './replay-server.ts';
 

@@ -3,7 +3,7 @@ import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
-import { LINK_REASONS, parseRefusal } from '@radondb/api/agent-protocol/link';
+import { LINK_REASONS, parseRefusal } from '@radondb/api/agent-protocol';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
 import {

@@ -15,8 +15,7 @@ import {
   isEmptyGtids,
   parseGtidSet,
 } from '@radondb/api';
-import { quote } from '@radondb/mysql/client/quote';
-import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
+import { only, quote, type Session, type Sessions } from '@radondb/mysql/client';
 import type { MysqlAddress } from '../ports.ts';
 import type { TunnelEnd } from '../site-ports.ts';
 

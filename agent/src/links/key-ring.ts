@@ -1,4 +1,4 @@
-import { LINK_REASONS } from '@radondb/api/agent-protocol/link';
+import { LINK_REASONS } from '@radondb/api/agent-protocol';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { LinkKeys, readLinkFiles } from './keys.ts';
 import { LinkError } from './protocol.ts';

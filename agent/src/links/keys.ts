@@ -3,9 +3,8 @@ import { createHmac, timingSafeEqual, X509Certificate } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
-import { LINK_REASONS, parseSiteToken } from '@radondb/api/agent-protocol/link';
-import type { SiteToken } from '@radondb/api/agent-protocol/sites';
-import { LINK_FILES } from '@radondb/api/sites';
+import { LINK_FILES } from '@radondb/api';
+import { LINK_REASONS, parseSiteToken, type SiteToken } from '@radondb/api/agent-protocol';
 import { LinkError, messageOf } from './protocol.ts';
 
 const MIN_KEY_LENGTH = 32;

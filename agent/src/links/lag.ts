@@ -1,6 +1,6 @@
 /** How far a standby is behind, from the GTID sets that the active site has reported. Pure. */
 import { containsGtids, countGtids, type GtidSet, subtractGtids } from '@radondb/api';
-import type { SiteLag } from '@radondb/api/agent-protocol/link';
+import type { SiteLag } from '@radondb/api/agent-protocol';
 
 const MAX_SAMPLES = 64;
 

@@ -1,25 +1,22 @@
 /** This member's link to the other site. It carries bytes and messages, and decides nothing. */
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseGtidSet } from '@radondb/api';
+import { parseGtidSet, splitAddress } from '@radondb/api';
 import {
   LINK_REASONS,
   type LinkFacts,
   type LinkReport,
   parseControlAnswer,
-  type SiteLag,
-} from '@radondb/api/agent-protocol/link';
-import {
   parseSiteAnswer,
   parseSiteRequest,
   type SiteAnswer,
+  type SiteLag,
   type SiteRequest,
   type SiteToken,
   type SiteWriter,
-} from '@radondb/api/agent-protocol/sites';
-import { splitAddress } from '@radondb/api/sites';
-import { Sessions } from '@radondb/mysql/client/sessions';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+} from '@radondb/api/agent-protocol';
+import { Sessions } from '@radondb/mysql/client';
+import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';

@@ -1,5 +1,5 @@
-import type { ReplayServer } from '@radondb/backup/restore/applier';
-import type { Sessions } from '@radondb/mysql/client/sessions';
+import type { ReplayServer } from '@radondb/backup/restore';
+import type { Sessions } from '@radondb/mysql/client';
 
 /** STOP REPLICA waits for the transaction that is being applied. */
 const STATEMENT_MS = 120_000;

@@ -1,7 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
-import { isRecord } from '@radondb/api/record';
+import { isRecord } from '@radondb/api';
 
 /**
  * Resolves the other site's host name. Only one lookup runs at a time: a lookup cannot be

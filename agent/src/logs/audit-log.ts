@@ -2,7 +2,7 @@
  * Derives audit records from the general log. mysqld logs `Connect` before it accepts or refuses a
  * login, so the record is held until the outcome is known.
  */
-import { redactStatement } from '@radondb/api/logs/safe-text';
+import { redactStatement } from '@radondb/api/logs';
 import type { ErrorEntry } from './error-log.ts';
 import { decodeBytes } from './line-splitter.ts';
 import { LEVELS, type LogRecord } from './record.ts';

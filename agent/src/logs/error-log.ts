@@ -1,6 +1,5 @@
 /** Parses mysqld's error log. mysqld replaces the newlines in a message, so each is one line. */
-import { redactMessage } from '@radondb/api/logs/safe-text';
-import type { LogSettings } from '@radondb/api/logs/settings';
+import { type LogSettings, redactMessage } from '@radondb/api/logs';
 import { decodeBytes, type Line } from './line-splitter.ts';
 import { LEVELS, type LogRecord } from './record.ts';
 

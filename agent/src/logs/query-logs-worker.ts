@@ -1,4 +1,4 @@
-import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import type { WorkerMain } from '@radondb/runtime/worker';
 import { type QueryLogsRequest, readQueryLogs } from './query-logs.ts';
 
 export const main: WorkerMain<QueryLogsRequest> = async (request, context) => {

@@ -1,6 +1,5 @@
 /** A record of one of mysqld's logs, and its form on standard output. */
-import { escapeControls } from '@radondb/api/logs/safe-text';
-import type { LogType } from '@radondb/api/logs/settings';
+import { escapeControls, type LogType } from '@radondb/api/logs';
 
 /** Including the newline. Container runtimes split longer lines. */
 export const MAX_RECORD_BYTES = 16 * 1024;

@@ -1,4 +1,4 @@
-import { redactStatement } from '@radondb/api/logs/safe-text';
+import { redactStatement } from '@radondb/api/logs';
 import { LEVELS, type LogRecord } from './record.ts';
 import { clientOf, type SlowRow, textOf, timeOf } from './table-row.ts';
 

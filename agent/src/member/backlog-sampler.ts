@@ -1,7 +1,7 @@
 /** Measures this member's relay log backlog, for flow control and for the choice of a candidate. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { countGtids, subtractGtids } from '@radondb/api';
-import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+import type { Backlog } from '@radondb/api/agent-protocol';
 import { backlogOf, withSample } from '../core/backlog.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 

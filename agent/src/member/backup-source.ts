@@ -6,10 +6,10 @@ import {
   type BackupDonor,
   type BackupDonorRequest,
   DONOR_WAIT_MS,
-} from '@radondb/api/agent-protocol/backup';
+} from '@radondb/api/agent-protocol';
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { BackupError } from '@radondb/backup/errors';
-import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
+import { BackupError } from '@radondb/backup';
+import { NotPrimaryError } from '@radondb/mysql/accounts';
 import { chooseDonor, settlement } from '../core/backup-source.ts';
 import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { ensureBackupAccount } from '../mysqld/backup-account.ts';

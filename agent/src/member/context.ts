@@ -2,8 +2,8 @@
 
 import { isIP } from 'node:net';
 import type { Finding, GtidSet } from '@radondb/api';
-import type { ForceApplyReport } from '@radondb/api/agent-protocol/force-apply';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import type { ForceApplyReport } from '@radondb/api/agent-protocol';
+import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';

@@ -8,9 +8,8 @@ import {
   type MysqlReport,
   type Route,
 } from '@radondb/api';
-import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
-import type { RebuildReport } from '@radondb/api/agent-protocol/member-report';
-import { withWholeOutages } from '@radondb/api/status/outages';
+import { CAPABILITIES, type RebuildReport } from '@radondb/api/agent-protocol';
+import { withWholeOutages } from '@radondb/api/status';
 import {
   type ClusterState,
   currentPrimaryship,

@@ -4,7 +4,7 @@
  * itself is unchanged, so the new primary still holds every acknowledged transaction (I4).
  */
 import { formatGtidSet, type GtidSet } from '@radondb/api';
-import type { ForceApplyReport, ForceApplyRequest } from '@radondb/api/agent-protocol/force-apply';
+import type { ForceApplyReport, ForceApplyRequest } from '@radondb/api/agent-protocol';
 import { lastOpened } from '../core/cluster-log.ts';
 import { kindOfApplierError } from '../core/repair.ts';
 import type { MemberContext } from './context.ts';

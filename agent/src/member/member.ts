@@ -1,16 +1,15 @@
 /** The member's loop: look, decide (core/member-step.ts), do one step, look again. A new epoch interrupts any step but a promise. */
 
-import type {
-  MemberState,
-  PromiseAnswer,
-  PromiseRequest,
-  SwitchoverAnswer,
-  SwitchoverRequest,
+import {
+  formatGtidSet,
+  type MemberState,
+  type PromiseAnswer,
+  type PromiseRequest,
+  type SwitchoverAnswer,
+  type SwitchoverRequest,
 } from '@radondb/api';
-import { formatGtidSet } from '@radondb/api';
-import type { SilenceRequest } from '@radondb/api/agent-protocol/members';
-import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
-import { Bell, Turn } from '@radondb/runtime/turn';
+import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
+import { Bell, Turn } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isStandby } from '../core/site.ts';

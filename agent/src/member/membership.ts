@@ -5,9 +5,14 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberReport } from '@radondb/api';
-import { Bell } from '@radondb/runtime/turn';
-import type { MemberAddress, SettingsEntry } from '../core/cluster-log.ts';
-import { type Reader, readersOf, wantedVoters } from '../core/cluster-log.ts';
+import { Bell } from '@radondb/runtime';
+import {
+  type MemberAddress,
+  type Reader,
+  readersOf,
+  type SettingsEntry,
+  wantedVoters,
+} from '../core/cluster-log.ts';
 import {
   type MemberSeen,
   type MembershipStep,

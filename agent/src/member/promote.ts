@@ -9,7 +9,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { everyOne } from '@radondb/runtime/every-one';
+import { everyOne } from '@radondb/runtime';
 import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
 import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';

@@ -3,7 +3,7 @@
  * that is slow: a process that is stopped, or whose connections break, counts at once; one that runs gets longer; a disk that stands still, longest.
  */
 
-import { aborted } from '@radondb/runtime/aborted';
+import { aborted } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 

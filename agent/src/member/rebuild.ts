@@ -7,7 +7,7 @@ import {
   parseGtidSet,
   unionGtids,
 } from '@radondb/api';
-import type { RebuildRequest } from '@radondb/api/agent-protocol/rebuild';
+import type { RebuildRequest } from '@radondb/api/agent-protocol';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type OtherReplica, whyNoSubstitute } from '../core/repair.ts';
 import { isStandby } from '../core/site.ts';

@@ -1,7 +1,7 @@
 /** The endpoints of a restore, and what a restore adds to the member's report. */
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
-import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol/restore';
-import { describeRestoreProgress } from '@radondb/api/status/restore';
+import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol';
+import { describeRestoreProgress } from '@radondb/api/status';
 import type { AgentHandlers } from '../http/agent-api.ts';
 import { waitFor } from '../mysqld/wait-for.ts';
 import { RestoreKeeper } from '../restore/keeper.ts';

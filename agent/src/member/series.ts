@@ -1,7 +1,6 @@
 /** What a member does and reports about MySQL series. The decisions are in core/series.ts. */
-import type { MemberReport } from '@radondb/api';
-import { seriesDiffer, seriesOf } from '@radondb/api/series';
-import { Sessions } from '@radondb/mysql/client/sessions';
+import { type MemberReport, seriesDiffer, seriesOf } from '@radondb/api';
+import { Sessions } from '@radondb/mysql/client';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { neededSeries, whyNotSwitchTo } from '../core/series.ts';
 import { UpgradeChecks } from '../upgrade/checks.ts';

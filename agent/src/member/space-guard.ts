@@ -1,6 +1,6 @@
 /** Looks at the room on the member's disk, and stops a primary's writes before there is none: statements then end with an error instead of waiting for ever. */
 
-import type { DiskSpace } from '@radondb/runtime/files/disk-space';
+import type { DiskSpace } from '@radondb/runtime/files';
 import { wantedVoters } from '../core/cluster-log.ts';
 import { describeSpace, judgeSpace, type SpaceVerdict } from '../core/disk-space.ts';
 import { type ForThisStart, holdsNow, type MemberContext, report, settle } from './context.ts';

@@ -1,5 +1,5 @@
 /** How long each part of a step took, for the log and for `radondb explain`. */
-import type { Clock } from '@radondb/runtime/ports';
+import type { Clock } from '@radondb/runtime';
 import type { TimedStep } from './context.ts';
 
 export interface Stopwatch {

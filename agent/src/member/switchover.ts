@@ -12,8 +12,8 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { rankOf } from '@radondb/api/agent-protocol/roles';
-import { everyOne } from '@radondb/runtime/every-one';
+import { rankOf } from '@radondb/api/agent-protocol';
+import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { holdsNow, type MemberContext, shutOut } from './context.ts';
 import { beginBinlog } from './promote.ts';

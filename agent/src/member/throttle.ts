@@ -1,7 +1,7 @@
 /** Runs flow control on the primary. The decisions are in core/flow-control.ts. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api';
-import type { Backlog } from '@radondb/api/agent-protocol/backlog';
+import type { Backlog } from '@radondb/api/agent-protocol';
 import { NOT_THROTTLING, nextFlowState } from '../core/flow-control.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 

@@ -4,7 +4,7 @@
  * left out: they keep a garbage collection observer and a second event loop histogram running.
  */
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
-import type { TaskStatus } from '@radondb/runtime/supervisor';
+import type { TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { ProxyCounters } from '../proxy/proxy.ts';
 import { METRICS, type MetricKey } from './names.ts';

@@ -3,7 +3,7 @@
  * given a processor, or waited within a call, for a disk as a rule.
  */
 import { readFileSync } from 'node:fs';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 
 const LOOK_EVERY_MS = 50;
 const WORTH_TELLING_MS = 250;

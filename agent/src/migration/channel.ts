@@ -1,8 +1,7 @@
 /** The replication channel from the source of a migration to the lead. */
 import { isIP } from 'node:net';
-import type { WriteSession } from '@radondb/mysql/accounts/observe';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { quote } from '@radondb/mysql/client/quote';
+import type { WriteSession } from '@radondb/mysql/accounts';
+import { quote, type ServerLogin } from '@radondb/mysql/client';
 
 /**
  * M3: a replicated GRANT SUPER would pass the fence, and a native password would stop the applier.

@@ -1,5 +1,5 @@
 import type { MemberReport } from '@radondb/api';
-import type { MigrationReport } from '@radondb/api/agent-protocol/migration';
+import type { MigrationReport } from '@radondb/api/agent-protocol';
 import { Gauge, type Registry } from 'prom-client';
 
 type Reading = (report: MigrationReport) => number | undefined;

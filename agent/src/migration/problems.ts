@@ -1,9 +1,12 @@
 /** What blocks a migration, and what to do about it (I10). Pure. */
 import { countGtids, formatGtidSet, type GtidSet, isEmptyGtids, subtractGtids } from '@radondb/api';
-import type { Comparison } from '@radondb/api/agent-protocol/comparison';
-import type { SourceFinding, TableProgress } from '@radondb/api/agent-protocol/data-copy';
-import type { MigrationProblem } from '@radondb/api/agent-protocol/migration';
-import { type MigrationProgress, MOST_LISTED } from '@radondb/api/v1/migration-status';
+import type {
+  Comparison,
+  MigrationProblem,
+  SourceFinding,
+  TableProgress,
+} from '@radondb/api/agent-protocol';
+import { type MigrationProgress, MOST_LISTED } from '@radondb/api/v1';
 import type { SourceFacts } from '../core/migration.ts';
 import type { MysqlObservation } from '../ports.ts';
 

@@ -1,11 +1,9 @@
 /** The lead's own read-only session on the source (M1). It reconnects after any failure. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import type { SourceAccount } from '@radondb/migration/account-sync';
-import { readAccounts } from '@radondb/migration/accounts/read-accounts';
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { MYSQL_8, openReader, seriesOf } from '@radondb/mysql/rows/session';
-import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql/names';
+import { readAccounts, type SourceAccount } from '@radondb/migration/accounts';
+import type { ByteConnection, ServerLogin } from '@radondb/mysql/client';
+import { MYSQL_8, openReader, seriesOf } from '@radondb/mysql/rows';
+import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql';
 import type { SourceFacts } from '../core/migration.ts';
 import { parseOwned } from '../links/gate.ts';
 

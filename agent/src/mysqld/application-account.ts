@@ -1,6 +1,5 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { quote, quoteAccount, quoteName } from '@radondb/mysql/client/quote';
-import type { Session } from '@radondb/mysql/client/sessions';
+import { quote, quoteAccount, quoteName, type Session } from '@radondb/mysql/client';
 
 /** Grows when the grants below change: then they are given anew. */
 const GRANTS_VERSION = 1;

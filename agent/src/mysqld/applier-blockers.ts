@@ -3,7 +3,7 @@
  * TABLES or an open transaction. That only causes lag, until a change of primary needs the applier.
  */
 
-import type { Session } from '@radondb/mysql/client/sessions';
+import type { Session } from '@radondb/mysql/client';
 import { isClient } from './observe.ts';
 
 /** Metadata locks that conflict with a row change. SHARED is the global read lock. */

@@ -1,6 +1,6 @@
 /** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
 import { createHash, createHmac } from 'node:crypto';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_backup';
 

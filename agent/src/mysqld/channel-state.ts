@@ -1,6 +1,6 @@
 /** What the server says of the one replication channel there is. */
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { only, type Session } from '@radondb/mysql/client/sessions';
+import { only, type Session } from '@radondb/mysql/client';
 import type { RowDataPacket } from 'mysql2/promise';
 import { isOn, text } from './observe.ts';
 

@@ -2,14 +2,15 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
-import { CloneError } from '@radondb/mysql/client/errors';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { killServersOf } from '@radondb/mysql/server/leftover';
-import { logSize } from '@radondb/mysql/server/log-tail';
-import type { MysqldProcess } from '@radondb/mysql/server/mysqld-process';
-import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
-import { runServer } from '@radondb/mysql/server/run-server';
-import { removeDurably, syncTree } from '@radondb/runtime/files/durable-files';
+import { CloneError, quote, quoteAccount } from '@radondb/mysql/client';
+import {
+  killServersOf,
+  logSize,
+  type MysqldProcess,
+  rolledBackSince,
+  runServer,
+} from '@radondb/mysql/server';
+import { removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { ReplicationSource } from '../ports.ts';

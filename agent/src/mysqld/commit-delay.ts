@@ -1,6 +1,6 @@
 /** Raises `binlog_group_commit_sync_delay` above its configured value, and restores it. */
 
-import { Turn } from '@radondb/runtime/turn';
+import { Turn } from '@radondb/runtime';
 import type { GroupCommit, MysqldServer } from '../ports.ts';
 
 export class CommitDelay {

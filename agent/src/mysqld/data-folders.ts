@@ -1,9 +1,9 @@
 /** Work on a member's folders while its mysqld is down. */
 import { mkdir, rm, rmdir } from 'node:fs/promises';
 import path from 'node:path';
-import { killServersOf } from '@radondb/mysql/server/leftover';
-import { exists, renameDurably, syncTree } from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
+import { killServersOf } from '@radondb/mysql/server';
+import type { Logger } from '@radondb/runtime';
+import { exists, renameDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { removeUnfinished } from './clone.ts';
 import { finishSwap } from './data-swap.ts';

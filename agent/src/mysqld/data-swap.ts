@@ -6,7 +6,7 @@ import {
   removeDurably,
   renameDurably,
   writeJsonDurably,
-} from '@radondb/runtime/files/durable-files';
+} from '@radondb/runtime/files';
 import { type MysqldLayout, PREVIOUS_PREFIX } from './layout.ts';
 
 /**

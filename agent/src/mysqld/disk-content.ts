@@ -10,14 +10,15 @@ import {
   unionGtids,
 } from '@radondb/api/gtid';
 import {
+  BINLOG_INDEX,
+  RELAY_LOG_INDEX,
   readLogIndex,
   scanBinlog,
   scanLogFile,
   scanRelayLogs,
   TransactionTracker,
-} from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
-import { readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
+} from '@radondb/mysql/binlog';
+import { readJson, writeJsonDurably } from '@radondb/runtime/files';
 import type { DiskContent } from '../ports.ts';
 import { BASE_FILE } from './layout.ts';
 

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { OWN_DEFAULTS, only, Sessions } from '@radondb/mysql/client/sessions';
+import { OWN_DEFAULTS, only, Sessions } from '@radondb/mysql/client';
 import type { ReplicationSource } from '../ports.ts';
 import { text } from './observe.ts';
 

@@ -5,10 +5,9 @@
 
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatGtidSet, unionGtids } from '@radondb/api';
-import type { ClusterRecovery } from '@radondb/api/cluster-config';
-import { exists, renameDurably } from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
+import { type ClusterRecovery, formatGtidSet, unionGtids } from '@radondb/api';
+import type { Logger } from '@radondb/runtime';
+import { exists, renameDurably } from '@radondb/runtime/files';
 import type { RecoveredHistory } from '../core/cluster-log.ts';
 import type { MemberRecord } from '../disk/member-file.ts';
 import type { MysqldServer } from '../ports.ts';

@@ -1,6 +1,6 @@
 /** A clone copies the rows of InnoDB tables only. The names of the others are recorded with the data. */
 import path from 'node:path';
-import { readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
+import { readJson, writeJsonDurably } from '@radondb/runtime/files';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 
 const FILE = 'radondb-emptied-tables.json';

@@ -2,20 +2,21 @@ import { constants, copyFile, type FileHandle, mkdir, open, readdir, stat } from
 import path from 'node:path';
 import { type GtidSet, intersectGtids, isEmptyGtids } from '@radondb/api/gtid';
 import {
+  BINLOG_INDEX,
   EVENT_TYPE,
+  RELAY_LOG_INDEX,
   readEvents,
   readLogIndex,
   scanLogFile,
   TransactionTracker,
-} from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
+} from '@radondb/mysql/binlog';
 import {
   readJson,
   removeDurably,
   syncFolder,
   syncTree,
   writeJsonDurably,
-} from '@radondb/runtime/files/durable-files';
+} from '@radondb/runtime/files';
 import type { MysqldLayout } from './layout.ts';
 
 const COPY_BYTES = 1024 * 1024;

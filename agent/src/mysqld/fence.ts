@@ -1,10 +1,14 @@
 import { equalGtids, parseGtidSet, unionGtids } from '@radondb/api/gtid';
-import { BinlogTail } from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
-import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
-import { quote } from '@radondb/mysql/client/quote';
-import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
-import { INNODB_NOW } from '@radondb/mysql/sql/literals';
+import { BINLOG_INDEX, BinlogTail } from '@radondb/mysql/binlog';
+import {
+  MysqlStatementError,
+  MysqlUnreachableError,
+  only,
+  quote,
+  type Session,
+  type Sessions,
+} from '@radondb/mysql/client';
+import { INNODB_NOW } from '@radondb/mysql/sql';
 import type { RowDataPacket } from 'mysql2/promise';
 import { readBase } from './disk-content.ts';
 import { UnsafeServerError } from './errors.ts';

@@ -1,5 +1,4 @@
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
+import { OWN_DEFAULTS, quote, quoteAccount } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
 

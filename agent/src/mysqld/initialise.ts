@@ -1,8 +1,12 @@
 import { mkdir, open, rm } from 'node:fs/promises';
 import path from 'node:path';
-import { logSize, readLogTail } from '@radondb/mysql/server/log-tail';
-import { type MysqldProcess, spawnMysqld } from '@radondb/mysql/server/mysqld-process';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import {
+  logSize,
+  type MysqldProcess,
+  MysqldStartError,
+  readLogTail,
+  spawnMysqld,
+} from '@radondb/mysql/server';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { initFileContent } from './init-sql.ts';
 import { initialiseArgs } from './server-args.ts';

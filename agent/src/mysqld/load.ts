@@ -1,8 +1,8 @@
 /** Builds a data folder from statements, where a clone is not possible. */
 import { equalGtids, formatGtidSet } from '@radondb/api/gtid';
-import { quote } from '@radondb/mysql/client/quote';
-import { syncTree } from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
+import { quote } from '@radondb/mysql/client';
+import type { Logger } from '@radondb/runtime';
+import { syncTree } from '@radondb/runtime/files';
 import type { Loader } from '../ports.ts';
 import { type CloneContext, removeUnfinished, withServer } from './clone.ts';
 import { recordBase } from './disk-content.ts';

@@ -1,7 +1,7 @@
 /** Prepares the logs for a start of mysqld. */
 import { open, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs/settings';
+import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs';
 
 /** The CSV engine's metadata file: a marker, a version, four counters and the "in use" flag. */
 const CLEAN_METADATA = Buffer.concat([Buffer.from([0xfe, 1]), Buffer.alloc(33)]);

@@ -1,13 +1,16 @@
 import { constants, copyFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
-import { readLogIndex } from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
-import { DAMAGED, logSize, readLogTail } from '@radondb/mysql/server/log-tail';
-import type { MysqldProcess } from '@radondb/mysql/server/mysqld-process';
-import { runServer } from '@radondb/mysql/server/run-server';
-import { exists, removeDurably, syncTree } from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
+import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
+import {
+  DAMAGED,
+  logSize,
+  type MysqldProcess,
+  readLogTail,
+  runServer,
+} from '@radondb/mysql/server';
+import type { Logger } from '@radondb/runtime';
+import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
 import type {

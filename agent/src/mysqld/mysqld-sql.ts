@@ -1,6 +1,12 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { quote, quoteName } from '@radondb/mysql/client/quote';
-import { only, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
+import {
+  only,
+  quote,
+  quoteName,
+  type Session,
+  Sessions,
+  type SessionTarget,
+} from '@radondb/mysql/client';
 import type {
   MysqldSql,
   MysqlObservation,

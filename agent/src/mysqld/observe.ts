@@ -1,6 +1,6 @@
+import { isRecord } from '@radondb/api';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { isRecord } from '@radondb/api/record';
-import { quote } from '@radondb/mysql/client/quote';
+import { quote } from '@radondb/mysql/client';
 import type { RowDataPacket } from 'mysql2/promise';
 import type { MysqlObservation } from '../ports.ts';
 

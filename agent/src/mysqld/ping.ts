@@ -1,7 +1,5 @@
 /** The liveness write: it fails when the disk stalls, and not when a client holds a lock. */
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote } from '@radondb/mysql/client/quote';
-import { LOCK_WAITS, type Session } from '@radondb/mysql/client/sessions';
+import { LOCK_WAITS, MysqlStatementError, quote, type Session } from '@radondb/mysql/client';
 
 const PING = 'UPDATE radondb.ping SET pings = pings + 1 WHERE id = 1';
 /** The minimum that MySQL allows, and well below the deadline of the write. */

@@ -6,8 +6,8 @@ import {
   type XaChange,
   XidOrder,
   xaInPayload,
-} from '@radondb/mysql/binlog/index';
-import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
+} from '@radondb/mysql/binlog';
+import { rolledBackSince } from '@radondb/mysql/server';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { preparedXids } from './rewind-check.ts';
 

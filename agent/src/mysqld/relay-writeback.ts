@@ -1,7 +1,6 @@
 import { open, stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing, readLogIndex } from '@radondb/mysql/binlog/index';
-import { RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { isMissing, RELAY_LOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 
 const LOOK_MS = 250;
 /** Less than that is on a disk in no time. */

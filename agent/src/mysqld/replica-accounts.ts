@@ -1,8 +1,6 @@
 /** One replication account a member, so that a single one can be locked out: whoever left and cannot be told (docs/design/failover.md, "Membership"), or was replaced and still runs (X14). */
-import { FIRST_READER_ID } from '@radondb/api/cluster-config';
-import { MOST_READERS, MOST_VOTERS } from '@radondb/api/names';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import type { Session } from '@radondb/mysql/client/sessions';
+import { FIRST_READER_ID, MOST_READERS, MOST_VOTERS } from '@radondb/api';
+import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { ReplicaAccount } from '../ports.ts';
 import { UnsafeServerError } from './errors.ts';
 

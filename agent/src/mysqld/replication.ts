@@ -8,9 +8,13 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import { MysqlUnreachableError } from '@radondb/mysql/client/errors';
-import { quote } from '@radondb/mysql/client/quote';
-import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
+import {
+  MysqlUnreachableError,
+  only,
+  quote,
+  type Session,
+  type Sessions,
+} from '@radondb/mysql/client';
 import type { ReplicationSource } from '../ports.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';

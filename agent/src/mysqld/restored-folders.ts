@@ -1,13 +1,8 @@
 /** A member's restored data and undo copy, and how they change places with the data in use. */
 import { join } from 'node:path';
-import { parseRestoreReport, type RestoreReport } from '@radondb/api/agent-protocol/restore';
-import type { ClusterRecovery } from '@radondb/api/cluster-config';
-import {
-  exists,
-  readJson,
-  renameDurably,
-  writeJsonDurably,
-} from '@radondb/runtime/files/durable-files';
+import type { ClusterRecovery } from '@radondb/api';
+import { parseRestoreReport, type RestoreReport } from '@radondb/api/agent-protocol';
+import { exists, readJson, renameDurably, writeJsonDurably } from '@radondb/runtime/files';
 import { mysqldLayout } from './layout.ts';
 
 export interface RestoreLayout {

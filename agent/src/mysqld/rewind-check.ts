@@ -1,5 +1,5 @@
-import { xidOf } from '@radondb/mysql/binlog/index';
-import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
+import { xidOf } from '@radondb/mysql/binlog';
+import { rolledBackSince } from '@radondb/mysql/server';
 import { type RewoundServer, whyNotRewound } from '../core/rewind.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { text } from './observe.ts';

@@ -11,6 +11,7 @@ import {
   unionGtids,
 } from '@radondb/api/gtid';
 import {
+  BINLOG_INDEX,
   BinlogCorruptError,
   BinlogEncryptedError,
   type BinlogScan,
@@ -19,16 +20,15 @@ import {
   type BinlogTransaction,
   readLogIndex,
   scanBinlog,
-} from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
-import { logSize } from '@radondb/mysql/server/log-tail';
+} from '@radondb/mysql/binlog';
+import { logSize } from '@radondb/mysql/server';
 import {
   readJson,
   removeDurably,
   syncFolder,
   writeFileDurably,
   writeJsonDurably,
-} from '@radondb/runtime/files/durable-files';
+} from '@radondb/runtime/files';
 import { decideRewind, type RewindDecision, type RewindFacts } from '../core/rewind.ts';
 import { readBase } from './disk-content.ts';
 import { saveTail } from './evidence.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { only, type Session, type Sessions } from '@radondb/mysql/client/sessions';
+import { only, type Session, type Sessions } from '@radondb/mysql/client';
 import type { RowDataPacket } from 'mysql2/promise';
 import { UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';

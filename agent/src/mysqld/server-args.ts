@@ -1,4 +1,4 @@
-import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog/log-index';
+import { BINLOG_INDEX, RELAY_LOG_INDEX } from '@radondb/mysql/binlog';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { mysqldLayout, PID_FILE, SOCKET_FILE } from './layout.ts';
 import { mysqlTlsPaths } from './tls-paths.ts';

@@ -1,8 +1,6 @@
 /** The accounts that a second site needs. None of these statements is written to the binlog. */
-import type { WriteSession } from '@radondb/mysql/accounts/observe';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
+import type { WriteSession } from '@radondb/mysql/accounts';
+import { MysqlStatementError, OWN_DEFAULTS, quote, quoteAccount } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from './init-sql.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';

@@ -6,7 +6,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { RecoveryFindings } from '../ports.ts';
 import { readNewestRelayed, recordBase } from './disk-content.ts';
 import type { MysqldLayout } from './layout.ts';

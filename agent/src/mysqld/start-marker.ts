@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
+import { readJson, writeJsonDurably } from '@radondb/runtime/files';
 
 const UNKNOWN = 'unknown';
 

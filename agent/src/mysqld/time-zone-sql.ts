@@ -3,8 +3,7 @@
  * members have the same rules, whatever their image or host provides.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { quote } from '@radondb/mysql/client/quote';
-import { OWN_DEFAULTS } from '@radondb/mysql/client/sessions';
+import { OWN_DEFAULTS, quote } from '@radondb/mysql/client';
 import timeZonePackage from 'moment-timezone/package.json' with { type: 'json' };
 
 /** Changes whenever the statements would. Known without reading the data. */

@@ -5,11 +5,10 @@
  */
 import { readFile, writeFile } from 'node:fs/promises';
 import path from 'node:path';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote } from '@radondb/mysql/client/quote';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
-import { writeFileDurably } from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
+import { MysqlStatementError, quote } from '@radondb/mysql/client';
+import { MysqldStartError } from '@radondb/mysql/server';
+import type { Logger } from '@radondb/runtime';
+import { writeFileDurably } from '@radondb/runtime/files';
 import type { MysqldLayout } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { WITHOUT_NAMED_TIME_ZONE } from './server-args.ts';

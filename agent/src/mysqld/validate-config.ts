@@ -1,5 +1,4 @@
-import { logSize, readLogTail } from '@radondb/mysql/server/log-tail';
-import { spawnMysqld } from '@radondb/mysql/server/mysqld-process';
+import { logSize, readLogTail, spawnMysqld } from '@radondb/mysql/server';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { mysqldLayout } from './layout.ts';
 import { startArgs } from './server-args.ts';

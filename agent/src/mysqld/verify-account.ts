@@ -3,7 +3,7 @@
  * disconnects it, and so does a promotion whose applier waits for one of its locks.
  */
 import { createHmac } from 'node:crypto';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
+import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_verify';
 

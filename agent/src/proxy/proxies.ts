@@ -1,6 +1,6 @@
 /** A member's two proxies: one to the primary, one to the replicas. */
 import { readFile } from 'node:fs/promises';
-import type { EventLog } from '@radondb/runtime/event-log';
+import type { EventLog } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { KnownAccounts } from './known-accounts.ts';

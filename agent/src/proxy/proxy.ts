@@ -5,7 +5,7 @@
 
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
-import type { EventLog } from '@radondb/runtime/event-log';
+import type { EventLog } from '@radondb/runtime';
 import { MIGRATING } from '../core/migration.ts';
 import {
   type Backend,

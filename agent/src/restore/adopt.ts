@@ -1,12 +1,12 @@
 /** Makes restored data fit the cluster that takes it over. Nothing here adds a GTID. */
-import type { BackupManifest } from '@radondb/api/backup/manifest';
-import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
-import { FIXED_SETTINGS } from '@radondb/api/restore-point';
-import type { Restored } from '@radondb/api/v1/restore-status';
-import { RestoreError } from '@radondb/backup/restore/errors';
-import { CLAIMS_TABLE } from '@radondb/mysql/accounts/render';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import type { Session } from '@radondb/mysql/client/sessions';
+
+import { FIXED_SETTINGS } from '@radondb/api';
+import type { BackupManifest } from '@radondb/api/backup';
+import { wholeNumber } from '@radondb/api/my-cnf';
+import type { Restored } from '@radondb/api/v1';
+import { RestoreError } from '@radondb/backup/restore';
+import { CLAIMS_TABLE } from '@radondb/mysql/accounts';
+import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from '../mysqld/init-sql.ts';
 import { accountStatements, replicaAccounts } from '../mysqld/replica-accounts.ts';

@@ -6,19 +6,13 @@ import type {
   PlanRestoreRequest,
   RestoreReport,
   StageRestoreRequest,
-} from '@radondb/api/agent-protocol/restore';
-import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';
-import { messageOf } from '@radondb/backup/errors';
-import { failureOf } from '@radondb/backup/restore/errors';
-import { killServersOf } from '@radondb/mysql/server/leftover';
-import {
-  exists,
-  removeDurably,
-  renameDurably,
-  writeJsonDurably,
-} from '@radondb/runtime/files/durable-files';
-import type { Logger } from '@radondb/runtime/ports';
-import { Turn } from '@radondb/runtime/turn';
+} from '@radondb/api/agent-protocol';
+import type { Restored, RestoreProgress } from '@radondb/api/v1';
+import { messageOf } from '@radondb/backup';
+import { failureOf } from '@radondb/backup/restore';
+import { killServersOf } from '@radondb/mysql/server';
+import { type Logger, Turn } from '@radondb/runtime';
+import { exists, removeDurably, renameDurably, writeJsonDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import {
   type RestoreLayout,

@@ -1,13 +1,12 @@
 /** Fills a folder with restored data that a member can start on. */
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { formatTimeUs } from '@radondb/api/restore-point';
-import type { Restored } from '@radondb/api/v1/restore-status';
-import { withHold } from '@radondb/backup/backups/hold';
-import type { RestorePlan } from '@radondb/backup/restore/plan';
-import { type RestoreOptions, withRestoredData } from '@radondb/backup/restore/restore-data';
-import type { Store } from '@radondb/backup/store/store';
-import { syncTree } from '@radondb/runtime/files/durable-files';
+import { formatTimeUs } from '@radondb/api';
+import type { Restored } from '@radondb/api/v1';
+import { withHold } from '@radondb/backup/backups';
+import { type RestoreOptions, type RestorePlan, withRestoredData } from '@radondb/backup/restore';
+import type { Store } from '@radondb/backup/store';
+import { syncTree } from '@radondb/runtime/files';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { recordBase } from '../mysqld/disk-content.ts';
 import { moveOwners, readLeftovers, resetInternalAccounts } from './adopt.ts';

@@ -1,24 +1,27 @@
 /** The child process that restores data or reads the store for the agent. */
 import { mkdir, readFile } from 'node:fs/promises';
+import { type BackupConfig, restorePointOf } from '@radondb/api';
 import type {
   FindRequest,
   PlanRestoreRequest,
   RestoreSource,
   StageRestoreRequest,
-} from '@radondb/api/agent-protocol/restore';
-import { storeMounts } from '@radondb/api/backup/store';
-import type { BackupConfig } from '@radondb/api/backup-config';
-import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
-import { restorePointOf } from '@radondb/api/restore-point';
-import type { Restored, RestoreProgress } from '@radondb/api/v1/restore-status';
-import { trackProgress } from '@radondb/backup/job/progress';
-import { inspectPlan, inspectStatements, withSource } from '@radondb/backup/restore/inspect';
-import type { TimelineContent } from '@radondb/backup/restore/plan';
-import { readPlan, readTimelines } from '@radondb/backup/restore/source';
-import { requireNoLaterTimeline } from '@radondb/backup/restore/timelines';
-import { openStore } from '@radondb/backup/store/open-store';
-import type { Store } from '@radondb/backup/store/store';
-import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
+} from '@radondb/api/agent-protocol';
+import { storeMounts } from '@radondb/api/backup';
+import { wholeNumber } from '@radondb/api/my-cnf';
+import type { Restored, RestoreProgress } from '@radondb/api/v1';
+import { trackProgress } from '@radondb/backup/job';
+import {
+  inspectPlan,
+  inspectStatements,
+  readPlan,
+  readTimelines,
+  requireNoLaterTimeline,
+  type TimelineContent,
+  withSource,
+} from '@radondb/backup/restore';
+import { openStore, type Store } from '@radondb/backup/store';
+import type { WorkerContext } from '@radondb/runtime/worker';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { restoreLayout } from '../mysqld/restored-folders.ts';
 import { requireCompatible } from './adopt.ts';

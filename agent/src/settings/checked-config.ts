@@ -3,11 +3,8 @@
  * then tried. If mysqld rejects them, it starts with the last good ones and the rejection is
  * reported. Unchanged settings cost nothing.
  */
-import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
-import { readVariableName } from '@radondb/api/my-cnf/variable-name';
-import { configText } from '@radondb/api/my-cnf/variable-value';
-import { IN_USE } from '@radondb/mysql/server/log-tail';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import { type Config, configText, readVariableName } from '@radondb/api/my-cnf';
+import { IN_USE, MysqldStartError } from '@radondb/mysql/server';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { LastGood } from './last-good.ts';
 

@@ -1,9 +1,9 @@
 /** The settings that mysqld last accepted. They are on the member's volume, so they outlive a pod. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
-import { USER_SECTION } from '@radondb/api/render-my-cnf';
-import { exists, readJson, writeJsonDurably } from '@radondb/runtime/files/durable-files';
+import { USER_SECTION } from '@radondb/api';
+import type { Config } from '@radondb/api/my-cnf';
+import { exists, readJson, writeJsonDurably } from '@radondb/runtime/files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 
 export interface LastGood {

@@ -1,7 +1,7 @@
 /** Connects `Settings` to the files of a pod and to its mysqld. */
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { podMyCnf } from '../config/pod-config.ts';
 import type { PodSettings } from '../config/pod-settings.ts';

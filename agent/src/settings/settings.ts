@@ -1,16 +1,9 @@
 /** The settings that an agent and its mysqld take without a restart, in a pod: all members read one file, and each applies its own part. */
-import { checkConfig, type Finding } from '@radondb/api';
-import type { ConfigureRequest, HaSettings } from '@radondb/api/agent-protocol/configure';
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import type { ClusterConfig } from '@radondb/api/cluster-config';
-import {
-  type Config,
-  DYNAMIC_VARIABLES,
-  settingLiteral,
-  splitConfig,
-} from '@radondb/api/my-cnf/dynamic-variables';
-import { settingsRejected } from '@radondb/api/status/rejected-settings';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { type ClusterConfig, checkConfig, type Finding } from '@radondb/api';
+import type { ConfigureRequest, HaSettings, SiteSettings } from '@radondb/api/agent-protocol';
+import { type Config, DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '@radondb/api/my-cnf';
+import { settingsRejected } from '@radondb/api/status';
+import { MysqlStatementError } from '@radondb/mysql/client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { StartGuard } from '../mysqld/start-guard.ts';
 import type { SettingChange } from '../ports.ts';

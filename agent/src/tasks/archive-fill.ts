@@ -1,7 +1,7 @@
 /** On a replica: archives the transactions that the primary has no binlog of, as after a clone. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { intersectGtids, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
-import type { ArchiverInput, HoleMessage } from '@radondb/backup/archiver/messages';
+import type { ArchiverInput, HoleMessage } from '@radondb/backup/archiver';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import { archiverInput, primaryArchive } from './archive-input.ts';

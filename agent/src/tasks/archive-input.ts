@@ -1,7 +1,7 @@
 /** What the tasks of the binlog archive share. */
 
-import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
-import type { ArchiverInput } from '@radondb/backup/archiver/messages';
+import type { ArchiveReport } from '@radondb/api/agent-protocol';
+import type { ArchiverInput } from '@radondb/backup/archiver';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';

@@ -1,14 +1,15 @@
 /** Runs the archiver beside the primary. Nothing here is awaited by a commit or a failover (B6). */
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { ArchiveReport } from '@radondb/api/agent-protocol';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
-import { ArchiveHealth, NO_STATE } from '@radondb/backup/archiver/health';
-import type {
-  ArchiverInput,
-  ArchiverState,
-  WatermarkMessage,
-} from '@radondb/backup/archiver/messages';
-import { messageOf } from '@radondb/backup/errors';
+import { messageOf } from '@radondb/backup';
+import {
+  ArchiveHealth,
+  type ArchiverInput,
+  type ArchiverState,
+  NO_STATE,
+  type WatermarkMessage,
+} from '@radondb/backup/archiver';
 import { type RunningWorker, startWorker } from '../workers/start-worker.ts';
 import { archiverInput } from './archive-input.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';

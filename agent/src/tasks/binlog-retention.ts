@@ -2,15 +2,12 @@
 import { basename } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
-import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
+import type { BinlogRetention } from '@radondb/api/agent-protocol';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { type BinlogFile, BinlogFiles } from '@radondb/mysql/binlog/binlog-files';
-import { isMissing } from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote } from '@radondb/mysql/client/quote';
-import { spaceOf } from '@radondb/runtime/files/disk-space';
-import { nameList } from '@radondb/runtime/name-list';
+import { BINLOG_INDEX, type BinlogFile, BinlogFiles, isMissing } from '@radondb/mysql/binlog';
+import { MysqlStatementError, quote } from '@radondb/mysql/client';
+import { nameList } from '@radondb/runtime';
+import { spaceOf } from '@radondb/runtime/files';
 import {
   type BinlogConsumer,
   type ClosedBinlog,

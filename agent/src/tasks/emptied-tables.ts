@@ -1,6 +1,6 @@
 /** Reports tables that this member's clone left empty, until another clone replaces its data. */
 import { once } from 'node:events';
-import { nameList } from '@radondb/runtime/name-list';
+import { nameList } from '@radondb/runtime';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { BackgroundTask } from './task.ts';

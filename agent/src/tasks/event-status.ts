@@ -1,9 +1,9 @@
 /** Keeps scheduled events enabled or disabled, as their owners left them, on every new primary. */
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
-import { isPassing } from '@radondb/mysql/accounts/errors';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { nameList } from '@radondb/runtime/name-list';
+import { isPassing } from '@radondb/mysql/accounts';
+import { MysqlStatementError } from '@radondb/mysql/client';
+import { nameList } from '@radondb/runtime';
 import { EventKeeper, type EventSources, type UnrestoredEvent } from '../events/event-keeper.ts';
 import { loggedStatements } from '../events/logged-statements.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';

@@ -2,8 +2,8 @@
  * Notices tables that have gained their primary key. When ALTER TABLE adds an AUTO_INCREMENT
  * column, each member numbers the rows in its own physical order.
  */
-import { only, type Session } from '@radondb/mysql/client/sessions';
-import type { Named } from '@radondb/mysql/rows/catalog';
+import { only, type Session } from '@radondb/mysql/client';
+import type { Named } from '@radondb/mysql/rows';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name, MAX(COLUMN_KEY = 'PRI') AS has_key,
     MAX(EXTRA LIKE '%auto_increment%') AS is_numbered,

@@ -1,7 +1,7 @@
 /** Has the primary run `spec.initSql`, and reports the result. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { aborted } from '@radondb/runtime/aborted';
+import { aborted } from '@radondb/runtime';
 import { spokenFrom } from '../config/local-address.ts';
 import { podPlace, readCredentials } from '../config/pod-settings.ts';
 import { readProgress } from '../init-sql/progress.ts';

@@ -1,7 +1,7 @@
 /** Measures the load of a replica while the cluster has `spec.readers.autoscale`. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { only } from '@radondb/mysql/client/sessions';
+import { only } from '@radondb/mysql/client';
 import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../core/load.ts';
 import { isClient } from '../mysqld/observe.ts';
 import type { BackgroundTask } from './task.ts';

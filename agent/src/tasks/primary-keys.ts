@@ -5,8 +5,8 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
-import { only, type Session } from '@radondb/mysql/client/sessions';
-import { nameList } from '@radondb/runtime/name-list';
+import { only, type Session } from '@radondb/mysql/client';
+import { nameList } from '@radondb/runtime';
 import { GainedKeys } from './gained-keys.ts';
 import type { BackgroundTask } from './task.ts';
 

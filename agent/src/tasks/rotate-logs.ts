@@ -1,9 +1,13 @@
 /** The background tasks that switch mysqld's query logs and keep their files small. */
 import { link, rename, rm, truncate, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs/settings';
-import { MysqlStatementError, MysqlUnreachableError } from '@radondb/mysql/client/errors';
-import { only, type Session } from '@radondb/mysql/client/sessions';
+import { DEFAULT_LOG_SETTINGS, type LogSettings } from '@radondb/api/logs';
+import {
+  MysqlStatementError,
+  MysqlUnreachableError,
+  only,
+  type Session,
+} from '@radondb/mysql/client';
 import { statIfExists } from '../logs/file-tail.ts';
 import { type LogTable, tableFiles } from '../logs/log-files.ts';
 import type { BackgroundTask } from './task.ts';

@@ -1,6 +1,6 @@
 /** The background tasks that copy mysqld's logs to standard output. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DEFAULT_LOG_SETTINGS, LOG_TYPES, type LogSettings } from '@radondb/api/logs/settings';
+import { DEFAULT_LOG_SETTINGS, LOG_TYPES, type LogSettings } from '@radondb/api/logs';
 import { type Batch, Batcher, BatchWriter } from '../logs/batch.ts';
 import { errorRecord, isShown, parseErrorLines } from '../logs/error-log.ts';
 import { FileTail } from '../logs/file-tail.ts';

@@ -1,7 +1,7 @@
 /** Gives each run of a background task its context, and collects the findings of all tasks. */
 import type { Finding } from '@radondb/api';
-import { Sessions, type SessionTarget } from '@radondb/mysql/client/sessions';
-import type { Task, TaskStatus } from '@radondb/runtime/supervisor';
+import { Sessions, type SessionTarget } from '@radondb/mysql/client';
+import type { Task, TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, type Registry } from 'prom-client';
 import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task.ts';
 

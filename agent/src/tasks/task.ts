@@ -1,14 +1,10 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
-import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
-import type { InitSqlReport } from '@radondb/api/agent-protocol/init-sql';
-import type { Load } from '@radondb/api/agent-protocol/roles';
-import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
-import type { Sessions } from '@radondb/mysql/client/sessions';
-import type { Named } from '@radondb/mysql/rows/catalog';
-import type { Clock, Logger } from '@radondb/runtime/ports';
-import type { Role, Task } from '@radondb/runtime/supervisor';
+import type { ArchiveReport, InitSqlReport, Load, VolumeReport } from '@radondb/api/agent-protocol';
+import type { Sessions } from '@radondb/mysql/client';
+import type { Named } from '@radondb/mysql/rows';
+import type { Clock, Logger, Role, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';

@@ -5,9 +5,9 @@ import type {
   UpgradeCheckAnswer,
   UpgradeCheckRequest,
   UpgradeFinding,
-} from '@radondb/api/agent-protocol/upgrade';
-import type { Session } from '@radondb/mysql/client/sessions';
-import type { Clock } from '@radondb/runtime/ports';
+} from '@radondb/api/agent-protocol';
+import type { Session } from '@radondb/mysql/client';
+import type { Clock } from '@radondb/runtime';
 import { openTables } from './open-tables.ts';
 import { precheck } from './precheck.ts';
 

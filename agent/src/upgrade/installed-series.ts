@@ -3,9 +3,8 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { isNewerSeries, newestSeries, seriesOf } from '@radondb/api/series';
-import type { MysqldProgram } from '@radondb/mysql/server/mysqld-process';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import { isNewerSeries, newestSeries, seriesOf } from '@radondb/api';
+import { type MysqldProgram, MysqldStartError } from '@radondb/mysql/server';
 import { mysqldLayout } from '../mysqld/layout.ts';
 
 const VERSION_MS = 10_000;

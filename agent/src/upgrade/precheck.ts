@@ -1,9 +1,7 @@
 /** U1: finds on a server of MySQL 8.4 what an upgrade to 9.7 would break. It only reads. */
-import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quoteAccount, quoteName } from '@radondb/mysql/client/quote';
-import type { Session } from '@radondb/mysql/client/sessions';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
+import type { UpgradeFinding } from '@radondb/api/agent-protocol';
+import { MysqlStatementError, quoteAccount, quoteName, type Session } from '@radondb/mysql/client';
+import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
 
 const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
 const USE_SHA2 = 'Use SHA2(), or compute the hash in the application.';

@@ -1,20 +1,20 @@
 /** Runs the row comparisons of a primary, or of the lead of a standby, and keeps their results. */
 import { readFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
 import {
   type MemberResult,
+  membersLacking,
   VERIFY_LEASE_MS,
   type VerifyReport,
   type VerifyRequest,
   type VerifyRun,
-} from '@radondb/api/agent-protocol/verify';
-import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
-import { NotPrimaryError } from '@radondb/mysql/accounts/errors';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import type { Named } from '@radondb/mysql/rows/catalog';
-import { printable } from '@radondb/mysql/sql/names';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+} from '@radondb/api/agent-protocol';
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
+import { NotPrimaryError } from '@radondb/mysql/accounts';
+import type { ServerLogin } from '@radondb/mysql/client';
+import type { Named } from '@radondb/mysql/rows';
+import { printable } from '@radondb/mysql/sql';
+import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { currentPrimaryship, readersOf } from '../core/cluster-log.ts';

@@ -1,10 +1,8 @@
 /** Compares one member after the other with the source, in a process of its own. */
-import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
-import type { MemberResult } from '@radondb/api/agent-protocol/verify';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import type { Named } from '@radondb/mysql/rows/catalog';
-import { compareServers } from '@radondb/mysql/rows/compare-servers';
-import type { WorkerContext } from '@radondb/runtime/workers/worker-side';
+import type { MemberResult, TableProgress } from '@radondb/api/agent-protocol';
+import type { ServerLogin } from '@radondb/mysql/client';
+import { compareServers, type Named } from '@radondb/mysql/rows';
+import type { WorkerContext } from '@radondb/runtime/worker';
 
 export interface VerifyInput {
   readonly source: ServerLogin;

@@ -1,8 +1,8 @@
 /** Runs heavy work in a child process, where it cannot delay raft, the lease or the proxies. */
 import { fork } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { yieldToAgent } from '@radondb/mysql/server/mysqld-process';
-import type { FromWorker, ToWorker } from '@radondb/runtime/workers/protocol';
+import { yieldToAgent } from '@radondb/mysql/server';
+import type { FromWorker, ToWorker } from '@radondb/runtime/worker';
 
 const IS_SOURCE = import.meta.url.endsWith('.ts');
 /** In a bundle, this module is part of agent.mjs, and worker.mjs lies beside it. */

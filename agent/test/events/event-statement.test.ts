@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { quoteName } from '@radondb/mysql/client/quote';
+import { quoteName } from '@radondb/mysql/client';
 import fc from 'fast-check';
 import { parseEventStatement } from '../../src/events/event-statement.ts';
 

@@ -1,9 +1,8 @@
 /** A member's API on a free port, for tests. */
 import type { TestContext } from 'node:test';
-import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
-import type { TlsFilePaths } from '@radondb/agent-client/tls-files';
+import type { PeerEndpoint, TlsFilePaths } from '@radondb/agent-client';
 import type { MemberHealth, MemberReport, PromiseAnswer, PromiseRequest } from '@radondb/api';
-import type { EventLog } from '@radondb/runtime/event-log';
+import type { EventLog } from '@radondb/runtime';
 import { type AgentHandlers, createAgentApi } from '../../src/http/agent-api.ts';
 import { type Listener, listenHttps } from '../../src/http/listen.ts';
 import { RouteTable } from '../../src/proxy/route-table.ts';

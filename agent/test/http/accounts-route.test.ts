@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, it } from 'node:test';
 import type { AccountsAnswer, AccountsRequest } from '@radondb/api';
-import { AccountsTimeoutError, NotPrimaryError } from '@radondb/mysql/accounts/errors';
+import { AccountsTimeoutError, NotPrimaryError } from '@radondb/mysql/accounts';
 import { aMember } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';
 import { send } from './raw-request.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
-import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol/endpoints';
+import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol';
 import { BODY_LIMIT_BYTES } from '../../src/http/agent-api.ts';
 import { A_PROMISE_REQUEST, aHealth, aMember, aPromise, aReport } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';

@@ -3,7 +3,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { TlsFilePaths } from '@radondb/agent-client/tls-files';
+import type { TlsFilePaths } from '@radondb/agent-client';
 
 /** Why the tests cannot run here; false when they can. */
 export const NO_OPENSSL: string | false =

@@ -2,9 +2,12 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { after, describe, type TestContext, test } from 'node:test';
-import { createPeerClient } from '@radondb/agent-client/peer-client';
-import { PeerRefusedError, PeerUnreachableError } from '@radondb/agent-client/peer-errors';
-import type { TlsFilePaths } from '@radondb/agent-client/tls-files';
+import {
+  createPeerClient,
+  PeerRefusedError,
+  PeerUnreachableError,
+  type TlsFilePaths,
+} from '@radondb/agent-client';
 import type { MemberReport, PromiseAnswer, Route } from '@radondb/api';
 import { createProxy } from '../../src/proxy/proxy.ts';
 import { RouteTable } from '../../src/proxy/route-table.ts';

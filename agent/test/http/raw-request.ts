@@ -1,7 +1,7 @@
 /** Requests that a well-behaved client would not make. */
 import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
-import type { TlsFilePaths } from '@radondb/agent-client/tls-files';
+import type { TlsFilePaths } from '@radondb/agent-client';
 import { HOST } from './a-member.ts';
 
 export interface RawAnswer {

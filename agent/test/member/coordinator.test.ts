@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
 import type { PromiseAnswer } from '@radondb/api';
-import type { Clock } from '@radondb/runtime/ports';
+import type { Clock } from '@radondb/runtime';
 import { Cluster } from '../../src/cluster/cluster.ts';
 import { Coordinator, type CoordinatorDeps } from '../../src/cluster/coordinator.ts';
 import { HealthTable } from '../../src/cluster/health-table.ts';

@@ -12,8 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
-import { parseGtidSet } from '@radondb/api';
-import type { ClusterRecovery } from '@radondb/api/cluster-config';
+import { type ClusterRecovery, parseGtidSet } from '@radondb/api';
 import { choosePrimary } from '../../src/core/choose.ts';
 import { applyEntry, currentPrimaryship, EMPTY_CLUSTER } from '../../src/core/cluster-log.ts';
 import { MemberFile, MemberFileError, type MemberRecord } from '../../src/disk/member-file.ts';

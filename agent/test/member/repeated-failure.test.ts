@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MysqldStartError } from '@radondb/mysql/server/start-error';
+import { MysqldStartError } from '@radondb/mysql/server';
 import { aMember, eventually } from './fakes/a-member.ts';
 
 for (const [verb, error, hasData] of [

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import type { DiskSpace } from '@radondb/runtime/files/disk-space';
+import type { DiskSpace } from '@radondb/runtime/files';
 import { Lease } from '../../src/cluster/lease.ts';
 import { SpaceGuard } from '../../src/member/space-guard.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';

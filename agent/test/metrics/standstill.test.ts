@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import { watchStandstills } from '../../src/metrics/standstill.ts';
 
 function logInto(lines: object[]): Logger {

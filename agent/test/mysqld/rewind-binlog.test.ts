@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api';
-import { scanBinlog } from '@radondb/mysql/binlog/index';
-import { rolledBackIn } from '@radondb/mysql/server/rolled-back';
+import { scanBinlog } from '@radondb/mysql/binlog';
+import { rolledBackIn } from '@radondb/mysql/server';
 import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { type MysqldLayout, mysqldLayout } from '../../src/mysqld/layout.ts';
 import {

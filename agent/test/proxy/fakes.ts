@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Route, RouteTarget } from '@radondb/api';
-import type { EventLog } from '@radondb/runtime/event-log';
+import type { EventLog } from '@radondb/runtime';
 
 export const HOST = '127.0.0.1';
 export const DEADLINE_MS = 10_000;

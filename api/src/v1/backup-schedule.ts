@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { localClusterRefSchema, verifySchema } from './backup.ts';
+import { localClusterRefSchema, verifyBackupSchema } from './backup.ts';
 import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { API_VERSION } from './group.ts';
 import { metadataOf } from './metadata.ts';
@@ -47,7 +47,7 @@ const specSchema = Type.Object(
     suspend: Type.Optional(
       Type.Boolean({ default: false, description: 'No backups are started while this is true.' }),
     ),
-    verify: Type.Optional(verifySchema),
+    verify: Type.Optional(verifyBackupSchema),
     keep: Type.Optional(keepSchema),
   },
   { ...closed, description: 'When backups are taken and how long they are kept.' },

@@ -30,7 +30,7 @@ export const localClusterRefSchema = Type.Object(
   },
 );
 
-export const verifySchema = Type.Boolean({
+export const verifyBackupSchema = Type.Boolean({
   default: true,
   description:
     'Whether the backup is restored from the store, with the archive, and its tables are checked.',
@@ -39,7 +39,7 @@ export const verifySchema = Type.Boolean({
 const specSchema = Type.Object(
   {
     clusterRef: localClusterRefSchema,
-    verify: Type.Optional(verifySchema),
+    verify: Type.Optional(verifyBackupSchema),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',

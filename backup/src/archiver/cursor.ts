@@ -10,12 +10,13 @@ import {
   singleGtid,
   unionGtids,
 } from '@radondb/api/gtid';
-import { readLogIndex, readPreviousGtids } from '@radondb/mysql/binlog/index';
-import { BINLOG_INDEX } from '@radondb/mysql/binlog/log-index';
 import {
+  BINLOG_INDEX,
+  readLogIndex,
+  readPreviousGtids,
   type ScannedTransaction,
   TransactionScanner,
-} from '@radondb/mysql/binlog/transaction-scanner';
+} from '@radondb/mysql/binlog';
 import { digestOf, type SegmentHeader } from './format.ts';
 
 const CHUNK_BYTES = 256 * 1024;

@@ -3,8 +3,8 @@
  * public encryption key, so everything that planning and retention need is stored unencrypted.
  */
 import { createHash } from 'node:crypto';
+import { isRecord } from '@radondb/api';
 import { countGtids, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
-import { isRecord } from '@radondb/api/record';
 
 const FORMAT = 1;
 

@@ -1,5 +1,5 @@
 /** Turns the archiver's state into the primary's report. Pure but for what it remembers. */
-import type { ArchiveReport } from '@radondb/api/agent-protocol/archive';
+import type { ArchiveReport } from '@radondb/api/agent-protocol';
 import {
   type GtidSet,
   intersectGtids,

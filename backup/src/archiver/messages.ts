@@ -1,6 +1,7 @@
 /** What the agent and its archiver process tell each other. GTID sets travel as texts. */
-import type { ArchiveWindow } from '@radondb/api/agent-protocol/archive';
-import type { BackupConfig } from '@radondb/api/backup-config';
+
+import type { BackupConfig } from '@radondb/api';
+import type { ArchiveWindow } from '@radondb/api/agent-protocol';
 import type { ArchiveWriter } from './format.ts';
 
 export interface ArchiverInput {

@@ -1,10 +1,10 @@
 /** Downloads segments as binlog files, and checks them. */
 import { equalGtids, GtidSetBuilder } from '@radondb/api/gtid';
-import { BinlogCorruptError } from '@radondb/mysql/binlog/errors';
 import {
+  BinlogCorruptError,
   type ScannedTransaction,
   TransactionScanner,
-} from '@radondb/mysql/binlog/transaction-scanner';
+} from '@radondb/mysql/binlog';
 import { decodeObject } from '../backups/codec.ts';
 import { type Chunks, isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import { listSegments, openSegment } from './catalog.ts';

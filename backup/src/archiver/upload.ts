@@ -1,6 +1,6 @@
 /** Stores a cut of a local binlog file as a segment. */
 import { createReadStream } from 'node:fs';
-import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import { binlogHead } from '@radondb/mysql/binlog';
 import { encodeObject } from '../backups/codec.ts';
 import type { Chunks, Store } from '../store/store.ts';
 import type { Cut } from './cursor.ts';

@@ -1,8 +1,7 @@
 /** The archiver's process. It reads the binlog files, and has no connection to mysqld. */
-import { timelineFolder } from '@radondb/api/backup/layout';
-import { storeMounts } from '@radondb/api/backup/store';
+import { storeMounts, timelineFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
-import type { WorkerMain } from '@radondb/runtime/workers/worker-side';
+import type { WorkerMain } from '@radondb/runtime/worker';
 import { listBackups } from '../backups/catalog.ts';
 import { openStore } from '../store/open-store.ts';
 import { Archiver, type ArchiverParts } from './archiver.ts';

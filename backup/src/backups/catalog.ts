@@ -1,19 +1,17 @@
 /** Reads which backups a store contains. */
 import {
   BACKUP_FILES,
+  BackupFormatError,
+  type BackupManifest,
+  type BackupVerified,
   backupFolder,
   backupsFolder,
   clusterFolder,
   isBackupId,
-  type Timeline,
-} from '@radondb/api/backup/layout';
-import {
-  BackupFormatError,
-  type BackupManifest,
-  type BackupVerified,
   parseBackupManifest,
   parseBackupVerified,
-} from '@radondb/api/backup/manifest';
+  type Timeline,
+} from '@radondb/api/backup';
 import { BackupError } from '../errors.ts';
 import { readObject, type Store, type StoreCall, StoreError } from '../store/store.ts';
 import { heldUntilMs } from './hold.ts';

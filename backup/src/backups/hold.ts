@@ -4,8 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { backupFolder } from '@radondb/api/backup/layout';
-import type { BackupManifest } from '@radondb/api/backup/manifest';
+import { type BackupManifest, backupFolder } from '@radondb/api/backup';
 import type { Store } from '../store/store.ts';
 
 /** The hold of a killed restore expires by itself. */

@@ -1,5 +1,5 @@
 /** Decides which backups of a timeline are deleted, and how much of its archive (B8). */
-import type { Retention } from '@radondb/api/backup/job';
+import type { Retention } from '@radondb/api/backup';
 import { type GtidSet, intersectGtids, parseGtidSet } from '@radondb/api/gtid';
 import type { Catalog, StoredBackup } from './catalog.ts';
 

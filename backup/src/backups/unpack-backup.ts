@@ -1,6 +1,5 @@
 import { mkdir, statfs } from 'node:fs/promises';
-import { backupFolder } from '@radondb/api/backup/layout';
-import type { BackupManifest } from '@radondb/api/backup/manifest';
+import { type BackupManifest, backupFolder } from '@radondb/api/backup';
 import { BackupError, formatBytes } from '../errors.ts';
 import { type Chunks, isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import { checked, decodeObject } from './codec.ts';

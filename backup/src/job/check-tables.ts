@@ -1,5 +1,4 @@
-import { quoteName } from '@radondb/mysql/client/quote';
-import type { Session } from '@radondb/mysql/client/sessions';
+import { quoteName, type Session } from '@radondb/mysql/client';
 import { BackupError, messageOf } from '../errors.ts';
 import type { Report } from './progress.ts';
 

@@ -2,9 +2,15 @@
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { CloneError, MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { OWN_DEFAULTS, only, Sessions } from '@radondb/mysql/client/sessions';
+import {
+  CloneError,
+  MysqlStatementError,
+  OWN_DEFAULTS,
+  only,
+  quote,
+  quoteAccount,
+  Sessions,
+} from '@radondb/mysql/client';
 import {
   DATA_SETTINGS,
   initializeServer,
@@ -13,7 +19,7 @@ import {
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '@radondb/mysql/server/private-server';
+} from '@radondb/mysql/server';
 import { BackupError, messageOf } from '../errors.ts';
 import type { BackupSource, Donor, Job } from './job.ts';
 

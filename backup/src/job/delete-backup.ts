@@ -1,4 +1,4 @@
-import { BACKUP_FILES, backupFolder, timelineFolder } from '@radondb/api/backup/layout';
+import { BACKUP_FILES, backupFolder, timelineFolder } from '@radondb/api/backup';
 import { listBackups } from '../backups/catalog.ts';
 import { heldUntilMs } from '../backups/hold.ts';
 import { BackupError } from '../errors.ts';

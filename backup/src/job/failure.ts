@@ -1,4 +1,4 @@
-import type { JobFailureReason } from '@radondb/api/backup/job';
+import type { JobFailureReason } from '@radondb/api/backup';
 import { BackupError, codeOf, messageOf } from '../errors.ts';
 
 const REASONS: Readonly<Record<string, JobFailureReason>> = {

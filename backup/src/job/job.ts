@@ -1,5 +1,5 @@
-import type { BackupCheck, BackupDonor } from '@radondb/api/agent-protocol/backup';
-import type { Timeline } from '@radondb/api/backup/layout';
+import type { BackupCheck, BackupDonor } from '@radondb/api/agent-protocol';
+import type { Timeline } from '@radondb/api/backup';
 import type { Store } from '../store/store.ts';
 import type { Report } from './progress.ts';
 

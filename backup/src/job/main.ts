@@ -2,6 +2,7 @@
 
 import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
+import { listenHostOf } from '@radondb/api';
 import {
   JOB_EXIT_CODES,
   JOB_FAILURE_REASONS,
@@ -12,9 +13,8 @@ import {
   type JobRequest,
   type JobResult,
   parseJobRequest,
-} from '@radondb/api/backup/job';
-import { storeMounts } from '@radondb/api/backup/store';
-import { listenHostOf } from '@radondb/api/ip';
+  storeMounts,
+} from '@radondb/api/backup';
 import { type Logger, pino } from 'pino';
 import { BackupError, messageOf } from '../errors.ts';
 import { openStore } from '../store/open-store.ts';

@@ -1,15 +1,15 @@
 /** Turns the files of a clone into a cleanly stopped data directory, and learns what it contains. */
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { only } from '@radondb/mysql/client/sessions';
-import { logSize } from '@radondb/mysql/server/log-tail';
+import { only } from '@radondb/mysql/client';
 import {
   logFileOf,
+  logSize,
+  rolledBackSince,
   type ServerOptions,
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '@radondb/mysql/server/private-server';
-import { rolledBackSince } from '@radondb/mysql/server/rolled-back';
+} from '@radondb/mysql/server';
 import { BackupError } from '../errors.ts';
 
 /** MEMORY tables are empty after every restart, so a backup loses nothing that a restart keeps. */

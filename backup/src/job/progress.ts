@@ -1,4 +1,4 @@
-import type { JobProgress } from '@radondb/api/backup/job';
+import type { JobProgress } from '@radondb/api/backup';
 
 /** What a task reports. The time left is estimated from it. */
 export type Report = (progress: Omit<JobProgress, 'secondsLeft'>) => void;

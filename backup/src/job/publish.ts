@@ -1,7 +1,6 @@
 /** Stores a prepared copy as a backup. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BACKUP_FILES, backupFolder } from '@radondb/api/backup/layout';
-import type { BackupManifest } from '@radondb/api/backup/manifest';
+import { BACKUP_FILES, type BackupManifest, backupFolder } from '@radondb/api/backup';
 import { readBackup } from '../backups/catalog.ts';
 import { encodeObject, measure } from '../backups/codec.ts';
 import { listData, packData } from '../backups/data-archive.ts';

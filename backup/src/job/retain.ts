@@ -1,5 +1,4 @@
-import type { JobResult, Retention } from '@radondb/api/backup/job';
-import { timelineFolder } from '@radondb/api/backup/layout';
+import { type JobResult, type Retention, timelineFolder } from '@radondb/api/backup';
 import { deleteSegmentsWithin } from '../archiver/catalog.ts';
 import { listBackups } from '../backups/catalog.ts';
 import { planRetention } from '../backups/retention-plan.ts';

@@ -1,10 +1,13 @@
 /** Builds what a task needs from the Job's environment, and runs it. */
 import { mkdir, rm } from 'node:fs/promises';
-import { type JobResult, type JobTask } from '@radondb/api/backup/job';
-import type { BackupManifest } from '@radondb/api/backup/manifest';
-import { storeMounts } from '@radondb/api/backup/store';
-import type { Workplace } from '@radondb/mysql/server/private-server';
-import type { EventLog } from '@radondb/runtime/event-log';
+import {
+  type BackupManifest,
+  type JobResult,
+  type JobTask,
+  storeMounts,
+} from '@radondb/api/backup';
+import type { Workplace } from '@radondb/mysql/server';
+import type { EventLog } from '@radondb/runtime';
 import { deleteBackup } from './delete-backup.ts';
 import { failureOf } from './failure.ts';
 import type { BackupSource, Job } from './job.ts';

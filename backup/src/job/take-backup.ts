@@ -2,10 +2,14 @@
 import { randomBytes } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { JobTask } from '@radondb/api/backup/job';
-import { BACKUP_FILES, backupFolder } from '@radondb/api/backup/layout';
-import { BACKUP_FORMAT_VERSION, type BackupManifest } from '@radondb/api/backup/manifest';
-import type { Workplace } from '@radondb/mysql/server/private-server';
+import {
+  BACKUP_FILES,
+  BACKUP_FORMAT_VERSION,
+  type BackupManifest,
+  backupFolder,
+  type JobTask,
+} from '@radondb/api/backup';
+import type { Workplace } from '@radondb/mysql/server';
 import { listBackups } from '../backups/catalog.ts';
 import { encrypterFor } from '../backups/encryption.ts';
 import { BackupError } from '../errors.ts';

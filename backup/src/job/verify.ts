@@ -1,11 +1,16 @@
 /** The `verify` task: restores a backup from the store and checks its tables. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { JobResult } from '@radondb/api/backup/job';
-import { BACKUP_FILES, backupFolder, timelineFolder } from '@radondb/api/backup/layout';
-import { BACKUP_FORMAT_VERSION, type BackupManifest } from '@radondb/api/backup/manifest';
+import {
+  BACKUP_FILES,
+  BACKUP_FORMAT_VERSION,
+  type BackupManifest,
+  backupFolder,
+  type JobResult,
+  timelineFolder,
+} from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
-import type { Workplace } from '@radondb/mysql/server/private-server';
+import type { Workplace } from '@radondb/mysql/server';
 import { readArchive } from '../archiver/catalog.ts';
 import { followArchive } from '../archiver/chain.ts';
 import { readBackup } from '../backups/catalog.ts';

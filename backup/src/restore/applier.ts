@@ -2,8 +2,8 @@
 import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import { quote } from '@radondb/mysql/client/quote';
-import { spaceOf } from '@radondb/runtime/files/disk-space';
+import { quote } from '@radondb/mysql/client';
+import { spaceOf } from '@radondb/runtime/files';
 import { RestoreError } from './errors.ts';
 import type { RelayFile } from './relay-file.ts';
 

@@ -1,4 +1,4 @@
-import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
+import type { RestoreReport } from '@radondb/api/agent-protocol';
 import { codeOf, messageOf } from '../errors.ts';
 
 /** Each reason, and whether the same request can succeed later. */

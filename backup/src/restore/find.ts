@@ -1,9 +1,9 @@
 /** Searches the archive for statements. Row changes have no text, so this finds mostly DDL. */
-import type { FindAnswer, FindRequest, FoundStatement } from '@radondb/api/agent-protocol/restore';
+
+import { formatTimeUs } from '@radondb/api';
+import type { FindAnswer, FindRequest, FoundStatement } from '@radondb/api/agent-protocol';
 import { singleGtid } from '@radondb/api/gtid';
-import { formatTimeUs } from '@radondb/api/restore-point';
-import { BinlogEventReader } from '@radondb/mysql/binlog/event-reader';
-import { EVENT_TYPE } from '@radondb/mysql/binlog/event-types';
+import { BinlogEventReader, EVENT_TYPE } from '@radondb/mysql/binlog';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import { codeOf, messageOf } from '../errors.ts';

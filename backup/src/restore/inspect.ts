@@ -1,12 +1,13 @@
 /** Answers questions about a store without changing anything. */
+
+import { type RestorePoint, restorePointOf } from '@radondb/api';
 import type {
   FindAnswer,
   FindRequest,
   PlanRestoreAnswer,
   PlanRestoreRequest,
   RestoreSource,
-} from '@radondb/api/agent-protocol/restore';
-import { type RestorePoint, restorePointOf } from '@radondb/api/restore-point';
+} from '@radondb/api/agent-protocol';
 import { parseIdentities } from '../backups/encryption.ts';
 import { openStore } from '../store/open-store.ts';
 import type { Store } from '../store/store.ts';

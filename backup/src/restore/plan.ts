@@ -1,7 +1,8 @@
 /** Chooses the backup and the segments that lead to a point in one timeline. Pure. */
-import type { BackupManifest } from '@radondb/api/backup/manifest';
+
+import { formatTimeUs, type RestorePoint } from '@radondb/api';
+import type { BackupManifest } from '@radondb/api/backup';
 import { containsGtids, countGtids, isEmptyGtids, parseGtidSet } from '@radondb/api/gtid';
-import { formatTimeUs, type RestorePoint } from '@radondb/api/restore-point';
 import { type Archive, type Chain, followArchive, type Span } from '../archiver/chain.ts';
 import { RestoreError } from './errors.ts';
 

@@ -1,5 +1,6 @@
 /** Turns one span of the archive into a relay log file that ends exactly at the target. */
 import { type FileHandle, open, rm } from 'node:fs/promises';
+import type { RestorePoint } from '@radondb/api';
 import {
   containsGtids,
   EMPTY_GTIDS,
@@ -8,9 +9,7 @@ import {
   singleGtid,
   unionGtids,
 } from '@radondb/api/gtid';
-import type { RestorePoint } from '@radondb/api/restore-point';
-import { binlogHead } from '@radondb/mysql/binlog/file-head';
-import type { ScannedTransaction } from '@radondb/mysql/binlog/transaction-scanner';
+import { binlogHead, type ScannedTransaction } from '@radondb/mysql/binlog';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
 import type { Store } from '../store/store.ts';

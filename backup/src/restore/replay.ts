@@ -1,5 +1,6 @@
 /** Replays spans of the archive on a running server, one applier run for each. */
 import { join } from 'node:path';
+import type { RestorePoint } from '@radondb/api';
 import {
   containsGtids,
   countGtids,
@@ -9,7 +10,6 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import type { RestorePoint } from '@radondb/api/restore-point';
 import type { Span } from '../archiver/chain.ts';
 import type { Store } from '../store/store.ts';
 import {

@@ -1,15 +1,15 @@
 /** Restores a backup and the archive after it into a folder. */
 import { mkdir } from 'node:fs/promises';
-import type { BackupManifest } from '@radondb/api/backup/manifest';
+import type { BackupManifest } from '@radondb/api/backup';
 import { equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import type { Session } from '@radondb/mysql/client/sessions';
+import type { Session } from '@radondb/mysql/client';
 import {
   REPLAY_SETTINGS,
   UNLIMITED_MS,
   type Workplace,
   withPrivateServer,
-} from '@radondb/mysql/server/private-server';
-import { spaceOf } from '@radondb/runtime/files/disk-space';
+} from '@radondb/mysql/server';
+import { spaceOf } from '@radondb/runtime/files';
 import { unpackBackup } from '../backups/unpack-backup.ts';
 import { BackupError, formatBytes } from '../errors.ts';
 import type { Store } from '../store/store.ts';

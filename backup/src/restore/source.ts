@@ -1,8 +1,8 @@
 /** Reads from a store what a restore is planned from. */
-import type { PlanRestoreAnswer, RestoreSource } from '@radondb/api/agent-protocol/restore';
-import { clusterFolder, timelineFolder } from '@radondb/api/backup/layout';
-import { isEarlierIncarnation } from '@radondb/api/cluster-config';
-import type { RestorePoint } from '@radondb/api/restore-point';
+
+import { isEarlierIncarnation, type RestorePoint } from '@radondb/api';
+import type { PlanRestoreAnswer, RestoreSource } from '@radondb/api/agent-protocol';
+import { clusterFolder, timelineFolder } from '@radondb/api/backup';
 import { readArchive } from '../archiver/catalog.ts';
 import { listBackups, listTimelines } from '../backups/catalog.ts';
 import type { Store, StoreCall } from '../store/store.ts';

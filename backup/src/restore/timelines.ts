@@ -1,7 +1,6 @@
 /** Decides between the timelines that a cluster has in a store (B3, B9). Pure. */
-import { isEarlierIncarnation } from '@radondb/api/cluster-config';
+import { isEarlierIncarnation, type RestorePoint } from '@radondb/api';
 import { containsGtids } from '@radondb/api/gtid';
-import type { RestorePoint } from '@radondb/api/restore-point';
 import { RestoreError } from './errors.ts';
 import { consistentAtMs, precedes, type RestorePlan, type TimelineContent } from './plan.ts';
 

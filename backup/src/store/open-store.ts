@@ -1,4 +1,4 @@
-import type { StoreAccess, StoreSettings } from '@radondb/api/backup/store';
+import type { StoreAccess, StoreSettings } from '@radondb/api/backup';
 import { type Store, StoreError, type StoreOptions } from './store.ts';
 import { VolumeStore } from './volume-store.ts';
 

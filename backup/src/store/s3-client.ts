@@ -6,12 +6,7 @@ import { Agent } from 'node:https';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { S3Client } from '@aws-sdk/client-s3';
-import {
-  CA_FILE,
-  CREDENTIAL_FILES,
-  type S3Settings,
-  type StoreAccess,
-} from '@radondb/api/backup/store';
+import { CA_FILE, CREDENTIAL_FILES, type S3Settings, type StoreAccess } from '@radondb/api/backup';
 import { codeOf } from '../errors.ts';
 import { awaitingContinue } from './await-continue.ts';
 import { StoreError } from './store.ts';

@@ -17,7 +17,7 @@ import {
   type ServerSideEncryption,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
-import type { S3Settings, StoreAccess } from '@radondb/api/backup/store';
+import type { S3Settings, StoreAccess } from '@radondb/api/backup';
 import { createS3Client } from './s3-client.ts';
 import { s3Failure } from './s3-errors.ts';
 import { partBytesFor, sendParts } from './s3-parts.ts';

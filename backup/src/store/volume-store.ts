@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream, type Dirent } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
-import { syncFolder } from '@radondb/runtime/files/durable-files';
+import { syncFolder } from '@radondb/runtime/files';
 import { codeOf, messageOf } from '../errors.ts';
 import {
   asFolder,

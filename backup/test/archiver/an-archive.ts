@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EMPTY_GTIDS, parseGtidSet, unionGtids } from '@radondb/api/gtid';
-import { binlogHead } from '@radondb/mysql/binlog/file-head';
+import { binlogHead } from '@radondb/mysql/binlog';
 import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
 import { archiveGtids } from '../../src/archiver/fill.ts';
 import { openSegments } from '../../src/archiver/open-segments.ts';

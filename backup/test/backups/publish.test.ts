@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { chooseDonor, settlement } from '@radondb/agent/core/backup-source';
 import { parseGtidSet } from '@radondb/api';
-import { backupFolder } from '@radondb/api/backup/layout';
-import { parseBackupManifest } from '@radondb/api/backup/manifest';
+import { backupFolder, parseBackupManifest } from '@radondb/api/backup';
 import fc from 'fast-check';
+import { chooseDonor, settlement } from '../../../agent/src/core/backup-source.ts';
 import { listBackups, readBackup } from '../../src/backups/catalog.ts';
 import { withHold } from '../../src/backups/hold.ts';
 import { deleteBackup } from '../../src/job/delete-backup.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timelineFolder } from '@radondb/api/backup/layout';
+import { timelineFolder } from '@radondb/api/backup';
 import { readArchive } from '../../src/archiver/catalog.ts';
 import { planRetention } from '../../src/backups/retention-plan.ts';
 import { retain } from '../../src/job/retain.ts';

@@ -1,4 +1,4 @@
-import { isRecord as isObject } from '@radondb/api/record';
+import { isRecord as isObject } from '@radondb/api';
 
 /** Any JSON object. Values come from the network: narrow before use. */
 export type JsonObject = Record<string, unknown>;

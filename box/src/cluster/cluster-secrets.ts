@@ -1,7 +1,7 @@
 /** What this machine needs of a cluster's Secrets, as files: commands read them also while nothing runs. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TLS_FILES } from '@radondb/api/tls';
+import { TLS_FILES } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';

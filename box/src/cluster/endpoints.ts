@@ -1,7 +1,10 @@
-import type { KnownAccounts } from '@radondb/agent/proxy/known-accounts';
-import { createProxy, type TcpProxy } from '@radondb/agent/proxy/proxy';
-import type { RouteSource } from '@radondb/agent/proxy/route-table';
-import type { EventLog } from '@radondb/runtime/event-log';
+import {
+  createProxy,
+  type KnownAccounts,
+  type RouteSource,
+  type TcpProxy,
+} from '@radondb/agent/proxy';
+import type { EventLog } from '@radondb/runtime';
 import { PortInUseError, systemCode } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import type { ClusterPorts } from '../ports/port-plan.ts';

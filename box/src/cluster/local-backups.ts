@@ -1,5 +1,4 @@
-import type { MysqlCluster } from '@radondb/api';
-import { LOCAL_STORE, LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
+import { LOCAL_STORE, LOCAL_STORE_CLAIM, type MysqlCluster } from '@radondb/api';
 import { SpecRefusedError } from '../errors.ts';
 
 const MODES = ['on', 'manual', 'off'];

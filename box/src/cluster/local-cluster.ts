@@ -1,20 +1,18 @@
 /** What a cluster of the API looks like from this machine: endpoints on the loopback, and what its members say, every moment. */
 
 import { readFile } from 'node:fs/promises';
-import type { KnownAccounts } from '@radondb/agent/proxy/known-accounts';
-import { RouteTable } from '@radondb/agent/proxy/route-table';
-import { createPeerClient, type PeerClient } from '@radondb/agent-client/peer-client';
-import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
+import { type KnownAccounts, RouteTable } from '@radondb/agent/proxy';
+import { createPeerClient, type PeerClient, type PeerEndpoint } from '@radondb/agent-client';
 import {
   computeStatus,
+  MEMBER_PORTS,
   type MysqlCluster,
+  readerCount,
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { readerCount } from '@radondb/api/reader-count';
-import { isMigrating } from '@radondb/api/status/migration';
-import { INITIALIZED } from '@radondb/api/v1/init-sql';
+import { isMigrating } from '@radondb/api/status';
+import { INITIALIZED } from '@radondb/api/v1';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';

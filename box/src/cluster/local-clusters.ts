@@ -2,17 +2,18 @@
 
 import { mkdir } from 'node:fs/promises';
 import {
+  authoritySecretName,
+  CLUSTER_CONFIG_FILE,
   CLUSTER_LABEL,
   configMapName,
   credentialsSecretName,
   type MysqlCluster,
+  parseClusterConfig,
   tlsSecretName,
 } from '@radondb/api';
-import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
-import { authoritySecretName } from '@radondb/api/names';
 import { type KubeClient, type KubeObject, keyOf, Reflector } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
-import { Turn } from '@radondb/runtime/turn';
+import { Turn } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folder/layout.ts';
 import { messageOf } from '../errors.ts';

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PeerClient } from '@radondb/agent-client/peer-client';
-import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
+import type { PeerClient, PeerEndpoint } from '@radondb/agent-client';
 import type { MemberReport } from '@radondb/api';
 
 const EVERY_MS = 500;

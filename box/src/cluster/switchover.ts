@@ -1,6 +1,9 @@
-import type { PeerClient } from '@radondb/agent-client/peer-client';
-import { PeerRefusedError, PeerUnreachableError } from '@radondb/agent-client/peer-errors';
-import type { PeerEndpoint } from '@radondb/agent-client/peer-request';
+import {
+  type PeerClient,
+  type PeerEndpoint,
+  PeerRefusedError,
+  PeerUnreachableError,
+} from '@radondb/agent-client';
 import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
 import { BoxFailedError, NotFoundError } from '../errors.ts';
 

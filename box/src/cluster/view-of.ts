@@ -1,5 +1,5 @@
 import type { FailoverRecord, MemberReport, MysqlCluster } from '@radondb/api';
-import { withWholeOutages } from '@radondb/api/status/outages';
+import { withWholeOutages } from '@radondb/api/status';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import type { ClusterView, MemberView } from './cluster-view.ts';
 

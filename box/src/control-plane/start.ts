@@ -1,11 +1,9 @@
 /** The Kubernetes API of this machine with everything of ours that works on it: webhook and controller. */
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { runControllers } from '@radondb/controller/controller';
-import { createSources } from '@radondb/controller/sources';
+import { createSources, runControllers } from '@radondb/controller';
 import { createRuntimeMetrics } from '@radondb/kube';
-import { startWebhook } from '@radondb/webhook';
-import { TlsHolder } from '@radondb/webhook/certificates/tls-source';
+import { startWebhook, TlsHolder } from '@radondb/webhook';
 import type { Logger } from 'pino';
 import { Registry } from 'prom-client';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';

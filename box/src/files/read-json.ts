@@ -22,4 +22,4 @@ export async function readText(path: string): Promise<string | null> {
   }
 }
 
-export { isRecord } from '@radondb/api/record';
+export { isRecord } from '@radondb/api';

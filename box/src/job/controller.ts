@@ -9,8 +9,8 @@ import {
   Reflector,
   type RunningController,
   runController,
+  unless,
 } from '@radondb/kube';
-import { unless } from '@radondb/kube/client/api-error';
 import { JOBS, PODS } from '@radondb/kube/resources';
 import type { StatefulSetControllerOptions } from '../stateful-set/controller.ts';
 import { nextJobStep, podNameOf } from './plan.ts';

@@ -1,5 +1,5 @@
 /** What the Job controller does next. Jobs here run one pod, once, as with `backoffLimit: 0`. */
-import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube';
 import { NODE_NAME, type StatefulSetSpec } from '../stateful-set/pod-of.ts';
 
 interface JobSpec {

@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { issueLeaf } from '@radondb/kube/x509/issue';
+import { issueLeaf } from '@radondb/kube/x509';
 import {
   apiServerArguments,
   controllerManagerArguments,

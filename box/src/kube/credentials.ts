@@ -1,7 +1,7 @@
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509';
 
 /** Somebody who authenticates with a token from the start. */
 export interface TokenUser {

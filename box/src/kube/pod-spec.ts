@@ -1,5 +1,5 @@
 /** The parts of a Pod that this kubelet understands. */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 
 export interface VolumeMount {
   readonly name: string;

@@ -1,7 +1,5 @@
 import type { FailoverRecord, MemberStatus } from '@radondb/api';
-import { describeRecoverable } from '@radondb/api/status/archive';
-import { needsAttention } from '@radondb/api/status/polarity';
-import { describeLag } from '@radondb/api/status/sites';
+import { describeLag, describeRecoverable, needsAttention } from '@radondb/api/status';
 import { type ClusterView, isTrue, type MemberView } from '../cluster/cluster-view.ts';
 import { renderCharts } from './charts.ts';
 import { type Html, html } from './html.ts';

@@ -1,6 +1,5 @@
 /** What differs between the page of a local runtime and that of a Kubernetes namespace. */
-import type { MemberStatus } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS, type MemberStatus } from '@radondb/api';
 import { commandName } from '../command-name.ts';
 
 export interface PageSource {

@@ -1,5 +1,5 @@
 import type { FailoverRecord } from '@radondb/api';
-import { reachedIn } from '@radondb/api/status/reached';
+import { reachedIn } from '@radondb/api/status';
 import { type Html, html } from './html.ts';
 
 /** A stretch of a failover: from one thing that happened to the next. */

@@ -1,6 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509';
 import { DataRefusedError } from '../errors.ts';
 import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';

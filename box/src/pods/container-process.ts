@@ -3,7 +3,7 @@
  * and, for the rest, of its image's folder. Pure.
  */
 import { isAbsolute, join } from 'node:path';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import type { Container, EnvVar } from '../kube/pod-spec.ts';
 
 export interface ContainerPlace {

@@ -1,9 +1,8 @@
 /** Folders that stand for the root file systems of images: nothing is pulled, the programs are this machine's. */
 import { chmod, mkdir, rm, symlink } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { seriesOf } from '@radondb/api/series';
-import { findMysqld, type MysqlInstallation } from '@radondb/tools';
-import { findMysqlSeries, howToInstall } from '@radondb/tools/mysqld/series';
+import { seriesOf } from '@radondb/api';
+import { findMysqld, findMysqlSeries, howToInstall, type MysqlInstallation } from '@radondb/tools';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { UnsupportedPodError } from './container-process.ts';
 

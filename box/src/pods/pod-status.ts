@@ -1,5 +1,5 @@
 /** A pod's status out of what is known of its containers. Pure. */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { podSpecOf } from '../kube/pod-spec.ts';
 
 export type ContainerState =

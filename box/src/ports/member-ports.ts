@@ -1,4 +1,4 @@
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import { PortInUseError } from '../errors.ts';
 import { portsInUse } from './require-free.ts';
 

@@ -1,8 +1,8 @@
 /** Stands in for cluster DNS: a file with the address of each Service, by its DNS names. */
 import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { recordOf } from '@radondb/api/record';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { recordOf } from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { messageOf } from '../errors.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';

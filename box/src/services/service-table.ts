@@ -1,5 +1,5 @@
 /** Which address of a Service leads to which pods. Pure. */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { podSpecOf } from '../kube/pod-spec.ts';
 import { isReady } from '../stateful-set/plan.ts';
 

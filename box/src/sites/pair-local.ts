@@ -1,5 +1,5 @@
 import type { MysqlCluster } from '@radondb/api';
-import type { KubeClient } from '@radondb/kube/ports';
+import type { KubeClient } from '@radondb/kube';
 import { copyCredentials, type PairedSite, pairLinkSecrets } from './pair-secrets.ts';
 
 /** Does what `radondb site pair` does for two sites that are declared in the same file. */

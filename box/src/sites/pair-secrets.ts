@@ -1,15 +1,10 @@
 /** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
 import { randomBytes } from 'node:crypto';
-import { credentialsSecretName } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { LINK_FILES } from '@radondb/api/sites';
-import { newPassword } from '@radondb/controller/kinds/cluster/generate';
-import { credentialsSecret } from '@radondb/controller/kinds/cluster/resources/secrets';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
-import type { CallOptions, KubeClient } from '@radondb/kube/ports';
+import { credentialsSecretName, LINK_FILES, recordOf } from '@radondb/api';
+import { credentialsSecret, newPassword } from '@radondb/controller';
+import { type CallOptions, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 
 export interface PairedSite {
   readonly client: KubeClient;

@@ -1,5 +1,5 @@
 /** The StatefulSet controller's decisions: what there is → what is made, taken over or deleted, and the status. Pure. */
-import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube';
 import { claimsOf, ordinalOf, podOf, REVISION_LABEL, revisionOf, specOf } from './pod-of.ts';
 
 export type SetAction =

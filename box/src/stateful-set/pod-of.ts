@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
+import type { KubeObject, ObjectToWrite } from '@radondb/kube';
 
 /** The parts of a StatefulSet that this controller reads. */
 export interface StatefulSetSpec {

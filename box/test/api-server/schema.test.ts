@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { quantityNanos } from '@radondb/api/quantity';
+import { quantityNanos } from '@radondb/api';
 import { fieldErrorBody } from '../../src/api-server/field-error.ts';
 import { applyDefaults } from '../../src/api-server/schema/default.ts';
 import { prune } from '../../src/api-server/schema/prune.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { LOCAL_STORE } from '@radondb/api/local-store';
+import { LOCAL_STORE } from '@radondb/api';
 import { withLocalBackups } from '../../src/cluster/local-backups.ts';
 
 const cluster = (spec = {}) => ({ kind: 'MysqlCluster', metadata: { name: 'demo' }, spec });

@@ -6,7 +6,7 @@ import test, { type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { MysqlCluster } from '@radondb/api';
 import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
-import { connectByKubeconfig } from '@radondb/kube/client/kubeconfig-connection';
+import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { type Box, startBox } from '../../src/box.ts';
 import { keepAppliedSpec } from '../../src/cluster/applied.ts';

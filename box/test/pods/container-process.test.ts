@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import type { Container } from '../../src/kube/pod-spec.ts';
 import { containerProcess } from '../../src/pods/container-process.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { type ContainerView, podStatus, waitingContainers } from '../../src/pods/pod-status.ts';
 import { probed, UNPROBED } from '../../src/pods/probe.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { pino } from 'pino';
 import { ServiceProxy } from '../../src/services/service-proxy.ts';
 import { serviceTable } from '../../src/services/service-table.ts';

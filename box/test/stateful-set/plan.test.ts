@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { planSet } from '../../src/stateful-set/plan.ts';
 import { podOf, revisionOf } from '../../src/stateful-set/pod-of.ts';
 

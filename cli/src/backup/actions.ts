@@ -6,10 +6,10 @@ import {
   type Backup,
   timeInName,
   VERIFY_ANNOTATION,
-} from '@radondb/api/v1/backup';
-import { ApiError } from '@radondb/kube/client/api-error';
+} from '@radondb/api/v1';
+import { ApiError } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
-import { printable } from '@radondb/mysql/sql/names';
+import { printable } from '@radondb/mysql/sql';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';

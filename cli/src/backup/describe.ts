@@ -1,7 +1,7 @@
 /** Backups in words and as a table. Pure. */
 import type { Condition } from '@radondb/api';
-import type { Backup } from '@radondb/api/v1/backup';
-import { printable } from '@radondb/mysql/sql/names';
+import type { Backup } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
 import { renderTable } from '../output/table.ts';
 import { megabytes } from '../transfer/progress.ts';
 

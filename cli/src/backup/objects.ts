@@ -1,7 +1,7 @@
 /** Backups as the API server has them. */
-import type { Backup } from '@radondb/api/v1/backup';
+import type { Backup } from '@radondb/api/v1';
 import { NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/kube/client/api-error';
+import { isNotFound } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listAll } from '../kube/list-all.ts';

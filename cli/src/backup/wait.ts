@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Backup } from '@radondb/api/v1/backup';
-import { printable } from '@radondb/mysql/sql/names';
+import type { Backup } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { isPassing } from '../kube/patient-look.ts';

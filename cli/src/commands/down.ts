@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline/promises';
 import {
   BoxFailedError,
   type BoxLayout,
+  commandName,
   connectBox,
   endAll,
   endOrphans,
@@ -11,7 +12,6 @@ import {
   isDataFolder,
   waitForEnd,
 } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';

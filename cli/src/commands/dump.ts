@@ -1,6 +1,5 @@
 import type { Login } from '@radondb/box';
-import { limitGarbage } from '@radondb/mysql/sql/memory';
-import { printable, quoteName } from '@radondb/mysql/sql/names';
+import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
@@ -24,7 +23,7 @@ export function dumpCommand(context: Context): Command {
 
 async function runDump({ terminal }: Context, login: Login, names: readonly string[]) {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { SqlError } = await import('@radondb/mysql/client/connection');
+  const { SqlError } = await import('@radondb/mysql/client');
   const { connectToPrimary } = await import('../transfer/connection.ts');
   const { Dumper } = await import('../dump/dumper.ts');
   const connection = await connectToPrimary(login);

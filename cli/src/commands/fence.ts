@@ -7,7 +7,7 @@ import {
   writeFencedMembers,
 } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
-import { isConflict } from '@radondb/kube/client/api-error';
+import { isConflict } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';

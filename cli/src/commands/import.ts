@@ -1,6 +1,5 @@
 import type { Login } from '@radondb/box';
-import { limitGarbage } from '@radondb/mysql/sql/memory';
-import { isSystemSchema } from '@radondb/mysql/sql/names';
+import { isSystemSchema, limitGarbage } from '@radondb/mysql/sql';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';

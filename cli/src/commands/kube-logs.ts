@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { messageOf, NotFoundError } from '@radondb/box';
-import { ApiError } from '@radondb/kube/client/api-error';
+import { ApiError } from '@radondb/kube';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';

@@ -1,6 +1,6 @@
 import { readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { LOG_TYPES } from '@radondb/api/logs/settings';
+import { LOG_TYPES } from '@radondb/api/logs';
 import { clusterLayout, memberLayout, NotFoundError } from '@radondb/box';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';

@@ -1,5 +1,4 @@
-import { SOURCE_DEFAULTS, SOURCE_TLS_MODES } from '@radondb/api/v1/migration';
-import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
+import { MYSQL_VERSIONS, SOURCE_DEFAULTS, SOURCE_TLS_MODES } from '@radondb/api/v1';
 import { Command, Option } from 'commander';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
+import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

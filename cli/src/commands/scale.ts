@@ -1,6 +1,5 @@
-import { applyDefaults, type MysqlCluster } from '@radondb/api';
-import { readerCount } from '@radondb/api/reader-count';
-import { warnOfEvenReplicas } from '@radondb/api/validate/even-replicas';
+import { applyDefaults, type MysqlCluster, readerCount } from '@radondb/api';
+import { warnOfEvenReplicas } from '@radondb/api/validate';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

@@ -5,13 +5,13 @@ import {
   type ClusterView,
   clusterLayout,
   clusterNames,
+  commandName,
   connectBox,
   isDataFolder,
   NotFoundError,
   readAppliedSpec,
   readLastStatus,
 } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
 import { Command } from 'commander';
 import { stringify } from 'yaml';
 import { type Context, layoutOf } from '../context.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { escapeControls } from '@radondb/api/logs/safe-text';
+import { escapeControls } from '@radondb/api/logs';
 import { type Login, messageOf } from '@radondb/box';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Context } from '../context.ts';
@@ -90,7 +90,7 @@ async function sample(
   show: (activity: Activity) => boolean,
 ): Promise<void> {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
-  const { SqlError } = await import('@radondb/mysql/client/connection');
+  const { SqlError } = await import('@radondb/mysql/client');
   const { connectToPrimary } = await import('../transfer/connection.ts');
   const connection = await connectToPrimary(login);
   const next = async () => {

@@ -1,4 +1,4 @@
-import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
+import { MYSQL_VERSIONS } from '@radondb/api/v1';
 import { Command, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

@@ -1,4 +1,4 @@
-import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1/verify';
+import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

@@ -1,6 +1,6 @@
 /** The backups and backup schedules of RadonDB as ours. Pure. */
 import { API_VERSION } from '@radondb/api';
-import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
+import { DEFAULT_KEEP } from '@radondb/api/v1';
 import type { OldMetadata, OldObject } from './old-object.ts';
 
 type Plain = Record<string, unknown>;

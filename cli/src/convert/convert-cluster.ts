@@ -1,12 +1,7 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
-import { API_VERSION, type ConfigValue, checkConfig } from '@radondb/api';
-import { checkWorkable } from '@radondb/api/my-cnf/unworkable-values';
-import { readQuantity } from '@radondb/api/quantity';
-import {
-  RESERVED_SCHEMAS,
-  RESERVED_USER_PREFIXES,
-  RESERVED_USERS,
-} from '@radondb/api/v1/identifiers';
+import { API_VERSION, type ConfigValue, checkConfig, readQuantity } from '@radondb/api';
+import { checkWorkable } from '@radondb/api/my-cnf';
+import { RESERVED_SCHEMAS, RESERVED_USER_PREFIXES, RESERVED_USERS } from '@radondb/api/v1';
 import { fieldsOf } from '../kube/fields.ts';
 import { schedulesOfCluster } from './convert-backup.ts';
 import { type OldObject, textsOf } from './old-object.ts';

@@ -1,7 +1,6 @@
 /** A MysqlUser of RadonDB as one of ours. Pure. */
 import { API_VERSION } from '@radondb/api';
-import { HOST_PATTERN } from '@radondb/api/v1/identifiers';
-import { FORBIDDEN_PRIVILEGES, privilegeName, USAGE } from '@radondb/api/v1/privileges';
+import { FORBIDDEN_PRIVILEGES, HOST_PATTERN, privilegeName, USAGE } from '@radondb/api/v1';
 import { fieldsOf } from '../kube/fields.ts';
 import type { OldObject } from './old-object.ts';
 

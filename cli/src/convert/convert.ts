@@ -6,7 +6,7 @@ import {
   validateMysqlDatabase,
   validateMysqlUser,
 } from '@radondb/api';
-import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
+import { validateBackup, validateBackupSchedule } from '@radondb/api/validate';
 import { fieldsOf, textOf } from '../kube/fields.ts';
 import { convertBackup } from './convert-backup.ts';
 import { convertCluster } from './convert-cluster.ts';

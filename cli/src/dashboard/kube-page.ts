@@ -1,9 +1,8 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import { type ClusterView, messageOf, PortInUseError, systemCode } from '@radondb/box';
-import { serveStatusPage } from '@radondb/box/page/server';
-import { fetchMetrics, type PageSource } from '@radondb/box/page/source';
+import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/box/page';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';

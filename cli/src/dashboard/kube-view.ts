@@ -1,6 +1,6 @@
 /** What the status page shows of a cluster of which only the API object is known. Pure. */
 import type { FailoverRecord, MysqlCluster } from '@radondb/api';
-import type { FailoverStatus } from '@radondb/api/v1/mysql-cluster';
+import type { FailoverStatus } from '@radondb/api/v1';
 import type { ClusterView } from '@radondb/box';
 
 export function kubeView(cluster: MysqlCluster): ClusterView {

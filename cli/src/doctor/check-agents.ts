@@ -1,7 +1,6 @@
 /** Do members run the agent that the operator would install today? Its upgrade restarts nobody (ADR 50), so somebody has to ask for it. */
-import { CLUSTER_LABEL } from '@radondb/api';
-import { isInDefaultRegistry } from '@radondb/api/images';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { CLUSTER_LABEL, isInDefaultRegistry } from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf, textOf } from '../kube/fields.ts';

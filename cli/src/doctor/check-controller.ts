@@ -1,5 +1,5 @@
 /** Is somebody in charge, and do its pods run? */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { LEASES, PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, textOf } from '../kube/fields.ts';

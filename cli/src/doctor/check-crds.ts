@@ -1,7 +1,7 @@
 /** Are the kinds there, served, and those of this version? */
 import { API_VERSION } from '@radondb/api';
 import { customResourceDefinition, KINDS } from '@radondb/api/crd';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf } from '../kube/fields.ts';
 import { type Finding, ok, problem, warning } from './finding.ts';

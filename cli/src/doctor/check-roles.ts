@@ -1,5 +1,5 @@
 /** Has the controller the rights that it needs? */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listOf } from '../kube/fields.ts';
 import { type Finding, ok, problem, warning } from './finding.ts';

@@ -1,6 +1,6 @@
 /** Can volumes be made, and have those that were asked for been made? */
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, textOf } from '../kube/fields.ts';

@@ -1,7 +1,6 @@
 /** Does the API server ask the webhook, does it answer, and for how long will its certificate be believed? */
 import { X509Certificate } from 'node:crypto';
-import { ApiError } from '@radondb/kube/client/api-error';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { ApiError, type KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf, textOf } from '../kube/fields.ts';

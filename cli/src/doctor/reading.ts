@@ -1,6 +1,11 @@
 /** Reading one object for a check: that it is not there, or may not be read, is a finding and no failure. */
-import { ApiError, isNotFound } from '@radondb/kube/client/api-error';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import {
+  ApiError,
+  isNotFound,
+  type KubeObject,
+  type ObjectName,
+  type Resource,
+} from '@radondb/kube';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listAll } from '../kube/list-all.ts';
 import { type Finding, warning } from './finding.ts';

@@ -1,9 +1,7 @@
 /** Reads the definitions of views and stored programs, and writes them as SQL in byte strings. */
 
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { showProgram, showView, VIEW_INVALID } from '@radondb/mysql/client/programs';
-import { inDependencyOrder } from '@radondb/mysql/sql/dependency-order';
-import { quoteName, toBytes } from '@radondb/mysql/sql/names';
+import { type ByteConnection, showProgram, showView, VIEW_INVALID } from '@radondb/mysql/client';
+import { inDependencyOrder, quoteName, toBytes } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
 
 export interface Named {

@@ -1,10 +1,8 @@
 /** Writes a snapshot as SQL that both `radondb import` and the mysql client can load. */
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { rowCodec } from '@radondb/mysql/sql/literals';
-import { noteGarbage } from '@radondb/mysql/sql/memory';
-import { quoteName, textLiteral, toBytes } from '@radondb/mysql/sql/names';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/mysql/sql';
 import { DUMP_HEADER, DUMP_TRAILER, SINGLE_DATABASE } from '../import/origin.ts';
 import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
 

@@ -1,6 +1,6 @@
 /** Which schemas and tables the arguments of `dump` name. Pure. */
 import { NotFoundError } from '@radondb/box';
-import { isSystemSchema, quoteName } from '@radondb/mysql/sql/names';
+import { isSystemSchema, quoteName } from '@radondb/mysql/sql';
 import { UsageError } from '../exit-codes.ts';
 
 /** By schema: the tables and views that were named, or null for the whole schema. */

@@ -1,9 +1,13 @@
 /** Opens the transaction that a dump reads from, and reads the definitions that belong to it. */
 import { NotFoundError } from '@radondb/box';
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { type Correction, findCorrections } from '@radondb/mysql/client/exact-columns';
-import { listPrograms, listTriggers } from '@radondb/mysql/client/programs';
-import { quoteName, textLiteral } from '@radondb/mysql/sql/names';
+import {
+  type ByteConnection,
+  type Correction,
+  findCorrections,
+  listPrograms,
+  listTriggers,
+} from '@radondb/mysql/client';
+import { quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
 import { type Definition, type Named, readProgram, readViews, type Schema } from './definitions.ts';
 import { type Selection, select } from './selection.ts';

@@ -1,7 +1,6 @@
 /** The schemas on the server, and the objects that existed before the import and still do. */
 
-import { quoteName } from '@radondb/mysql/sql/names';
-import type { ObjectKind } from '@radondb/mysql/sql/statement';
+import { type ObjectKind, quoteName } from '@radondb/mysql/sql';
 
 export interface SchemaObject {
   readonly kind: ObjectKind;

@@ -1,7 +1,6 @@
 /** The messages of an import that is running or has stopped early. Pure. */
-import { SqlError } from '@radondb/mysql/client/connection';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import { printable, quoteName } from '@radondb/mysql/sql/names';
+import { SqlError } from '@radondb/mysql/client';
+import { InputError, printable, quoteName } from '@radondb/mysql/sql';
 import { megabytes } from '../transfer/progress.ts';
 import type { Importer } from './importer.ts';
 

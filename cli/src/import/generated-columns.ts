@@ -2,9 +2,16 @@
  * mariadb-dump writes values for generated columns, which MySQL rejects. These rules put DEFAULT in
  * their place, and MySQL computes them again. Pure.
  */
-import type { Rewrite } from '@radondb/mysql/sql/changes';
-import { type Statement, tableElements } from '@radondb/mysql/sql/statement';
-import { type Edit, matches, type Token, tokenize, unquote } from '@radondb/mysql/sql/tokens';
+import {
+  type Edit,
+  matches,
+  type Rewrite,
+  type Statement,
+  type Token,
+  tableElements,
+  tokenize,
+  unquote,
+} from '@radondb/mysql/sql';
 
 export interface Column {
   /** In lower case. */

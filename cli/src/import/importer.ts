@@ -1,10 +1,16 @@
 /** Runs an import: an optional dry run over the whole input, then one statement at a time. */
 
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import { noteGarbage } from '@radondb/mysql/sql/memory';
-import { type Piece, rejectClientCommand, Splitter } from '@radondb/mysql/sql/splitter';
-import { isInsert, readStatement, type Statement } from '@radondb/mysql/sql/statement';
+import type { ByteConnection } from '@radondb/mysql/client';
+import {
+  InputError,
+  isInsert,
+  noteGarbage,
+  type Piece,
+  readStatement,
+  rejectClientCommand,
+  Splitter,
+  type Statement,
+} from '@radondb/mysql/sql';
 import type { SchemaObject } from './catalog.ts';
 import { openInput } from './input.ts';
 import { type Plan, Planner, type PlannerOptions } from './planner.ts';

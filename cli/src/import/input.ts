@@ -1,7 +1,7 @@
 /** Turns a file or standard input into SQL bytes: decompresses gzip and converts UTF-16. */
 import { pipeline, Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { InputError } from '@radondb/mysql/sql/input-error';
+import { InputError } from '@radondb/mysql/sql';
 
 export interface Input {
   /** Byte strings. */

@@ -1,7 +1,6 @@
 /** What a dump says about its source and about its own completeness. */
 
-import { InputError } from '@radondb/mysql/sql/input-error';
-import type { Statement } from '@radondb/mysql/sql/statement';
+import { InputError, type Statement } from '@radondb/mysql/sql';
 
 /** The first and last lines of `radondb dump`. The last one is also mysqldump's. */
 export const DUMP_HEADER = '-- RadonDB MySQL dump';

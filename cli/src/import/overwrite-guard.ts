@@ -1,10 +1,6 @@
 /** Protects the objects that existed before the import, or replaces them with `--overwrite`. */
 
-import type { Rewrite } from '@radondb/mysql/sql/changes';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import { quoteName } from '@radondb/mysql/sql/names';
-import type { Statement } from '@radondb/mysql/sql/statement';
-import { matches } from '@radondb/mysql/sql/tokens';
+import { InputError, matches, quoteName, type Rewrite, type Statement } from '@radondb/mysql/sql';
 import { type Catalog, describe, type ExistingObject, type SchemaObject } from './catalog.ts';
 
 export interface Verdict {

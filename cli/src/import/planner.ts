@@ -1,16 +1,25 @@
 /** Decides what to do with each statement of a dump. It does no I/O, so a dry run can use it too. */
 
-import type { Change, Rewrite } from '@radondb/mysql/sql/changes';
-import { mapMariadbCollations, nameDefaultCollation } from '@radondb/mysql/sql/collation-rules';
 import {
+  applyEdits,
+  type Change,
   convertTables,
+  InputError,
+  isInsert,
+  isSystemSchema,
+  mapMariadbCollations,
+  matches,
+  nameDefaultCollation,
   parenthesizeDefaults,
+  qualifiers,
+  quoteName,
+  type Rewrite,
+  remove,
   removeDefiner,
-} from '@radondb/mysql/sql/definition-rules';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import { isSystemSchema, quoteName, toBytes } from '@radondb/mysql/sql/names';
-import { isInsert, qualifiers, type Statement } from '@radondb/mysql/sql/statement';
-import { applyEdits, matches, remove, replace } from '@radondb/mysql/sql/tokens';
+  replace,
+  type Statement,
+  toBytes,
+} from '@radondb/mysql/sql';
 import {
   Catalog,
   describe,

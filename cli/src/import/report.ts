@@ -1,6 +1,5 @@
 /** Counts what an import has loaded and changed, and puts that into words. Pure. */
-import { CHANGES, type Change } from '@radondb/mysql/sql/changes';
-import { printable, quoteName } from '@radondb/mysql/sql/names';
+import { CHANGES, type Change, printable, quoteName } from '@radondb/mysql/sql';
 import { count } from '../transfer/progress.ts';
 import type { SchemaObject } from './catalog.ts';
 

@@ -1,8 +1,5 @@
 /** Statements that import skips or refuses whatever schema they are in. Pure. */
-import type { Change } from '@radondb/mysql/sql/changes';
-import { InputError } from '@radondb/mysql/sql/input-error';
-import type { Statement } from '@radondb/mysql/sql/statement';
-import { tokenize } from '@radondb/mysql/sql/tokens';
+import { type Change, InputError, type Statement, tokenize } from '@radondb/mysql/sql';
 
 /** Matched against the first keywords. */
 const SKIPPED: readonly (readonly [RegExp, Change['kind']])[] = [

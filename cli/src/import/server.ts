@@ -1,7 +1,6 @@
 /** What the import asks of the server besides the dump's own statements. */
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { printable, textLiteral, toBytes } from '@radondb/mysql/sql/names';
-import type { ObjectKind } from '@radondb/mysql/sql/statement';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { type ObjectKind, printable, textLiteral, toBytes } from '@radondb/mysql/sql';
 import type { Inventory, SchemaObject } from './catalog.ts';
 import type { SessionValues } from './settings.ts';
 

@@ -1,10 +1,17 @@
 /** Rewrites SET statements, and follows the settings that decide how later statements are read. */
 
-import type { Rewrite } from '@radondb/mysql/sql/changes';
-import type { Dialect } from '@radondb/mysql/sql/lexis';
-import { OBSOLETE_MODES } from '@radondb/mysql/sql/sql-modes';
-import type { Statement } from '@radondb/mysql/sql/statement';
-import { matches, remove, replace, splitAt, type Token, unquote } from '@radondb/mysql/sql/tokens';
+import {
+  type Dialect,
+  matches,
+  OBSOLETE_MODES,
+  type Rewrite,
+  remove,
+  replace,
+  type Statement,
+  splitAt,
+  type Token,
+  unquote,
+} from '@radondb/mysql/sql';
 
 interface Assignment {
   readonly tokens: readonly Token[];

@@ -5,13 +5,10 @@ import {
   type MemberClient,
   MemberError,
   type MemberTarget,
-} from '@radondb/agent-client/member-client';
-import { type MysqlCluster, tlsSecretName } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { authoritySecretName } from '@radondb/api/names';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+} from '@radondb/agent-client';
+import { authoritySecretName, MEMBER_PORTS, type MysqlCluster, tlsSecretName } from '@radondb/api';
+import { isNotFound, type KubeObject, type Resource } from '@radondb/kube';
+import { objectKey, targetOf } from '@radondb/kube/clusters';
 import { PODS, SECRETS } from '@radondb/kube/resources';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';

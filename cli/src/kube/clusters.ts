@@ -1,8 +1,7 @@
 /** MysqlClusters as the API server has them. */
 import type { MysqlCluster } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { isNotFound, type KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';

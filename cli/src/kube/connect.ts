@@ -4,15 +4,13 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node';
-import { commandName } from '@radondb/box/command-name';
-import { createKubeClient } from '@radondb/kube/client/kube-client';
+import { commandName } from '@radondb/box';
+import { createKubeClient, createTransport, type KubeClient, type Transport } from '@radondb/kube';
 import {
   connectByKubeconfig,
   type KubeconfigConnection,
   type KubeconfigSource,
-} from '@radondb/kube/client/kubeconfig-connection';
-import { createTransport, type Transport } from '@radondb/kube/client/transport';
-import type { KubeClient } from '@radondb/kube/ports';
+} from '@radondb/kube/kubeconfig';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
 import { requireBox } from '../running-box.ts';

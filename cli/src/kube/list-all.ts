@@ -1,7 +1,11 @@
 /** A list with all of its pages. */
-import { isGone } from '@radondb/kube/client/api-error';
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
-import type { ListPage, ListQuery } from '@radondb/kube/ports';
+import {
+  isGone,
+  type KubeObject,
+  type ListPage,
+  type ListQuery,
+  type Resource,
+} from '@radondb/kube';
 import type { KubeAccess } from './connect.ts';
 
 const PAGE = 500;

@@ -1,7 +1,7 @@
 /** How the application account of a cluster logs in, from its Secret. */
 import { credentialsSecretName } from '@radondb/api';
 import { type Login, NotFoundError } from '@radondb/box';
-import { isNotFound } from '@radondb/kube/client/api-error';
+import { isNotFound } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';

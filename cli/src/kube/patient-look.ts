@@ -1,7 +1,7 @@
 /** Reads a cluster again and again while somebody waits for something. That the API server is away, or has too much to do, is no answer: the wait goes on until its time is up. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { ApiError, ApiUnreachableError } from '@radondb/kube/client/api-error';
+import { ApiError, ApiUnreachableError } from '@radondb/kube';
 import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';

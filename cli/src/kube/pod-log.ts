@@ -1,8 +1,7 @@
 /** `pods/log`: what the agents of members print, straight from the API server. */
 import type { IncomingMessage } from 'node:http';
 import { StringDecoder } from 'node:string_decoder';
-import { parseStatus } from '@radondb/kube/client/answers';
-import { objectPath, withQuery } from '@radondb/kube/client/paths';
+import { objectPath, parseStatus, withQuery } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import type { LogEntry } from '../output/log-file.ts';
 import { LogLines } from '../output/log-lines.ts';

@@ -1,7 +1,5 @@
 /** Creates what is not stored: a review that is answered, a dry run. Such answers have no resource version, which objects of the client must have. */
-import { parseStatus } from '@radondb/kube/client/answers';
-import { collectionPath, withQuery } from '@radondb/kube/client/paths';
-import type { Resource } from '@radondb/kube/kube-object';
+import { collectionPath, parseStatus, type Resource, withQuery } from '@radondb/kube';
 import type { KubeAccess } from './connect.ts';
 import { type Fields, fieldsOf } from './fields.ts';
 

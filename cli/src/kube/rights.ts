@@ -2,8 +2,9 @@
  * What each command needs of RBAC: the one list that docs/reference/cli.md shows, `doctor` asks about, and a test runs the commands with. Rights marked as
  * optional make an answer better; without them the command says what it could not see.
  */
+
+import { OPERATIONS } from '@radondb/api';
 import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
-import { OPERATIONS } from '@radondb/api/operations';
 
 export interface Right {
   readonly group: string;

@@ -1,8 +1,11 @@
 /** Requests to a migrating cluster, and the waits for their results. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
-import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import {
+  isMigrationOver,
+  type MigrationStatus,
+  VERIFY_MIGRATION_ANNOTATION,
+} from '@radondb/api/v1';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';

@@ -1,6 +1,6 @@
 /** `migrate check`: the check that the cluster runs before its copy, from this machine. */
-import type { SourceCheck } from '@radondb/api/agent-protocol/data-copy';
-import type { SourceTlsMode } from '@radondb/api/v1/migration';
+import type { SourceCheck } from '@radondb/api/agent-protocol';
+import type { SourceTlsMode } from '@radondb/api/v1';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
@@ -34,7 +34,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   if (password === undefined)
     throw new UsageError('The password is missing: use --password-file, or set MYSQL_PWD');
   const ca = caFile === undefined ? undefined : await readManifestText(caFile);
-  const { checkSource } = await import('@radondb/migration/check/check-source');
+  const { checkSource } = await import('@radondb/migration/check');
   const source = { host, port, user, password, tls: { mode, ca } };
   const check = await checkSource(source, { series: options.to, reservedUsers: ['app'] });
   const text = {

@@ -1,7 +1,5 @@
 import { CONDITION_REASONS, type MemberStatus, type MysqlCluster } from '@radondb/api';
-import { isMigrating } from '@radondb/api/status/migration';
-import { needsAttention } from '@radondb/api/status/polarity';
-import { isSiteCondition } from '@radondb/api/status/sites';
+import { isMigrating, isSiteCondition, needsAttention } from '@radondb/api/status';
 import { type ClusterView, isTrue, type MemberView } from '@radondb/box';
 import type { Terminal } from '../terminal.ts';
 import { failoverEstimateOf } from './failover-estimate.ts';

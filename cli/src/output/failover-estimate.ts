@@ -1,5 +1,5 @@
 import type { MysqlCluster } from '@radondb/api';
-import { REPLICAS_KEEPING_UP } from '@radondb/api/status/flow-control';
+import { REPLICAS_KEEPING_UP } from '@radondb/api/status';
 import type { Terminal } from '../terminal.ts';
 
 /** The line of `status` that says how long a failover would take now. */

@@ -1,5 +1,5 @@
 import { open } from 'node:fs/promises';
-import { escapeControls } from '@radondb/api/logs/safe-text';
+import { escapeControls } from '@radondb/api/logs';
 import { type LogLine, parseLogLine } from '@radondb/box';
 import type { Colour, Terminal } from '../terminal.ts';
 

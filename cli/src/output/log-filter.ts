@@ -1,4 +1,4 @@
-import type { LogType } from '@radondb/api/logs/settings';
+import type { LogType } from '@radondb/api/logs';
 import type { Terminal } from '../terminal.ts';
 import { type LogEntry, renderEntry } from './log-file.ts';
 

@@ -1,5 +1,5 @@
 /** `status.migration` as lines of text. Names come from the source, so they are made printable. */
-import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { count } from '../transfer/progress.ts';
 import { renderTable } from './table.ts';
 

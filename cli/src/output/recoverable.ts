@@ -1,5 +1,5 @@
 import type { MysqlCluster } from '@radondb/api';
-import { describeRecoverable } from '@radondb/api/status/archive';
+import { describeRecoverable } from '@radondb/api/status';
 import type { Terminal } from '../terminal.ts';
 
 /** The line of `status` that says which times can be restored. */

@@ -1,8 +1,7 @@
 /** `status.sites` as lines of text. */
 import type { MysqlCluster } from '@radondb/api';
-import { needsAttention } from '@radondb/api/status/polarity';
-import { describeLag, isSiteCondition } from '@radondb/api/status/sites';
-import type { SitesStatus } from '@radondb/api/v1/sites-status';
+import { describeLag, isSiteCondition, needsAttention } from '@radondb/api/status';
+import type { SitesStatus } from '@radondb/api/v1';
 import type { Terminal } from '../terminal.ts';
 import { renderTable } from './table.ts';
 

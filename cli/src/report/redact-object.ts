@@ -1,5 +1,5 @@
 /** A Kubernetes object without what could be a secret. Whatever its kind is. Pure. */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { fieldsOf } from '../kube/fields.ts';
 import { REDACTED, type Redactor } from './redact-text.ts';
 

@@ -1,5 +1,5 @@
 /** The values that must not be in a report: those of Secrets, without what everybody may know. Pure. */
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { fieldsOf } from '../kube/fields.ts';
 
 /** Certificates, and how to reach something: they are in other objects too, and a report without them tells nothing. */

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Condition } from '@radondb/api';
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+import type { KubeObject, Resource } from '@radondb/kube';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { isPassing } from '../kube/patient-look.ts';

@@ -1,8 +1,7 @@
 /** `restore --in-place`, `--undo` and `--confirm`: creates a Restore, and sets its outcome. */
 import { API_VERSION, type MysqlCluster } from '@radondb/api';
-import { isFinished } from '@radondb/api/status/restore';
-import { timeInName } from '@radondb/api/v1/backup';
-import { RESTORE_KIND, type Restore } from '@radondb/api/v1/restore';
+import { isFinished } from '@radondb/api/status';
+import { RESTORE_KIND, type Restore, timeInName } from '@radondb/api/v1';
 import { RESTORES } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';

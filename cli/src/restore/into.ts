@@ -1,11 +1,15 @@
 /** `restore --into`: creates a cluster with `spec.bootstrap.restore`. */
-import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '@radondb/api';
-import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol/restore';
-import { claimName } from '@radondb/api/names';
-import { parseQuantity } from '@radondb/api/quantity';
-import { FIXED_SETTINGS } from '@radondb/api/restore-point';
-import { volumeSizeOf } from '@radondb/api/status/volume-size';
-import type { Bootstrap } from '@radondb/api/v1/bootstrap';
+import {
+  API_VERSION,
+  claimName,
+  FIXED_SETTINGS,
+  MYSQL_CLUSTER_KIND,
+  type MysqlCluster,
+  parseQuantity,
+} from '@radondb/api';
+import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol';
+import { volumeSizeOf } from '@radondb/api/status';
+import type { Bootstrap } from '@radondb/api/v1';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { getIfExists } from '../kube/agent.ts';

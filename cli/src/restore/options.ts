@@ -1,8 +1,6 @@
 /** Times and GTIDs on the command line. */
-import { parseDurationMs } from '@radondb/api';
-import { parseTimeUs } from '@radondb/api/restore-point';
-import { GTID_PATTERN, RESTORE_MESSAGES } from '@radondb/api/v1/restore-source';
-import { DURATION_PATTERN } from '@radondb/api/v1/values';
+import { parseDurationMs, parseTimeUs } from '@radondb/api';
+import { DURATION_PATTERN, GTID_PATTERN, RESTORE_MESSAGES } from '@radondb/api/v1';
 import { InvalidArgumentError } from 'commander';
 
 /** Also accepts the forms that MySQL and `date` print, as long as they have a time zone. */

@@ -1,9 +1,9 @@
 /** What `radondb restore` and `radondb backup find` do once their options are parsed. */
 import { createInterface } from 'node:readline/promises';
-import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol/restore';
-import { describeRestoreTo, targetOrDefault } from '@radondb/api/restore-point';
-import type { RestoreTo } from '@radondb/api/v1/restore-source';
-import { printable } from '@radondb/mysql/sql/names';
+import { describeRestoreTo, targetOrDefault } from '@radondb/api';
+import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol';
+import type { RestoreTo } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
 import { ConnectionError, ForbiddenError, NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { explainKubeError } from '../kube/explain-error.ts';

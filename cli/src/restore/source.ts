@@ -1,27 +1,22 @@
 /** Finds the backups of a cluster, and asks questions about them. */
 
-import type {
-  MemberCallOptions,
-  MemberClient,
-  MemberTarget,
-} from '@radondb/agent-client/member-client';
-import type { MysqlCluster } from '@radondb/api';
+import type { MemberCallOptions, MemberClient, MemberTarget } from '@radondb/agent-client';
+import { LOCAL_STORE, LOCAL_STORE_CLAIM, type MysqlCluster } from '@radondb/api';
 import type {
   FindAnswer,
   FindRequest,
   PlanRestoreAnswer,
   RestoreSource,
-} from '@radondb/api/agent-protocol/restore';
-import { isBackupId } from '@radondb/api/backup/layout';
-import { LOCAL_STORE, LOCAL_STORE_CLAIM } from '@radondb/api/local-store';
-import type { RestoreFrom, RestoreTo } from '@radondb/api/v1/restore-source';
+} from '@radondb/api/agent-protocol';
+import { isBackupId } from '@radondb/api/backup';
+import type { RestoreFrom, RestoreTo } from '@radondb/api/v1';
 import { NotFoundError } from '@radondb/box';
 import {
   type ResolvedSource,
   resolveSource,
   SourceError,
   withSecrets,
-} from '@radondb/kube/clusters/restore-source';
+} from '@radondb/kube/clusters';
 import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { listBackups, noSuchBackup } from '../backup/objects.ts';
 import { ConnectionError, NotDoneError } from '../exit-codes.ts';
@@ -105,7 +100,7 @@ export async function findIn(
   });
 }
 
-type Inspector = typeof import('@radondb/backup/restore/inspect');
+type Inspector = typeof import('@radondb/backup/restore');
 
 interface Question<Answer> {
   agent(
@@ -130,7 +125,7 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
   if (target === null && access.isBox) {
     const isLocal = source.store.volume?.claimName === LOCAL_STORE_CLAIM;
     const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
-    return await question.local(await import('@radondb/backup/restore/inspect'), source, local);
+    return await question.local(await import('@radondb/backup/restore'), source, local);
   }
   if (target === null)
     throw new ConnectionError(`No member of ${resolved.name} is running that could read the store`);

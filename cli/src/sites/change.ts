@@ -1,8 +1,7 @@
 /** Changes `spec.sites` and waits for the result. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { needsAttention } from '@radondb/api/status/polarity';
-import { isSiteCondition } from '@radondb/api/status/sites';
+import { isSiteCondition, needsAttention } from '@radondb/api/status';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';

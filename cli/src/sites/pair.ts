@@ -1,12 +1,15 @@
 /** Gives a cluster a standby. Each step keeps what already exists, so the command can be repeated. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type MysqlCluster, validateMysqlCluster } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
-import type { Sites } from '@radondb/api/v1/sites';
-import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites/pair-secrets';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import {
+  LINK_PORT,
+  linkServiceName,
+  type MysqlCluster,
+  recordOf,
+  validateMysqlCluster,
+} from '@radondb/api';
+import type { Sites } from '@radondb/api/v1';
+import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites';
+import { isNotFound, type ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS, SERVICES } from '@radondb/kube/resources';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';

@@ -1,6 +1,6 @@
 /** Reaches the other site, which can be in another Kubernetes cluster or data folder. */
 import type { MysqlCluster } from '@radondb/api';
-import type { Sites } from '@radondb/api/v1/sites';
+import type { Sites } from '@radondb/api/v1';
 import type { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { UsageError } from '../exit-codes.ts';

@@ -1,7 +1,6 @@
 /** What stands around a cluster that is not well: pods that do not start, events that warn. Whoever may not read them is told that only. */
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
-import { ApiError } from '@radondb/kube/client/api-error';
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
 import { EVENTS, PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
 import { fieldsOf, listOf, textOf } from '../kube/fields.ts';

@@ -1,6 +1,6 @@
 /** Why a cluster is not well, most telling first, and what a person does about each. Pure. */
 import type { Condition, MemberStatus, MysqlCluster } from '@radondb/api';
-import { needsAttention } from '@radondb/api/status/polarity';
+import { needsAttention } from '@radondb/api/status';
 import type { Surroundings } from './surroundings.ts';
 
 export interface Complaint {

@@ -1,5 +1,5 @@
 /** What `top` shows, computed from two samples. It is also the JSON output. */
-import { redactStatement } from '@radondb/api/logs/safe-text';
+import { redactStatement } from '@radondb/api/logs';
 import type { Digest, Lock, Sample, Session } from './sample.ts';
 
 export interface LockWait extends Pick<Lock, 'kind' | 'object'> {

@@ -1,4 +1,4 @@
-import { escapeControls } from '@radondb/api/logs/safe-text';
+import { escapeControls } from '@radondb/api/logs';
 import { renderTable } from '../output/table.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Activity, DigestActivity, LockWait } from './activity.ts';

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { Login } from '@radondb/box';
-import { ByteConnection } from '@radondb/mysql/client/connection';
+import { ByteConnection } from '@radondb/mysql/client';
 import { NotDoneError } from '../exit-codes.ts';
 
 /** @throws NotDoneError */

@@ -1,6 +1,6 @@
 /** Progress of a long transfer, on standard error. */
 
-import { printable } from '@radondb/mysql/sql/names';
+import { printable } from '@radondb/mysql/sql';
 import type { Terminal } from '../terminal.ts';
 
 const REDRAW_MS = 500;

@@ -1,6 +1,5 @@
-import { isMigrating } from '@radondb/api/status/migration';
-import { type BoxLayout, type ClusterView, clusterLayout } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
+import { isMigrating } from '@radondb/api/status';
+import { type BoxLayout, type ClusterView, clusterLayout, commandName } from '@radondb/box';
 import { type Context, dataArgument, quote } from '../context.ts';
 
 /** What a person does next: lines to paste. */

@@ -4,12 +4,12 @@ import { fileURLToPath } from 'node:url';
 import {
   type BoxLayout,
   type ClusterView,
+  commandName,
   findHolder,
   HeldError,
   openDataFolder,
   reasonsNotReady,
 } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { createFailureMemory } from './failure-memory.ts';

@@ -1,6 +1,5 @@
 import type { MysqlCluster } from '@radondb/api';
-import { type Box, type BoxLayout, reasonsNotReady, startBox } from '@radondb/box';
-import { commandName } from '@radondb/box/command-name';
+import { type Box, type BoxLayout, commandName, reasonsNotReady, startBox } from '@radondb/box';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
 import { createFailureMemory } from './failure-memory.ts';

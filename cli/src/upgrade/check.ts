@@ -1,10 +1,9 @@
 /** `radondb upgrade check`: the precheck that the operator runs before an upgrade. */
 
-import { MemberError } from '@radondb/agent-client/member-client';
-import { checkConfig, type MysqlCluster } from '@radondb/api';
-import type { UpgradeCheck, UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
-import { escapeControls } from '@radondb/api/logs/safe-text';
-import { isNewerSeries, seriesOf } from '@radondb/api/series';
+import { MemberError } from '@radondb/agent-client';
+import { checkConfig, isNewerSeries, type MysqlCluster, seriesOf } from '@radondb/api';
+import type { UpgradeCheck, UpgradeFinding } from '@radondb/api/agent-protocol';
+import { escapeControls } from '@radondb/api/logs';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
 import { getCluster } from '../kube/clusters.ts';

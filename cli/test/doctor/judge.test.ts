@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { customResourceDefinition, KINDS } from '@radondb/api/crd';
-import { ApiError } from '@radondb/kube/client/api-error';
-import type { KubeObject } from '@radondb/kube/kube-object';
-import { issueAuthority } from '@radondb/kube/x509/issue';
+import { ApiError, type KubeObject } from '@radondb/kube';
+import { issueAuthority } from '@radondb/kube/x509';
 import { judgeAgents } from '../../src/doctor/check-agents.ts';
 import { judgeLease } from '../../src/doctor/check-controller.ts';
 import { judgeCrd } from '../../src/doctor/check-crds.ts';

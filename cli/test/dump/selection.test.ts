@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { inDependencyOrder } from '@radondb/mysql/sql/dependency-order';
+import { inDependencyOrder } from '@radondb/mysql/sql';
 import { select } from '../../src/dump/selection.ts';
 
 const SCHEMAS = ['a', 'a.b', 'shop', 'sys', 'information_schema'];

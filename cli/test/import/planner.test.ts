@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readStatement } from '@radondb/mysql/sql/statement';
+import { readStatement } from '@radondb/mysql/sql';
 import fc from 'fast-check';
 import { Planner } from '../../src/import/planner.ts';
 import { assertSurvivedUtf16 } from '../../src/import/screening.ts';

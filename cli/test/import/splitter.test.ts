@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Splitter } from '@radondb/mysql/sql/splitter';
+import { Splitter } from '@radondb/mysql/sql';
 import fc from 'fast-check';
 
 const DEFAULT = {

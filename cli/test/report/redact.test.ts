@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import fc from 'fast-check';
 import { redactObject } from '../../src/report/redact-object.ts';
 import { redactor } from '../../src/report/redact-text.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Condition, MysqlCluster } from '@radondb/api';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import { NOTHING_AROUND, troubleOf, warningsAbout } from '../../src/status/surroundings.ts';
 import { whyNotReady } from '../../src/status/why-not-ready.ts';
 

@@ -3,15 +3,15 @@
  * Secret is derived from it, apart from the members' own certificates.
  */
 import { randomBytes } from 'node:crypto';
-import { TLS_FILES } from '@radondb/api/tls';
-import type { SecretTexts } from '@radondb/kube/clusters/objects';
+import { TLS_FILES } from '@radondb/api';
+import type { SecretTexts } from '@radondb/kube/clusters';
 import {
   AUTHORITY_LIFETIME_MS,
   issueAuthority,
   issueLeaf,
   type KeyAndCertificate,
   validFor,
-} from '@radondb/kube/x509/issue';
+} from '@radondb/kube/x509';
 import { contentDigest } from '../content-digest.ts';
 import { type AuthorityStep, type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';

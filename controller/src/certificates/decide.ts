@@ -3,7 +3,7 @@
  * all members have loaded the previous one: the next CA is trusted, then it signs, and then the old
  * one is dropped.
  */
-import { LOOPBACK_ADDRESSES } from '@radondb/kube/x509/issue';
+import { LOOPBACK_ADDRESSES } from '@radondb/kube/x509';
 import { type CertificateFacts, listed } from './facts.ts';
 import type { Leaf } from './names.ts';
 

@@ -1,7 +1,7 @@
 /** What a decision needs to know of a certificate. */
 import { hash } from 'node:crypto';
 import { SocketAddress } from 'node:net';
-import { readCertificate as parse } from '@radondb/kube/x509/pem';
+import { readCertificate as parse } from '@radondb/kube/x509';
 
 export interface CertificateFacts {
   readonly commonName: string;

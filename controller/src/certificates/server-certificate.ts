@@ -3,7 +3,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { duplexPair } from 'node:stream';
 import { connect, createSecureContext, TLSSocket } from 'node:tls';
-import { isSignedBy } from '@radondb/kube/x509/pem';
+import { isSignedBy } from '@radondb/kube/x509';
 
 /** Normalized PEM texts, so that nothing else from the Secret is ever published. */
 export interface ServerCertificate {

@@ -1,7 +1,12 @@
 import { CLUSTER_LABEL } from '@radondb/api';
-import type { Restore } from '@radondb/api/v1/restore';
-import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
-import { type KubeObject, keyOf, type Resource } from '@radondb/kube/kube-object';
+import type { Restore } from '@radondb/api/v1';
+import {
+  changedBeyondStatus,
+  type KubeObject,
+  keyOf,
+  keysFrom,
+  type Resource,
+} from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { ClusterBackups } from './backup/cluster-backups.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';

@@ -1,9 +1,15 @@
 /** What the controller needs to know about a kind. See docs/development/extending.md. */
-import type { MemberClient } from '@radondb/agent-client/member-client';
-import type { KeySource } from '@radondb/kube/keys-from';
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
-import type { EventRecorder, KubeClient, Reconcile, Source } from '@radondb/kube/ports';
-import type { ReflectorOptions } from '@radondb/kube/reflector/reflector';
+import type { MemberClient } from '@radondb/agent-client';
+import type {
+  EventRecorder,
+  KeySource,
+  KubeClient,
+  KubeObject,
+  Reconcile,
+  ReflectorOptions,
+  Resource,
+  Source,
+} from '@radondb/kube';
 import type { ReadObject } from './cluster/observe.ts';
 import type { OperatorSettings } from './cluster/resources/model-of.ts';
 

@@ -1,21 +1,18 @@
 /** Questions about the Backups and schedules of one cluster. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { parseDurationMs } from '@radondb/api';
-import type { Retention } from '@radondb/api/backup/job';
-import { recordOf } from '@radondb/api/record';
+import { parseDurationMs, recordOf } from '@radondb/api';
+import type { Retention } from '@radondb/api/backup';
 import {
   AUTOMATIC_LABEL,
   type Backup,
+  type BackupStoreSpec,
   type BackupTask,
+  DEFAULT_KEEP,
   SCHEDULE_LABEL,
   VERIFY_ANNOTATION,
-} from '@radondb/api/v1/backup';
-import { DEFAULT_KEEP } from '@radondb/api/v1/backup-schedule';
-import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
-import { validateBackupSchedule } from '@radondb/api/validate/backup';
-import { changedBeyondStatus } from '@radondb/kube/keys-from';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
-import type { Store } from '@radondb/kube/ports';
+} from '@radondb/api/v1';
+import { validateBackupSchedule } from '@radondb/api/validate';
+import { changedBeyondStatus, type KubeObject, keyOf, type Store } from '@radondb/kube';
 
 /** The API server has checked the schema, which is all that a Backup needs to be valid. */
 export type StoredBackup = Backup & KubeObject;

@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { KeySource } from '@radondb/kube/keys-from';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
-import type { Source, StoreEvent } from '@radondb/kube/ports';
-import { type IndexFunctions, ObjectStore } from '@radondb/kube/reflector/object-store';
+import {
+  type KeySource,
+  type KubeObject,
+  keyOf,
+  type Source,
+  type StoreEvent,
+} from '@radondb/kube';
+import { type IndexFunctions, ObjectStore } from '../../../kube/src/reflector/object-store.ts';
 import {
   DATABASE_INDICES,
   mysqlDatabaseSources,

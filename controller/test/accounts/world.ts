@@ -1,11 +1,21 @@
 /** A fake API server with one cluster, and members whose agents answer what a test says. */
 
-import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
-import { type AccountsAnswer, type AccountsRequest, tlsSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { type KubeObject, keyOf, type ObjectName, type Resource } from '@radondb/kube/kube-object';
-import type { EventToRecord, KubeClient, ReconcileResult } from '@radondb/kube/ports';
-import { type IndexFunctions, ObjectStore } from '@radondb/kube/reflector/object-store';
+import { MemberError, type MemberTarget } from '@radondb/agent-client';
+import {
+  type AccountsAnswer,
+  type AccountsRequest,
+  authoritySecretName,
+  tlsSecretName,
+} from '@radondb/api';
+import {
+  type EventToRecord,
+  type KubeClient,
+  type KubeObject,
+  keyOf,
+  type ObjectName,
+  type ReconcileResult,
+  type Resource,
+} from '@radondb/kube';
 import {
   MYSQL_CLUSTERS,
   MYSQL_DATABASES,
@@ -14,6 +24,7 @@ import {
   PODS,
   SECRETS,
 } from '@radondb/kube/resources';
+import { type IndexFunctions, ObjectStore } from '../../../kube/src/reflector/object-store.ts';
 import { aFakeApi, silent, type TestApi } from '../../../kube/test/support/builders.ts';
 import { createMysqlDatabaseReconcile } from '../../src/kinds/accounts/database/reconcile.ts';
 import type { AccountEventReason } from '../../src/kinds/accounts/reasons.ts';

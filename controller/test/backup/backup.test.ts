@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseJobRequest } from '@radondb/api/backup/job';
+import { parseJobRequest } from '@radondb/api/backup';
 import { BACKUPS, JOBS, MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
 import { Crash, forEachCrashPoint } from '../../../kube/test/support/crashing-client.ts';
 import { conditionsOf, messageOf } from '../accounts/world.ts';

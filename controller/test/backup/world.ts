@@ -1,7 +1,6 @@
 /** A fake API server with one available cluster, and Jobs that end as a test says. */
-import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
-import { keyOf } from '@radondb/kube/kube-object';
-import { ObjectStore } from '@radondb/kube/reflector/object-store';
+import { CLUSTER_CONFIG_FILE } from '@radondb/api';
+import { keyOf } from '@radondb/kube';
 import {
   BACKUP_SCHEDULES,
   BACKUPS,
@@ -10,6 +9,7 @@ import {
   MYSQL_CLUSTERS,
   PODS,
 } from '@radondb/kube/resources';
+import { ObjectStore } from '../../../kube/src/reflector/object-store.ts';
 import { aFakeApi, silent } from '../../../kube/test/support/builders.ts';
 import { ClusterBackups } from '../../src/kinds/backup/cluster-backups.ts';
 import { createBackupReconcile } from '../../src/kinds/backup/reconcile.ts';

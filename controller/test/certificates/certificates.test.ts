@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, test } from 'node:test';
-import { AUTHORITY_LIFETIME_MS } from '@radondb/kube/x509/issue';
+import { AUTHORITY_LIFETIME_MS } from '@radondb/kube/x509';
 import {
   type CertificateSecrets,
   certificatesDigest,

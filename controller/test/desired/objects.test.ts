@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { MysqlCluster } from '@radondb/api';
-import { readQuantity } from '@radondb/api/quantity';
+import { type MysqlCluster, readQuantity } from '@radondb/api';
 import { covers } from '../../src/kinds/cluster/resources/covers.ts';
 import { APPLIED_ANNOTATION } from '../../src/kinds/cluster/resources/metadata.ts';
 import type { ClusterModel } from '../../src/kinds/cluster/resources/model.ts';

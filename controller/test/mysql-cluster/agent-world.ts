@@ -1,18 +1,17 @@
 /** The members' agents: what they report, what they do when they are asked, and whom they elect. */
 
-import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
+import { MemberError, type MemberTarget } from '@radondb/agent-client';
 import {
   type Finding,
   type MemberReport,
+  parseClusterConfig,
   ROLE_LABEL,
+  recordOf,
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
-import type { MembersRequest } from '@radondb/api/agent-protocol/members';
-import { parseClusterConfig } from '@radondb/api/cluster-config';
-import { recordOf } from '@radondb/api/record';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { ConfigureRequest, MembersRequest } from '@radondb/api/agent-protocol';
+import type { KubeObject } from '@radondb/kube';
 import { CONFIG_MAPS, PODS } from '@radondb/kube/resources';
 import { ApiWorld } from './api-world.ts';
 

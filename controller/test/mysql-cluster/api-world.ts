@@ -3,10 +3,16 @@
  * would, the controller through its caches and its client.
  */
 
-import { recordOf } from '@radondb/api/record';
-import { ApiError } from '@radondb/kube/client/api-error';
-import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
-import type { KubeReader, KubeWriter } from '@radondb/kube/ports';
+import { recordOf } from '@radondb/api';
+import {
+  ApiError,
+  type KubeObject,
+  type KubeReader,
+  type KubeWriter,
+  type ObjectName,
+  type ObjectToWrite,
+  type Resource,
+} from '@radondb/kube';
 import {
   MYSQL_CLUSTERS,
   PERSISTENT_VOLUME_CLAIMS,

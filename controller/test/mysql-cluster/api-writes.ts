@@ -1,7 +1,6 @@
 /** How an API server merges what is written to it, and what it refuses. */
-import { recordOf } from '@radondb/api/record';
-import { ApiError } from '@radondb/kube/client/api-error';
-import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
+import { recordOf } from '@radondb/api';
+import { ApiError, type KubeObject, type ObjectToWrite } from '@radondb/kube';
 
 export type Json = Record<string, unknown>;
 

@@ -1,7 +1,7 @@
 /** A changed default applies to new clusters only, whatever happens to the controller's records. */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
+import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api';
 import { CONFIG_MAPS, PERSISTENT_VOLUME_CLAIMS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { aRunningCluster, restarts } from './a-running-cluster.ts';
 import { converge } from './reconcile-once.ts';

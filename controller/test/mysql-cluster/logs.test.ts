@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
+import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { describeMissingLogs } from '../../src/kinds/cluster/status/logs.ts';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';

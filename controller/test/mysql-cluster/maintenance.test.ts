@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsRejected } from '@radondb/api/status/rejected-settings';
+import { settingsRejected } from '@radondb/api/status';
 import { POD_DISRUPTION_BUDGETS, PODS } from '@radondb/kube/resources';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { notesOf, pass, statusOf } from './passing-time.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { MemberError, type MemberTarget } from '@radondb/agent-client/member-client';
+import { MemberError, type MemberTarget } from '@radondb/agent-client';
 import { converge } from './reconcile-once.ts';
 import { World } from './world.ts';
 

@@ -1,6 +1,6 @@
 /** A cluster that is reconciled while time passes, and whose agents report more than usual. */
 import type { MemberReport, MysqlClusterStatus } from '@radondb/api';
-import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
+import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { reconcileOnce } from './reconcile-once.ts';
 import type { World } from './world.ts';
 

@@ -1,8 +1,7 @@
 /** `ha.quorumLossPolicy: degrade` gives a majority up only when it is known to be gone, and has been for the whole time (ADR 56). */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { MemberReport, MysqlClusterStatus } from '@radondb/api';
-import { parseClusterConfig } from '@radondb/api/cluster-config';
+import { type MemberReport, type MysqlClusterStatus, parseClusterConfig } from '@radondb/api';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, PODS } from '@radondb/kube/resources';
 import type { Json } from './api-writes.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';

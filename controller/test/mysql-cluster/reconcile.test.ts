@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import type { ReconcileResult } from '@radondb/kube/ports';
+import type { ReconcileResult } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { pauseAmong } from '../../src/kinds/cluster/plan.ts';

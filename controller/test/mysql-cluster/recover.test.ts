@@ -1,13 +1,15 @@
 /** A cluster whose majority is lost begins anew when a person says so: nobody of the old one may run beside it (ADR 49). */
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { configMapName, type MysqlClusterStatus, type OperationStatus } from '@radondb/api';
 import {
   CLUSTER_CONFIG_FILE,
   type ClusterConfig,
+  configMapName,
+  type MysqlClusterStatus,
+  type OperationStatus,
   parseClusterConfig,
-} from '@radondb/api/cluster-config';
-import { recordOf } from '@radondb/api/record';
+  recordOf,
+} from '@radondb/api';
 import {
   CONFIG_MAPS,
   MYSQL_CLUSTERS,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { settingsRejected } from '@radondb/api/status/rejected-settings';
+import { settingsRejected } from '@radondb/api/status';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { MemberReport } from '@radondb/api';
-import { viewCluster } from '@radondb/api/status/view';
+import { viewCluster } from '@radondb/api/status';
 import type { PodFacts } from '../../src/kinds/cluster/pod-facts.ts';
 import { nextRolloutStep } from '../../src/kinds/cluster/rollout.ts';
 import { converge } from './reconcile-once.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { suite, test } from 'node:test';
 import { CONFIG_MAPS, SECRETS } from '@radondb/kube/resources';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 import type { Plan } from '../../src/kinds/cluster/actions.ts';
 import { CERTIFICATES } from '../../src/kinds/cluster/tls/source.ts';
 import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';

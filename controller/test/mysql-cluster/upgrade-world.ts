@@ -1,6 +1,7 @@
 /** The simulated cluster with members whose MySQL series is that of their pod's image. */
-import { CAPABILITIES } from '@radondb/api/agent-protocol/capabilities';
-import { newestSeries } from '@radondb/api/series';
+
+import { newestSeries } from '@radondb/api';
+import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { PODS } from '@radondb/kube/resources';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 import { World } from './world.ts';

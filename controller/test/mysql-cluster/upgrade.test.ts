@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { BACKUPS, CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { condition, restarts } from './a-running-cluster.ts';
 import { reconcileOnce } from './reconcile-once.ts';

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiError } from '@radondb/kube/client/api-error';
+import { ApiError } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { randomFrom } from '../../../kube/test/support/random.ts';
 import { reconcileOnce } from '../mysql-cluster/reconcile-once.ts';

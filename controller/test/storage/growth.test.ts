@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { ApiError } from '@radondb/kube/client/api-error';
+import { ApiError } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, PODS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { registerConditionMetrics } from '../../src/kinds/cluster/metrics.ts';

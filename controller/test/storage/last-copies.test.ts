@@ -1,7 +1,7 @@
 /** Volumes that may hold rows which no clone would have. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ApiError } from '@radondb/kube/client/api-error';
+import { ApiError } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { reporting } from '../mysql-cluster/passing-time.ts';
 import { aClusterWithVolumes, deletions, isAtRest } from './storage-world.ts';

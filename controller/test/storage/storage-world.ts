@@ -3,7 +3,7 @@
  * leave one step at a time, and a member has data only once it has cloned onto its current claim.
  */
 import assert from 'node:assert/strict';
-import { ApiError } from '@radondb/kube/client/api-error';
+import { ApiError } from '@radondb/kube';
 import {
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   MYSQL_CLUSTERS,

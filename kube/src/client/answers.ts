@@ -1,7 +1,6 @@
 /** Parses what the API server answers, at the edge: inside, an object is an object. Pure. */
-import { isRecord } from '@radondb/api/record';
-import type { KubeObject, Resource } from '../kube-object.ts';
-import { apiVersionOf } from '../kube-object.ts';
+import { isRecord } from '@radondb/api';
+import { apiVersionOf, type KubeObject, type Resource } from '../kube-object.ts';
 import type { ListPage, WatchEvent } from '../ports.ts';
 import { ApiError, type ApiErrorDetails } from './api-error.ts';
 

@@ -1,9 +1,7 @@
 /** Reads the objects that belong to a MysqlCluster. */
 
-import type { MemberTarget, OperatorIdentity } from '@radondb/agent-client/member-client';
-import { tlsSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { recordOf } from '@radondb/api/record';
+import type { MemberTarget, OperatorIdentity } from '@radondb/agent-client';
+import { authoritySecretName, recordOf, tlsSecretName } from '@radondb/api';
 import type { KubeObject } from '../kube-object.ts';
 
 /** Decoded data of a Secret; empty when there is none. */

@@ -1,9 +1,7 @@
 /** From what a user names as the source of a restore to what an agent needs to read it. */
 import type { MysqlCluster } from '@radondb/api';
-import type { RestoreSource } from '@radondb/api/agent-protocol/restore';
-import type { Backup } from '@radondb/api/v1/backup';
-import { STORE_SECRET_KEYS } from '@radondb/api/v1/backup-store';
-import type { RestoreFrom } from '@radondb/api/v1/restore-source';
+import type { RestoreSource } from '@radondb/api/agent-protocol';
+import { type Backup, type RestoreFrom, STORE_SECRET_KEYS } from '@radondb/api/v1';
 import { isNotFound } from '../client/api-error.ts';
 import type { KubeObject, Resource } from '../kube-object.ts';
 import type { KubeReader } from '../ports.ts';

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { Logger } from '@radondb/runtime/ports';
+import type { Logger } from '@radondb/runtime';
 import { type RotationOptions, rotateCertificates } from './rotate.ts';
 
 export interface KeepOptions extends Omit<RotationOptions, 'onStep'> {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { SILENT } from '@radondb/webhook/log';
+import { SILENT } from '../../../webhook/src/log.ts';
 import { keepCertificates } from '../../src/webhook-certificates/keep.ts';
 import { DEFAULT_CERTIFICATE_TIMES } from '../../src/webhook-certificates/times.ts';
 import { MemoryStore } from './memory-store.ts';

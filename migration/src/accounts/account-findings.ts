@@ -1,8 +1,8 @@
 /** What a DBA is told about accounts that do not come along unchanged. Pure. */
-import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import type { AccountName } from '@radondb/mysql/accounts/types';
-import { quoteAccount } from '@radondb/mysql/client/quote';
-import { nameList } from '@radondb/runtime/name-list';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import type { AccountName } from '@radondb/mysql/accounts';
+import { quoteAccount } from '@radondb/mysql/client';
+import { nameList } from '@radondb/runtime';
 import { about } from '../finding.ts';
 
 const DECLARE =

@@ -1,13 +1,7 @@
 /** Which grants of a source's account come along: those that a MysqlUser could have. Pure. */
-import {
-  GLOBAL_PRIVILEGES,
-  SCHEMA_PRIVILEGES,
-  SYSTEM_SCHEMA_PRIVILEGES,
-} from '@radondb/api/v1/privileges';
-import { GRANT_OPTION, restrictionsOf } from '@radondb/mysql/accounts/desired-grants';
-import { uniqueGrants } from '@radondb/mysql/accounts/grant-set';
-import type { Grant } from '@radondb/mysql/accounts/types';
-import { isSystemSchema } from '@radondb/mysql/sql/names';
+import { GLOBAL_PRIVILEGES, SCHEMA_PRIVILEGES, SYSTEM_SCHEMA_PRIVILEGES } from '@radondb/api/v1';
+import { GRANT_OPTION, type Grant, restrictionsOf, uniqueGrants } from '@radondb/mysql/accounts';
+import { isSystemSchema } from '@radondb/mysql/sql';
 import { objectKey, type SourceAccounts } from './source-accounts.ts';
 
 export interface AllowedGrants {

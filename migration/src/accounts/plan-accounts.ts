@@ -1,13 +1,16 @@
 /** The statements that create a source's accounts on the target, and what is left out. Pure. */
 import { hash } from 'node:crypto';
-import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1/identifiers';
-import { GRANT_OPTION } from '@radondb/mysql/accounts/desired-grants';
-import { groupByScope } from '@radondb/mysql/accounts/grant-set';
-import { renderStatement } from '@radondb/mysql/accounts/render';
-import type { AccountName, Grant } from '@radondb/mysql/accounts/types';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { inDependencyOrder } from '@radondb/mysql/sql/dependency-order';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1';
+import {
+  type AccountName,
+  GRANT_OPTION,
+  type Grant,
+  groupByScope,
+  renderStatement,
+} from '@radondb/mysql/accounts';
+import { quote, quoteAccount } from '@radondb/mysql/client';
+import { inDependencyOrder } from '@radondb/mysql/sql';
 import { type AccountNote, accountFindings } from './account-findings.ts';
 import { allowedGrants } from './allowed-grants.ts';
 import { accountKey, type SourceAccount, type SourceAccounts } from './source-accounts.ts';

@@ -1,5 +1,5 @@
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { openReader, withSessions } from '@radondb/mysql/rows/session';
+import type { ServerLogin } from '@radondb/mysql/client';
+import { openReader, withSessions } from '@radondb/mysql/rows';
 import { type AccountPlan, planSourceAccounts } from './plan-accounts.ts';
 import { readSourceAccounts } from './source-accounts.ts';
 

@@ -1,8 +1,13 @@
 /** Reads the accounts of a source from its grant tables. */
-import { nameOf, parseAccount, type Row } from '@radondb/mysql/accounts/parse-rows';
-import type { AccountName, ObservedAccount } from '@radondb/mysql/accounts/types';
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { MYSQL_8, seriesOf } from '@radondb/mysql/rows/session';
+import {
+  type AccountName,
+  nameOf,
+  type ObservedAccount,
+  parseAccount,
+  type Row,
+} from '@radondb/mysql/accounts';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
 import { readDefiners } from '../copy/source-schema.ts';
 
 export interface SourceAccount extends ObservedAccount {

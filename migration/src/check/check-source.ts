@@ -1,8 +1,7 @@
 /** Finds what prevents a migration, and what will not come along. It only reads from the source. */
-import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows/session';
+import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol';
+import { type ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
+import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows';
 import { planSourceAccounts } from '../accounts/plan-accounts.ts';
 import type { AccountTarget } from '../accounts/read-accounts.ts';
 import { readSourceAccounts } from '../accounts/source-accounts.ts';

@@ -1,13 +1,23 @@
 /** What the tables, views and stored programs of a source must be like. Pure. */
 
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql/routine-text';
-import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { VIEW_INVALID } from '@radondb/mysql/client/programs';
-import { PRINTED } from '@radondb/mysql/rows/canonical-sql';
-import { type Column, displayName, type Named } from '@radondb/mysql/rows/catalog';
-import { MYSQL_8, MYSQL_9 } from '@radondb/mysql/rows/session';
-import { printable, quoteName } from '@radondb/mysql/sql/names';
-import { readStatement } from '@radondb/mysql/sql/statement';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import { VIEW_INVALID } from '@radondb/mysql/client';
+import {
+  type Column,
+  displayName,
+  MYSQL_8,
+  MYSQL_9,
+  type Named,
+  PRINTED,
+} from '@radondb/mysql/rows';
+import {
+  printable,
+  quoteName,
+  readStatement,
+  removedFunctionsIn,
+  reservedWordsIn,
+  splitProgram,
+} from '@radondb/mysql/sql';
 import type { SourceSchema, SourceTable } from '../copy/source-schema.ts';
 import { storageEdits } from '../copy/target-statements.ts';
 import { about } from '../finding.ts';

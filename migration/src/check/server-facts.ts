@@ -1,7 +1,7 @@
 /** The settings and the state of a source, as far as its account may read them. */
 
-import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import { MYSQL_8, seriesOf } from '@radondb/mysql/rows/session';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client';
+import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
 import { countPreparedXa, longWriters, usesXa } from '../copy/source-activity.ts';
 
 const LONG_WRITER_SECONDS = 10;

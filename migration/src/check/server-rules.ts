@@ -1,7 +1,7 @@
 /** What the settings and the account of a source must be like. Pure. */
-import type { SourceFinding } from '@radondb/api/agent-protocol/data-copy';
-import { quoteAccount } from '@radondb/mysql/client/quote';
-import { MYSQL_8, seriesOf } from '@radondb/mysql/rows/session';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import { quoteAccount } from '@radondb/mysql/client';
+import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
 import { about, error, warning } from '../finding.ts';
 import type { ServerFacts } from './server-facts.ts';
 

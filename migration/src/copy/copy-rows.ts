@@ -1,12 +1,14 @@
 /** Copies ranges of rows from a snapshot to the target. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import { displayName, showCreateTable, withoutCounter } from '@radondb/mysql/rows/catalog';
-import type { TableScan } from '@radondb/mysql/rows/table-scan';
-import type { Visitor } from '@radondb/mysql/rows/table-walk';
-import { rowCodec } from '@radondb/mysql/sql/literals';
-import { noteGarbage } from '@radondb/mysql/sql/memory';
-import { quoteName, textLiteral, toBytes } from '@radondb/mysql/sql/names';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client';
+import {
+  displayName,
+  showCreateTable,
+  type TableScan,
+  type Visitor,
+  withoutCounter,
+} from '@radondb/mysql/rows';
+import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/mysql/sql';
 import { CopyError, sourceChanged } from './copy-error.ts';
 import type { SourceTable } from './source-schema.ts';
 import type { WasTruncated } from './truncation.ts';

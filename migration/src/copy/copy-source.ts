@@ -2,15 +2,15 @@
  * Copies all user schemas of a live server into an empty one, as of one GTID set. It only reads
  * from the source. Run it in a worker process. See docs/design/row-copy.md.
  */
-import type { CopyProgress } from '@radondb/api/agent-protocol/data-copy';
-import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import { findCorrections } from '@radondb/mysql/client/exact-columns';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { isDropped } from '@radondb/mysql/rows/definitions';
-import { openReader, withSessions } from '@radondb/mysql/rows/session';
-import { TableWalk } from '@radondb/mysql/rows/table-walk';
-import { limitGarbage } from '@radondb/mysql/sql/memory';
-import { quoteName } from '@radondb/mysql/sql/names';
+import type { CopyProgress } from '@radondb/api/agent-protocol';
+import {
+  type ByteConnection,
+  findCorrections,
+  type ServerLogin,
+  SqlError,
+} from '@radondb/mysql/client';
+import { isDropped, openReader, TableWalk, withSessions } from '@radondb/mysql/rows';
+import { limitGarbage, quoteName } from '@radondb/mysql/sql';
 import { CopyError, sourceChanged } from './copy-error.ts';
 import { type CopyLimits, RowCopy } from './copy-rows.ts';
 import { openSnapshot } from './snapshot.ts';

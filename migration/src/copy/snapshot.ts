@@ -3,12 +3,10 @@
  * SUPER or RELOAD. See docs/design/row-copy.md.
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import type { Named } from '@radondb/mysql/rows/catalog';
-import { executedGtids } from '@radondb/mysql/rows/session';
-import { quoteName } from '@radondb/mysql/sql/names';
-import { nameList } from '@radondb/runtime/name-list';
+import { ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
+import { executedGtids, type Named } from '@radondb/mysql/rows';
+import { quoteName } from '@radondb/mysql/sql';
+import { nameList } from '@radondb/runtime';
 import { CopyError } from './copy-error.ts';
 import { countPreparedXa, longWriters, usesXa } from './source-activity.ts';
 

@@ -1,8 +1,7 @@
 /** The transactions of a source that can keep a snapshot from being taken. */
 
-import { type ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import { INNODB_NOW } from '@radondb/mysql/sql/literals';
-import { printable } from '@radondb/mysql/sql/names';
+import { type ByteConnection, SqlError } from '@radondb/mysql/client';
+import { INNODB_NOW, printable } from '@radondb/mysql/sql';
 
 /** Describes each transaction that has been writing for longer than `seconds`. */
 export async function longWriters(source: ByteConnection, seconds: number): Promise<string[]> {

@@ -1,16 +1,21 @@
 /** Every definition that a copy creates. Statements are byte strings. */
 
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import { listPrograms, listTriggers, showProgram, showView } from '@radondb/mysql/client/programs';
+import {
+  type ByteConnection,
+  listPrograms,
+  listTriggers,
+  showProgram,
+  showView,
+} from '@radondb/mysql/client';
 import {
   type Named,
   readTables,
+  seriesOf,
   showCreateTable,
   type Table,
   withoutCounter,
-} from '@radondb/mysql/rows/catalog';
-import { seriesOf } from '@radondb/mysql/rows/session';
-import { isUserSchema } from '@radondb/mysql/sql/names';
+} from '@radondb/mysql/rows';
+import { isUserSchema } from '@radondb/mysql/sql';
 
 export interface SourceTable extends Table {
   readonly create: string;

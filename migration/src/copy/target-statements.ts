@@ -1,10 +1,15 @@
 /** Adapts the source's definitions to the target. Pure; byte strings. */
-import { PRINTED } from '@radondb/mysql/rows/canonical-sql';
-import { MYSQL_8 } from '@radondb/mysql/rows/session';
-import { nameDefaultCollation } from '@radondb/mysql/sql/collation-rules';
-import { convertTables } from '@radondb/mysql/sql/definition-rules';
-import { readStatement, type Statement } from '@radondb/mysql/sql/statement';
-import { applyEdits, type Edit, matches, remove } from '@radondb/mysql/sql/tokens';
+import { MYSQL_8, PRINTED } from '@radondb/mysql/rows';
+import {
+  applyEdits,
+  convertTables,
+  type Edit,
+  matches,
+  nameDefaultCollation,
+  readStatement,
+  remove,
+  type Statement,
+} from '@radondb/mysql/sql';
 import type { Program } from './source-schema.ts';
 
 /** The edits that remove tablespaces, directories and encryption from an InnoDB table. */

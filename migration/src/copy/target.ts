@@ -1,13 +1,15 @@
 /** Creates the source's definitions on the target. Nothing is written to its binlog. */
-import type { AccountName } from '@radondb/mysql/accounts/types';
-import { ByteConnection, SqlError } from '@radondb/mysql/client/connection';
-import type { Correction } from '@radondb/mysql/client/exact-columns';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { displayName, type Named } from '@radondb/mysql/rows/catalog';
-import { executedGtids } from '@radondb/mysql/rows/session';
-import { isUserSchema, quoteName } from '@radondb/mysql/sql/names';
-import { withoutObsoleteModes } from '@radondb/mysql/sql/sql-modes';
+import type { AccountName } from '@radondb/mysql/accounts';
+import {
+  ByteConnection,
+  type Correction,
+  quote,
+  quoteAccount,
+  type ServerLogin,
+  SqlError,
+} from '@radondb/mysql/client';
+import { displayName, executedGtids, type Named } from '@radondb/mysql/rows';
+import { isUserSchema, quoteName, withoutObsoleteModes } from '@radondb/mysql/sql';
 import { CopyError } from './copy-error.ts';
 import type { Program, SourceSchema, View } from './source-schema.ts';
 import { createProgram, createTable } from './target-statements.ts';

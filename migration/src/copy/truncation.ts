@@ -3,9 +3,8 @@
  * error. TRUNCATE gives the table a new InnoDB ID, and these IDs only grow.
  */
 
-import type { ByteConnection } from '@radondb/mysql/client/connection';
-import type { Named } from '@radondb/mysql/rows/catalog';
-import { MYSQL_8 } from '@radondb/mysql/rows/session';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { MYSQL_8, type Named } from '@radondb/mysql/rows';
 
 const NEWEST_ID = 'SELECT MAX(TABLE_ID) FROM information_schema.INNODB_SYS_TABLES';
 

@@ -10,9 +10,8 @@ import type {
   AccountsRequest,
   EnsureAccountRequest,
 } from '@radondb/api';
-import { KILL_SESSION, privilegeName } from '@radondb/api/v1/privileges';
-import type { Clock, Logger } from '@radondb/runtime/ports';
-import { Turn } from '@radondb/runtime/turn';
+import { KILL_SESSION, privilegeName } from '@radondb/api/v1';
+import { type Clock, type Logger, Turn } from '@radondb/runtime';
 import { requestProblems } from './check-request.ts';
 import { keepDefiners } from './definers.ts';
 import { desiredAccounts, inServersCase } from './desired.ts';

@@ -1,7 +1,4 @@
-import type {
-  PasswordCheckAnswer,
-  PasswordCheckRequest,
-} from '@radondb/api/agent-protocol/password-check';
+import type { PasswordCheckAnswer, PasswordCheckRequest } from '@radondb/api/agent-protocol';
 import { observeAccounts, type WriteSession } from './observe.ts';
 import { isPasswordOf } from './password.ts';
 

@@ -1,6 +1,6 @@
 /** Dropping an account breaks the stored objects that it defines, so such an account is locked. */
 
-import { nameList } from '@radondb/runtime/name-list';
+import { nameList } from '@radondb/runtime';
 import { quote } from '../client/quote.ts';
 import type { WriteSession } from './observe.ts';
 import type { AccountName, ObservedAccount, Plan, Statement } from './types.ts';

@@ -8,7 +8,7 @@ import {
   SCHEMA_PRIVILEGES,
   SYSTEM_SCHEMA_PRIVILEGES,
   TABLE_PRIVILEGES,
-} from '@radondb/api/v1/privileges';
+} from '@radondb/api/v1';
 import { scopeKey, uniqueGrants } from './grant-set.ts';
 import { KILL_GRANTS } from './kill-procedures.ts';
 import { identifierProblem } from './names.ts';

@@ -1,5 +1,5 @@
 /** Shuts an owner's accounts out without dropping them. The next `ensureAccount` unlocks them. */
-import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
+import type { LockAccountRequest } from '@radondb/api/agent-protocol';
 import { quote } from '../client/quote.ts';
 import { observeAccounts, type WriteSession } from './observe.ts';
 import { planRelease } from './plan-account.ts';

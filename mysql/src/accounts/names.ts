@@ -5,7 +5,7 @@ import {
   RESERVED_USER_PREFIXES,
   RESERVED_USERS,
   USER_LENGTH,
-} from '@radondb/api/v1/identifiers';
+} from '@radondb/api/v1';
 
 /** Characters that MySQL's names can hold: those of the basic plane. */
 const SUPPLEMENTARY = /[\u{10000}-\u{10ffff}]/u;

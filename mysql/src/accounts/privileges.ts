@@ -1,5 +1,5 @@
 /** Where MySQL keeps which privilege. What each may be on is in @radondb/api. */
-import { GLOBAL_PRIVILEGES } from '@radondb/api/v1/privileges';
+import { GLOBAL_PRIVILEGES } from '@radondb/api/v1';
 
 /** Where mysql.user and mysql.db keep the static privileges. */
 export const PRIVILEGE_COLUMNS: Readonly<Record<string, string>> = {
@@ -36,7 +36,7 @@ export const PRIVILEGE_COLUMNS: Readonly<Record<string, string>> = {
   'DROP ROLE': 'Drop_role_priv',
 };
 
-export { privilegeName } from '@radondb/api/v1/privileges';
+export { privilegeName } from '@radondb/api/v1';
 
 /** Dynamic privileges are kept in a table of their own, each with a grant option of its own. */
 export function isDynamic(privilege: string): boolean {

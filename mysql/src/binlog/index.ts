@@ -1,13 +1,18 @@
 /** Binlogs and relay logs of a mysqld that is down, and the binlog's end of one that runs. */
+
+export * from './binlog-files.ts';
 export { BinlogTail, type TailContent } from './binlog-tail.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';
+export * from './event-reader.ts';
 export { EVENT_TYPE } from './event-types.ts';
-export { isMissing, readLogIndex } from './log-index.ts';
+export * from './file-head.ts';
+export * from './log-index.ts';
 export { xaInPayload } from './payload.ts';
 export { readEvents } from './read-events.ts';
 export { type BinlogScan, scanBinlog, scanRelayLogs } from './scan.ts';
 export { contentOfFile, type LogFileScan, readPreviousGtids, scanLogFile } from './scan-file.ts';
 export { BinlogTailCollector, type BinlogTailSummary } from './tail.ts';
+export * from './transaction-scanner.ts';
 export {
   type BinlogTransaction,
   type TransactionKind,

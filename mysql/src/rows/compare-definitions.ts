@@ -1,6 +1,6 @@
 /** Compares the databases, tables, views and stored programs of a source and its replica. */
-import type { Difference } from '@radondb/api/agent-protocol/comparison';
-import { nameList } from '@radondb/runtime/name-list';
+import type { Difference } from '@radondb/api/agent-protocol';
+import { nameList } from '@radondb/runtime';
 import { viewError } from '../client/programs.ts';
 import { printable } from '../sql/names.ts';
 import { displayName } from './catalog.ts';

@@ -2,8 +2,7 @@
  * Compares the definitions and rows of a source and its replica while both keep running. It takes
  * no lock, holds no snapshot and writes nothing. Run it in a worker process.
  */
-import { type Comparison, MAX_LISTED } from '@radondb/api/agent-protocol/comparison';
-import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
+import { type Comparison, MAX_LISTED, type TableProgress } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '../client/login.ts';
 import { displayName, type Named, readTables } from './catalog.ts';
 import { compareDefinitions } from './compare-definitions.ts';

@@ -1,5 +1,5 @@
 /** Shares the ranges of many tables among a few threads, and estimates the progress. */
-import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
+import type { TableProgress } from '@radondb/api/agent-protocol';
 import { displayName, type Table } from './catalog.ts';
 import { TableScan } from './table-scan.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { AccountGrant } from '@radondb/api';
-import { FORBIDDEN_PRIVILEGES, SCHEMA_PRIVILEGES } from '@radondb/api/v1/privileges';
+import { FORBIDDEN_PRIVILEGES, SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { desiredGrants } from '../../src/accounts/desired-grants.ts';
 
 const aGrant = (fields: Partial<AccountGrant> = {}): AccountGrant => ({

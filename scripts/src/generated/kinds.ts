@@ -1,6 +1,6 @@
 /** The parts of the manifests that are derived from the descriptors of the kinds. */
 import type { KindDescription } from '@radondb/api/crd';
-import { API_GROUP } from '@radondb/api/v1/group';
+import { API_GROUP } from '@radondb/api/v1';
 import { stringify } from 'yaml';
 
 type Kinds = readonly KindDescription[];

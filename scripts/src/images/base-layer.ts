@@ -1,8 +1,7 @@
 /** The layer beneath node: shared libraries, certificates of authorities, a user. No shell, no package manager, nothing setuid. */
 import { readdir, readFile, realpath } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { LockedPackage } from '@radondb/tools/mysqld/lock-file';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
+import type { DebianArchitecture, LockedPackage } from '@radondb/tools';
 import { CERTIFICATES, LIBRARIES, LOADERS, NONROOT } from './product.ts';
 import { file, link, type Node, type Tree, treeOf } from './tree.ts';
 

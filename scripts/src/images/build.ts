@@ -2,8 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { DebianArchitecture } from '@radondb/tools';
 import { userCacheDir } from '@radondb/tools/cache';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
 import { baseTree } from './base-layer.ts';
 import { type Bundle, bundleProgram } from './bundle.ts';
 import { withDebianRoot } from './debian.ts';

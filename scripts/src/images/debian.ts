@@ -2,19 +2,21 @@
 import { createHash } from 'node:crypto';
 import { mkdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createWorkDir } from '@radondb/tools/cache';
-import { chooseDebianMirror, readAptSources } from '@radondb/tools/mysqld/debian-mirror';
-import { downloadAll } from '@radondb/tools/mysqld/download';
-import { type LockedPackage, lockedPackages } from '@radondb/tools/mysqld/lock-file';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
-import type { PackageFile } from '@radondb/tools/mysqld/print-uris';
 import {
+  chooseDebianMirror,
   createPrivateApt,
+  type DebianArchitecture,
+  downloadAll,
+  type LockedPackage,
+  lockedPackages,
   namedPackages,
+  type PackageFile,
   type PrivateApt,
+  readAptSources,
+  unpackAll,
   updateLists,
-} from '@radondb/tools/mysqld/private-apt';
-import { unpackAll } from '@radondb/tools/mysqld/unpack';
+} from '@radondb/tools';
+import { createWorkDir } from '@radondb/tools/cache';
 import { ImageInputError } from './lock.ts';
 import { DEBIAN_PACKAGES, DEBIAN_SUITE } from './product.ts';
 

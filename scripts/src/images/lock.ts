@@ -1,7 +1,6 @@
 /** What the images are made of besides this repository and package-lock.json: names and digests, checked in. */
 import { readFile } from 'node:fs/promises';
-import type { LockedPackage } from '@radondb/tools/mysqld/lock-file';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
+import type { DebianArchitecture, LockedPackage } from '@radondb/tools';
 
 export interface ImagesLock {
   readonly format: 1;

@@ -5,9 +5,9 @@ import { parseArgs } from 'node:util';
 import {
   ARCHITECTURES,
   type DebianArchitecture,
+  ToolMissingError,
   thisArchitecture,
-} from '@radondb/tools/mysqld/platform';
-import { ToolMissingError } from '@radondb/tools/mysqld/tool-missing-error';
+} from '@radondb/tools';
 import { type Built, buildImages, productVersion, ROOT } from './build.ts';
 import { tarOfFiles } from './layer.ts';
 import { ImageInputError } from './lock.ts';

@@ -1,7 +1,7 @@
 /** What the images are: the one list that the builder, the Dockerfile and the tests read. */
 
-import { DEFAULT_REGISTRY } from '@radondb/api/images';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
+import { DEFAULT_REGISTRY } from '@radondb/api';
+import type { DebianArchitecture } from '@radondb/tools';
 
 /** A program of this repository, as one file in /radondb. */
 export interface Program {

@@ -2,9 +2,7 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { runCommand } from '@radondb/tools/command';
-import type { DebianArchitecture } from '@radondb/tools/mysqld/platform';
-import { findOnPath } from '@radondb/tools/on-path';
+import { type DebianArchitecture, findOnPath, runCommand } from '@radondb/tools';
 import { ImageInputError } from './lock.ts';
 import type { LayoutEntry } from './oci.ts';
 import { IMAGES } from './product.ts';

@@ -1,5 +1,5 @@
 /** The names of images in the user's registry, and the installation that refers to them. */
-import { DEFAULT_REGISTRY } from '@radondb/api/images';
+import { DEFAULT_REGISTRY } from '@radondb/api';
 import { ImageInputError } from './lock.ts';
 import type { ImageSpec } from './product.ts';
 

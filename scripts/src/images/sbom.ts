@@ -1,5 +1,5 @@
 /** What is in an image, as CycloneDX 1.6 (https://cyclonedx.org/docs/1.6/json). No time and no random number: the same image has the same one. */
-import type { LockedPackage } from '@radondb/tools/mysqld/lock-file';
+import type { LockedPackage } from '@radondb/tools';
 import type { NpmPackage } from './npm-packages.ts';
 import type { ImageSpec } from './product.ts';
 

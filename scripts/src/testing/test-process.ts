@@ -3,7 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { killGroup } from '@radondb/tools/command';
+import { killGroup } from '@radondb/tools';
 import {
   countRecords,
   type FailedTest,

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
@@ -31,7 +32,10 @@ export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
   long: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 900_000 },
 };
 
-const PACKAGES = ['raft', 'api', 'agent', 'webhook', 'controller', 'box', 'cli', 'scripts'];
+const { workspaces } = JSON.parse(
+  readFileSync(new URL('../../../package.json', import.meta.url), 'utf8'),
+) as { workspaces: string[] };
+const PACKAGES = workspaces.filter((name) => name !== 'test');
 const TEST_FOLDERS = ['test', ...PACKAGES.map((name) => `${name}/test`)];
 const TIER_FOLDERS: readonly TierName[] = ['smoke', 'integration', 'long'];
 

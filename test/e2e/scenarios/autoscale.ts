@@ -1,8 +1,7 @@
 /** Readers that come and go with the load. The second scenario continues from the first. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { replicasServiceName } from '@radondb/api';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS, replicasServiceName } from '@radondb/api';
 import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { Scenario, Stage } from '../scenario.ts';

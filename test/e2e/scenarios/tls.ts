@@ -1,7 +1,7 @@
 /** A full CA rotation in a namespace with the restrictions of a shared Kubernetes cluster. */
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import { MysqlConnection } from '../../chaos/mysql-connection.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { DeployedCluster } from '../deployed-cluster.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import mysql from 'mysql2/promise';
 import { corporateCertificate } from '../../support/corporate-ca.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';

@@ -7,7 +7,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import { connect, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall } from './api-call.ts';
 

@@ -11,16 +11,15 @@ import {
   type AccountsRequest,
   CLUSTER_LABEL,
   type FailoverRecord,
+  MEMBER_PORTS,
   type MemberReport,
   parseAccountsRequest,
   parseMemberReport,
   parseSwitchoverRequest,
   ROLE_LABEL,
 } from '@radondb/api';
-import { parseFenceRequest } from '@radondb/api/agent-protocol/fence';
-import { parseMembersRequest } from '@radondb/api/agent-protocol/members';
-import { parseRebuildRequest } from '@radondb/api/agent-protocol/rebuild';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { parseMembersRequest, parseRebuildRequest } from '@radondb/api/agent-protocol';
+import { parseFenceRequest } from '../../../api/src/agent-protocol/fence.ts';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall, type Json } from './api-call.ts';
 

@@ -1,5 +1,5 @@
 /** Somebody who may do exactly what a command needs, and nothing else: a service account with the roles of `cli/src/kube/rights.ts`. */
-import { RIGHTS, type Right } from '@radondb/cli/kube/rights';
+import { RIGHTS, type Right } from '../../../cli/src/kube/rights.ts';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 import { apiCall } from './api-call.ts';
 

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { issueAuthority, issueLeaf } from '@radondb/kube/x509/issue';
+import { issueAuthority, issueLeaf } from '@radondb/kube/x509';
 
 /** A webhook for the cases: what it does stands in the path it is called at. */
 export interface TestWebhook {

@@ -5,10 +5,9 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
-import { readArchive } from '@radondb/backup/archiver/catalog';
-import { followArchive } from '@radondb/backup/archiver/chain';
-import { VolumeStore } from '@radondb/backup/store/volume-store';
+import { followArchive, readArchive } from '@radondb/backup/archiver';
 import { parseDocument } from 'yaml';
+import { VolumeStore } from '../../../backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 

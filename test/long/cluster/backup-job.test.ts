@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import { listBackups } from '@radondb/backup/backups/catalog';
-import { openStore } from '@radondb/backup/store/open-store';
+import { openStore } from '@radondb/backup/store';
+import { listBackups } from '../../../backup/src/backups/catalog.ts';
 import { backupJobsOf } from '../../support/backup-job.ts';
 import { type Minio, startMinio, withoutMinio } from '../../support/minio.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { startHealthServer } from '@radondb/controller/health-server';
-import { registerBackupMetrics } from '@radondb/controller/kinds/backup/metrics';
-import { createSources } from '@radondb/controller/sources';
+import { createSources } from '@radondb/controller';
 import { createKubeClient, createTransport } from '@radondb/kube';
-import { connectByKubeconfig } from '@radondb/kube/client/kubeconfig-connection';
+import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import pino from 'pino';
 import { Registry } from 'prom-client';
 import { parseAllDocuments } from 'yaml';
+import { startHealthServer } from '../../../controller/src/health-server.ts';
+import { registerBackupMetrics } from '../../../controller/src/kinds/backup/metrics.ts';
 import { ROOT } from '../../support/monitoring/alert-cases.ts';
 import {
   assertPanelsHaveData,

@@ -6,9 +6,8 @@ import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
 import { EMPTY_GTIDS, intersectGtids, parseGtidSet, unionGtids } from '@radondb/api';
-import { readArchive } from '@radondb/backup/archiver/catalog';
-import { VolumeStore } from '@radondb/backup/store/volume-store';
-import { issueLinkKeys } from '@radondb/box/sites/pair-secrets';
+import { readArchive } from '@radondb/backup/archiver';
+import { issueLinkKeys } from '@radondb/box/sites';
 import {
   MYSQL_CLUSTERS,
   MYSQL_USERS,
@@ -16,6 +15,7 @@ import {
   PODS,
   SECRETS,
 } from '@radondb/kube/resources';
+import { VolumeStore } from '../../../backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import {
   command,

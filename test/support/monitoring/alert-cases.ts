@@ -1,8 +1,8 @@
 /** Reads test/alerts/FEATURE.yaml and converts it for promtool. See docs/development/alerts.md. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readRuleFiles, rulesOf } from '@radondb/scripts/monitoring/alert-rules';
 import { parse } from 'yaml';
+import { readRuleFiles, rulesOf } from '../../../scripts/src/monitoring/alert-rules.ts';
 
 export const ROOT = join(import.meta.dirname, '../../..');
 

@@ -2,10 +2,9 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
-import type { KeyAndCertificate } from '@radondb/kube/x509/issue';
-import { readPair } from '@radondb/kube/x509/pem';
-import type { Logger } from '@radondb/runtime/ports';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
+import { type KeyAndCertificate, readPair } from '@radondb/kube/x509';
+import type { Logger } from '@radondb/runtime';
 import { TlsHolder, type TlsSource } from './tls-source.ts';
 
 export interface MountedSecretOptions {

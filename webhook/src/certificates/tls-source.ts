@@ -1,4 +1,4 @@
-import type { KeyAndCertificate } from '@radondb/kube/x509/issue';
+import type { KeyAndCertificate } from '@radondb/kube/x509';
 
 /** The certificate that is served now, and word of each new one. */
 export interface TlsSource {

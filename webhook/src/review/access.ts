@@ -1,6 +1,11 @@
 /** Which permissions the author of a change needs, because the operator would act for them. Pure. */
-import { REFERENCES, type ReferencedKind, referencesIn, valuesAt } from '@radondb/api/references';
-import { certManagerName } from '@radondb/api/tls';
+import {
+  certManagerName,
+  REFERENCES,
+  type ReferencedKind,
+  referencesIn,
+  valuesAt,
+} from '@radondb/api';
 import { type AdmissionRequest, fieldOf } from './admission-review.ts';
 import { sameJson } from './same-json.ts';
 

@@ -1,5 +1,5 @@
 /** `admission.k8s.io/v1` AdmissionReview: the part that we read, and what we answer. */
-import { isRecord } from '@radondb/api/record';
+import { isRecord } from '@radondb/api';
 import type { ObjectAddress, Status } from './status.ts';
 
 export type { ObjectAddress };

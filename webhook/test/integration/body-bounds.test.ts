@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { hasMoreValues } from '../../src/http/body-bounds.ts';
 import { aReview } from '../builders.ts';
 import { fc } from '../fast-check.ts';

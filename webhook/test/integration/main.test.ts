@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { aReview } from '../builders.ts';
 import { aSecret, call, callHealth, review, type TestWebhook } from '../running.ts';
 import { SecretMount } from '../secret-mount.ts';

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
-import { SECRET_KEYS } from '@radondb/kube/webhook-certificates/secret-data';
+import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { apiServerLookUp } from '../../src/look-up/api-server-look-up.ts';
 import { CACHE_MS, cachedLookUp } from '../../src/look-up/cached-look-up.ts';
 import { gatherFacts, type LookUp } from '../../src/look-up/look-up.ts';

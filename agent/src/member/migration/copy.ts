@@ -1,10 +1,14 @@
 /** A lead without data checks the source and copies it. It tries again until its epoch ends. */
 import { type GtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
-import type { CopyProgress, SourceCheck } from '@radondb/api/agent-protocol/data-copy';
-import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import { MOST_LISTED } from '@radondb/api/v1/migration-status';
-import { messageOf } from '@radondb/backup/errors';
-import { importAccounts } from '@radondb/migration/account-sync';
+import type {
+  CopyProgress,
+  MigrationProblem,
+  MigrationSettings,
+  SourceCheck,
+} from '@radondb/api/agent-protocol';
+import { MOST_LISTED } from '@radondb/api/v1';
+import { messageOf } from '@radondb/backup';
+import { importAccounts } from '@radondb/migration/accounts';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { describeFinding, problemOfCheck, progressOf } from '../../migration/problems.ts';
 import { SourceReader } from '../../migration/source-reader.ts';

@@ -1,4 +1,4 @@
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
+import { MysqlStatementError } from '@radondb/mysql/client';
 import { type MemberContext, report } from '../context.ts';
 
 /** Each statement waits for its acknowledgements, like the barrier before it. */

@@ -1,10 +1,10 @@
 /** What the lead of a migrating cluster does during one epoch: it follows, verifies and cuts over. */
 import { isDeepStrictEqual } from 'node:util';
 import { unionGtids } from '@radondb/api';
-import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import { messageOf } from '@radondb/backup/errors';
-import type { ServerLogin } from '@radondb/mysql/client/login';
-import { Bell } from '@radondb/runtime/turn';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
+import { messageOf } from '@radondb/backup';
+import type { ServerLogin } from '@radondb/mysql/client';
+import { Bell } from '@radondb/runtime';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
 import { addressOf } from '../../migration/channel.ts';

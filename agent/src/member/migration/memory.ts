@@ -2,8 +2,8 @@ import type {
   MigrationActivity,
   MigrationProblem,
   MigrationSettings,
-} from '@radondb/api/agent-protocol/migration';
-import { Bell } from '@radondb/runtime/turn';
+} from '@radondb/api/agent-protocol';
+import { Bell } from '@radondb/runtime';
 
 /** What a member knows about its cluster's migration. It is lost with the agent. */
 export class MigrationMemory {

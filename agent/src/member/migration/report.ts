@@ -1,5 +1,5 @@
 import type { Finding } from '@radondb/api';
-import type { MigrationReport } from '@radondb/api/agent-protocol/migration';
+import type { MigrationReport } from '@radondb/api/agent-protocol';
 import type { ClusterState } from '../../core/cluster-log.ts';
 import { isLead, type MemberContext } from '../context.ts';
 

@@ -1,7 +1,7 @@
 /** The lead's replication from the source. Every function here runs in the member's turn. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ServerLogin } from '@radondb/mysql/client/login';
+import type { ServerLogin } from '@radondb/mysql/client';
 import { createChannel, restartReceiver } from '../../migration/channel.ts';
 import type { MemberContext } from '../context.ts';
 

@@ -1,7 +1,7 @@
 /** This member's side of a migration, as the check, the copy and the comparison need it. */
 import { readFile } from 'node:fs/promises';
-import { wholeNumber } from '@radondb/api/my-cnf/variable-value';
-import type { ServerLogin } from '@radondb/mysql/client/login';
+import { wholeNumber } from '@radondb/api/my-cnf';
+import type { ServerLogin } from '@radondb/mysql/client';
 import { replicaAccounts } from '../../mysqld/replica-accounts.ts';
 import { linkUser } from '../../site-ports.ts';
 import type { MemberContext } from '../context.ts';

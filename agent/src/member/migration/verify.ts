@@ -1,7 +1,5 @@
 /** Compares the lead's rows with the source's, and records the result in the cluster log (M4). */
-import type { Comparison } from '@radondb/api/agent-protocol/comparison';
-import type { TableProgress } from '@radondb/api/agent-protocol/data-copy';
-import type { MigrationSettings } from '@radondb/api/agent-protocol/migration';
+import type { Comparison, MigrationSettings, TableProgress } from '@radondb/api/agent-protocol';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { differencesOf, progressOf } from '../../migration/problems.ts';
 import { startWorker } from '../../workers/start-worker.ts';

@@ -1,8 +1,8 @@
 /** Keeps in touch with the other site, and carries out what core/site-step.ts decides. */
 
 import { type Finding, intersectGtids, isEmptyGtids, parseGtidSet } from '@radondb/api';
-import type { SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol/sites';
-import { Bell } from '@radondb/runtime/turn';
+import type { SiteAnswer, SiteRequest } from '@radondb/api/agent-protocol';
+import { Bell } from '@radondb/runtime';
 import { MIGRATING } from '../../core/migration.ts';
 import type { SiteIdentity } from '../../core/site.ts';
 import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.ts';

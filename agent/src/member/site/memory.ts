@@ -1,4 +1,4 @@
-import type { SiteStatus } from '@radondb/api/agent-protocol/sites';
+import type { SiteStatus } from '@radondb/api/agent-protocol';
 import type { SiteLink } from '../../site-ports.ts';
 
 /** What a member knows about the other site. It is lost with the agent. */

@@ -1,7 +1,7 @@
 /** The control requests between the two sites: asking, and answering. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { formatGtidSet, parseGtidSet } from '@radondb/api';
-import type { SiteAnswer, SiteRequest, SiteStatus } from '@radondb/api/agent-protocol/sites';
+import type { SiteAnswer, SiteRequest, SiteStatus } from '@radondb/api/agent-protocol';
 import { currentPrimaryship, quorumOf } from '../../core/cluster-log.ts';
 import { statusOf } from '../../core/site-status.ts';
 import type { HeardSite } from '../../site-ports.ts';

@@ -1,4 +1,4 @@
-import type { SiteReport } from '@radondb/api/agent-protocol/sites';
+import type { SiteReport } from '@radondb/api/agent-protocol';
 import { currentPrimaryship } from '../../core/cluster-log.ts';
 import { activeSiteOf, upstreamOf } from '../../core/site.ts';
 import type { MemberContext } from '../context.ts';

@@ -2,9 +2,8 @@
  * A model of one mysqld and its files, as far as the protocol rests on it (docs/design/mysql-facts.md): a binlog whose tail is only prepared until W
  * acknowledgements are there, engine commits, a relay log of which the end is not synced, a receiver, an applier.
  */
-import { collectGtids, type GtidSet } from '@radondb/api';
-import type { SiteWriter } from '@radondb/api/agent-protocol/sites';
-import { isNewerSeries } from '@radondb/api/series';
+import { collectGtids, type GtidSet, isNewerSeries } from '@radondb/api';
+import type { SiteWriter } from '@radondb/api/agent-protocol';
 
 export interface Tx {
   readonly id: number;

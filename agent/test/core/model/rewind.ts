@@ -1,6 +1,6 @@
 /** docs/design/rewind.md: decided on the files, a new uuid, the cut. The start that verifies it is the follower's, or the elected's. */
 import { collectGtids, containsGtids, EMPTY_GTIDS, formatGtidSet } from '@radondb/api';
-import type { BinlogTransaction } from '@radondb/mysql/binlog/index';
+import type { BinlogTransaction } from '@radondb/mysql/binlog';
 import { beyond } from '../../../src/core/content.ts';
 import type { RewindFacts } from '../../../src/core/rewind.ts';
 import { checkWhole } from './checks.ts';

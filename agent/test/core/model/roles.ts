@@ -1,5 +1,5 @@
 /** `spec.primary` in the model and the simulation. */
-import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
+import type { ElectionSettings } from '@radondb/api/agent-protocol';
 import { choosePrimary } from '../../../src/core/choose.ts';
 
 const SETTINGS: readonly (ElectionSettings | undefined)[] = [

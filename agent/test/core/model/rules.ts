@@ -1,6 +1,6 @@
 /** The rules that a run obeys. SOUND are the agent's own functions and the order of its steps; a mutation replaces some. */
 
-import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
+import type { ElectionSettings } from '@radondb/api/agent-protocol';
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
 import { isWholeAgain, planFollow } from '../../../src/core/content.ts';

@@ -1,5 +1,5 @@
 /** Each rule of docs/design/sites.md switched off: the model must notice every one. */
-import { followArchive } from '@radondb/backup/archiver/chain';
+import { followArchive } from '@radondb/backup/archiver';
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { applyEntry } from '../../../src/core/cluster-log.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';

@@ -1,7 +1,6 @@
 /** One site of the two-site model: an ordinary world, with a tunnel and the site's decisions. */
 import { collectGtids, formatGtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import type { SiteStatus, SiteToken, SiteWriter } from '@radondb/api/agent-protocol/sites';
+import type { SiteSettings, SiteStatus, SiteToken, SiteWriter } from '@radondb/api/agent-protocol';
 import {
   type ClusterEntry,
   type ClusterState,

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
-import type { Clock, Logger } from '@radondb/runtime/ports';
+import type { Clock, Logger } from '@radondb/runtime';
 import { Cluster } from '../../../src/cluster/cluster.ts';
 import { Lease } from '../../../src/cluster/lease.ts';
 import { type AgentConfig, HA_TIMES } from '../../../src/config/agent-config.ts';

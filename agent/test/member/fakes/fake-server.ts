@@ -8,7 +8,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
-import { aborted } from '@radondb/runtime/aborted';
+import { aborted } from '@radondb/runtime';
 import type {
   DiskContent,
   MysqldServer,

@@ -1,4 +1,4 @@
-import type { EventLog } from '@radondb/runtime/event-log';
+import type { EventLog } from '@radondb/runtime';
 import express, { type Express, type NextFunction, type Request, type Response } from 'express';
 import type { UserInfo } from '../admission/request.ts';
 import { aggregated, group, groupList, resourceList } from '../discovery/discovery.ts';

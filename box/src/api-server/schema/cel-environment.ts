@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { Environment, type ParseResult } from '@marcbachmann/cel-js';
-import { NANO, quantityNanos } from '@radondb/api/quantity';
+import { NANO, quantityNanos } from '@radondb/api';
 import { isCidr } from './formats.ts';
 import { regularExpression } from './validate.ts';
 

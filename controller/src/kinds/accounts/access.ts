@@ -1,6 +1,5 @@
 /** Which namespaces may name a cluster: the cluster decides. Pure. */
-import type { AccountNamespaces } from '@radondb/api/v1/accounts';
-import type { LabelRequirement, LabelSelector } from '@radondb/api/v1/label-selector';
+import type { AccountNamespaces, LabelRequirement, LabelSelector } from '@radondb/api/v1';
 
 /** `labels`: of the namespace that asks; undefined: it is not known, and matches no selector. */
 export function isNamespaceAllowed(

@@ -1,22 +1,18 @@
 /** Brings a request to the member that takes writes, wherever it is by now. */
 
-import {
-  type MemberClient,
-  MemberError,
-  type MemberTarget,
-} from '@radondb/agent-client/member-client';
+import { type MemberClient, MemberError, type MemberTarget } from '@radondb/agent-client';
 import {
   type AccountsAnswer,
   type AccountsRequest,
+  authoritySecretName,
   MOST_VOTERS,
   memberNames,
   ProtocolError,
+  recordOf,
   tlsSecretName,
 } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { recordOf } from '@radondb/api/record';
-import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey, targetOf } from '@radondb/kube/clusters';
 import { PODS, SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
 import type { Outcome } from './outcome.ts';

@@ -1,10 +1,7 @@
 /** The cluster that an object names, as far as it concerns accounts. */
-import type { MysqlCluster } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import type { AccountNamespaces } from '@radondb/api/v1/accounts';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { KubeObject, ObjectName } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import { type MysqlCluster, recordOf } from '@radondb/api';
+import type { AccountNamespaces } from '@radondb/api/v1';
+import { isNotFound, type KubeObject, type KubeReader, type ObjectName } from '@radondb/kube';
 import { MYSQL_CLUSTERS, NAMESPACES } from '@radondb/kube/resources';
 import type { ReadObject } from '../cluster/observe.ts';
 import { isNamespaceAllowed } from './access.ts';

@@ -1,8 +1,8 @@
 /** What MysqlUser and MysqlDatabase have in common: when they wait, when they are in force, how they go. Pure. */
 
 import type { AccountOwner, AccountsRequest, FieldProblem, MysqlCluster } from '@radondb/api';
-import { isMigrating } from '@radondb/api/status/migration';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import { isMigrating } from '@radondb/api/status';
+import { type KubeObject, keyOf } from '@radondb/kube';
 import type { ObservedCluster } from './observe-cluster.ts';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';

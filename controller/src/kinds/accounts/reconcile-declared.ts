@@ -1,11 +1,17 @@
 /** The reconcile function of MysqlUser and MysqlDatabase: observe, plan, carry out, and the status whatever came of it. */
 import { isDeepStrictEqual } from 'node:util';
-import type { MemberClient } from '@radondb/agent-client/member-client';
-import type { AccountsAnswer, Condition } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import { type KubeObject, nameOfKey, type Resource } from '@radondb/kube/kube-object';
-import type { EventRecorder, KubeClient, Reconcile, ReconcileResult } from '@radondb/kube/ports';
+import type { MemberClient } from '@radondb/agent-client';
+import { type AccountsAnswer, type Condition, recordOf } from '@radondb/api';
+import {
+  type EventRecorder,
+  isNotFound,
+  type KubeClient,
+  type KubeObject,
+  nameOfKey,
+  type Reconcile,
+  type ReconcileResult,
+  type Resource,
+} from '@radondb/kube';
 import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
 import {

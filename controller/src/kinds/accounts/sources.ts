@@ -3,10 +3,16 @@
  * these objects by little: whether they are there, whom they allow, and who is primary.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { recordOf } from '@radondb/api/record';
-import { changedBeyondStatus, type KeySource, keysFrom } from '@radondb/kube/keys-from';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
-import type { Source, Store } from '@radondb/kube/ports';
+import { recordOf } from '@radondb/api';
+import {
+  changedBeyondStatus,
+  type KeySource,
+  type KubeObject,
+  keyOf,
+  keysFrom,
+  type Source,
+  type Store,
+} from '@radondb/kube';
 import { schemaKey } from './database/observe.ts';
 import { activeSiteOf } from './observe-cluster.ts';
 import { accountKey, clusterOf, secretKey } from './user/observe.ts';

@@ -1,6 +1,4 @@
-import { changedBeyondStatus, keysFrom } from '@radondb/kube/keys-from';
-import { keyOf, nameOfKey } from '@radondb/kube/kube-object';
-import type { Reconcile } from '@radondb/kube/ports';
+import { changedBeyondStatus, keyOf, keysFrom, nameOfKey, type Reconcile } from '@radondb/kube';
 import { BACKUP_SCHEDULES, BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { createBackup } from '../backup/cluster-backups.ts';
 import { BACKUP_EVENT_REASONS } from '../backup/reasons.ts';

@@ -1,9 +1,14 @@
 /** Whether a BackupSchedule creates a Backup now, and its status. Pure. */
-import { lastRunMs, nextRunMs } from '@radondb/api/backup/cron';
-import { type Backup, SCHEDULE_LABEL, timeInName } from '@radondb/api/v1/backup';
-import type { BackupSchedule, BackupScheduleStatus } from '@radondb/api/v1/backup-schedule';
-import { validateBackupSchedule } from '@radondb/api/validate/backup';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { lastRunMs, nextRunMs } from '@radondb/api/backup';
+import {
+  type Backup,
+  type BackupSchedule,
+  type BackupScheduleStatus,
+  SCHEDULE_LABEL,
+  timeInName,
+} from '@radondb/api/v1';
+import { validateBackupSchedule } from '@radondb/api/validate';
+import type { KubeObject } from '@radondb/kube';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import { BACKUP_REASONS as R } from '../backup/reasons.ts';
 import {

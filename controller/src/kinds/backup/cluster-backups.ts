@@ -1,8 +1,7 @@
 /** The part of a cluster's reconcile that depends on its Backups. */
 import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
-import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound, unless } from '@radondb/kube/client/api-error';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1';
+import { isAlreadyExists, isNotFound, type KubeObject, keyOf, unless } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
 import { backupsOf } from '../stored-backups.ts';
 import { stamped } from './conditions.ts';

@@ -1,6 +1,6 @@
 /** The conditions of a Backup follow from the rest of its status. Pure. */
 import type { Condition } from '@radondb/api';
-import type { BackupStatus } from '@radondb/api/v1/backup';
+import type { BackupStatus } from '@radondb/api/v1';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';

@@ -8,8 +8,8 @@ import {
   type JobResult,
   parseJobProgress,
   parseJobResult,
-} from '@radondb/api/backup/job';
-import type { KubeObject } from '@radondb/kube/kube-object';
+} from '@radondb/api/backup';
+import type { KubeObject } from '@radondb/kube';
 import { BACKUP_REASONS } from './reasons.ts';
 
 /** A Job whose pod cannot start would otherwise block the cluster's later backups for ever. */

@@ -1,18 +1,22 @@
 /** The Job that runs one task of a Backup. Pure. */
 
 import type { V1Container, V1PodSpec } from '@kubernetes/client-node';
-import { configMapName, statefulSetName, tlsSecretName } from '@radondb/api';
+import {
+  CLUSTER_CONFIG_FILE,
+  configMapName,
+  readQuantity,
+  statefulSetName,
+  tlsSecretName,
+} from '@radondb/api';
 import {
   JOB_NODE_ARGS,
   JOB_PROGRESS_PORT,
   JOB_VARIABLES,
   type JobRequest,
-} from '@radondb/api/backup/job';
-import { CLUSTER_CONFIG_FILE } from '@radondb/api/cluster-config';
-import { readQuantity } from '@radondb/api/quantity';
-import { volumeSizeOf } from '@radondb/api/status/volume-size';
-import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
+} from '@radondb/api/backup';
+import { volumeSizeOf } from '@radondb/api/status';
+import type { BackupStoreSpec } from '@radondb/api/v1';
+import type { ObjectToWrite } from '@radondb/kube';
 import { backupPodLabels } from '../cluster/resources/backup-network-policy.ts';
 import type { OperatorSettings } from '../cluster/resources/model-of.ts';
 import { OUTSIDE_MESH } from '../cluster/resources/platform-defaults.ts';

@@ -1,5 +1,4 @@
-import { keysFrom } from '@radondb/kube/keys-from';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import { type KubeObject, keyOf, keysFrom } from '@radondb/kube';
 import {
   BACKUP_SCHEDULES,
   BACKUPS,

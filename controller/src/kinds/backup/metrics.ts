@@ -1,6 +1,6 @@
 /** Metrics of each cluster that has `spec.backup`, computed from the caches at each scrape. */
 
-import { nameOfKey } from '@radondb/kube/kube-object';
+import { nameOfKey } from '@radondb/kube';
 import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../sources.ts';

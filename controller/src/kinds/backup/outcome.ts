@@ -1,6 +1,6 @@
 /** How the result of a Job changes the status of its Backup. Pure. */
-import { JOB_FAILURE_REASONS, type JobResult } from '@radondb/api/backup/job';
-import type { BackupStatus, BackupTask } from '@radondb/api/v1/backup';
+import { JOB_FAILURE_REASONS, type JobResult } from '@radondb/api/backup';
+import type { BackupStatus, BackupTask } from '@radondb/api/v1';
 import { BACKUP_EVENT_REASONS as E } from './reasons.ts';
 
 const ATTEMPTS = 3;

@@ -4,15 +4,16 @@
  * The status is the record: a Job is named there before it is created, and deleted only after its
  * result is there. The controller can therefore stop between any two calls.
  */
-import type { JobTask } from '@radondb/api/backup/job';
-import { readQuantity } from '@radondb/api/quantity';
+
+import { readQuantity } from '@radondb/api';
+import type { JobTask } from '@radondb/api/backup';
 import {
   BACKUP_FINALIZER,
   type BackupStatus,
   type BackupTask,
   VERIFY_ANNOTATION,
-} from '@radondb/api/v1/backup';
-import type { KubeObject } from '@radondb/kube/kube-object';
+} from '@radondb/api/v1';
+import type { KubeObject } from '@radondb/kube';
 import type { Verdict } from '../accounts/verdict.ts';
 import {
   isSamePlace,

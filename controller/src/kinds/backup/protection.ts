@@ -1,8 +1,11 @@
 /** What the Backups of a cluster mean for the cluster. Pure. */
-import { type MysqlClusterStatus, parseDurationMs } from '@radondb/api';
-import { isNewerSeries, seriesOf } from '@radondb/api/series';
-import { AUTOMATIC_LABEL, SCHEDULE_LABEL } from '@radondb/api/v1/backup';
-import { type ClusterBackupSpec, DEFAULT_BACKUP_MAX_AGE } from '@radondb/api/v1/cluster-backup';
+import { isNewerSeries, type MysqlClusterStatus, parseDurationMs, seriesOf } from '@radondb/api';
+import {
+  AUTOMATIC_LABEL,
+  type ClusterBackupSpec,
+  DEFAULT_BACKUP_MAX_AGE,
+  SCHEDULE_LABEL,
+} from '@radondb/api/v1';
 import { isSamePlace, isUnfinished, isUsable, type StoredBackup } from '../stored-backups.ts';
 import { type ConditionDraft, sentence } from './conditions.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';

@@ -1,11 +1,19 @@
 /** One look at one Backup: observe, plan, and make at most one change. */
 import { isDeepStrictEqual } from 'node:util';
 import { statefulSetName } from '@radondb/api';
-import { BACKUP_FINALIZER } from '@radondb/api/v1/backup';
-import { isAlreadyExists, isNotFound, unless } from '@radondb/kube/client/api-error';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import { type KubeObject, nameOfKey, type Resource } from '@radondb/kube/kube-object';
-import type { KubeWriter, Reconcile, Store } from '@radondb/kube/ports';
+import { BACKUP_FINALIZER } from '@radondb/api/v1';
+import {
+  isAlreadyExists,
+  isNotFound,
+  type KubeObject,
+  type KubeWriter,
+  nameOfKey,
+  type Reconcile,
+  type Resource,
+  type Store,
+  unless,
+} from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, JOBS, NAMESPACES, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { agentImageFor } from '../cluster/agent-image.ts';
 import type { KindContext } from '../kind.ts';

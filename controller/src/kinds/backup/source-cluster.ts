@@ -1,18 +1,18 @@
 /** The cluster that a Backup or a schedule names, as far as backups depend on it. */
 import {
   applyDefaults,
+  CLUSTER_CONFIG_FILE,
   CONDITION_REASONS,
   type CompleteMysqlClusterSpec,
   type Condition,
   configMapName,
   type MysqlCluster,
+  makeChecker,
+  parseClusterConfig,
+  recordOf,
 } from '@radondb/api';
-import { CLUSTER_CONFIG_FILE, parseClusterConfig } from '@radondb/api/cluster-config';
-import { recordOf } from '@radondb/api/record';
-import { makeChecker } from '@radondb/api/schema/checker';
-import { clusterBackupSchema } from '@radondb/api/v1/cluster-backup';
-import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
-import { type KubeObject, nameOfKey } from '@radondb/kube/kube-object';
+import { clusterBackupSchema, MYSQL_VERSIONS } from '@radondb/api/v1';
+import { type KubeObject, nameOfKey } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { Verdict } from '../accounts/verdict.ts';
 import type { ReadObject } from '../cluster/observe.ts';

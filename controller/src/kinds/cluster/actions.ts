@@ -1,11 +1,9 @@
 /** What a plan consists of. Data: it can be printed, compared and carried out. */
 
 import type { MysqlClusterStatus, OperationStatus } from '@radondb/api';
-import type { ConfigureRequest } from '@radondb/api/agent-protocol/configure';
-import type { MembersRequest } from '@radondb/api/agent-protocol/members';
-import type { SitesRequest } from '@radondb/api/agent-protocol/site-settings';
-import type { SecretTexts } from '@radondb/kube/clusters/objects';
-import type { ObjectToWrite, OwnerReference, Resource } from '@radondb/kube/kube-object';
+import type { ConfigureRequest, MembersRequest, SitesRequest } from '@radondb/api/agent-protocol';
+import type { ObjectToWrite, OwnerReference, Resource } from '@radondb/kube';
+import type { SecretTexts } from '@radondb/kube/clusters';
 import type { Cluster } from '../../certificates/certificates.ts';
 import type { CertificateDecision } from '../../certificates/decide.ts';
 import type { OperationOrder } from './operations/operation.ts';

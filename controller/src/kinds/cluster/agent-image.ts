@@ -1,7 +1,5 @@
-import { statefulSetName } from '@radondb/api';
-import { isInDefaultRegistry } from '@radondb/api/images';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { isInDefaultRegistry, recordOf, statefulSetName } from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from './observation.ts';
 
 /**

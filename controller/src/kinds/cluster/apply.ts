@@ -1,12 +1,19 @@
 /** Carries a plan out, action by action. Each may be the last: the next plan starts from what is there then. */
 
-import type { MemberClient } from '@radondb/agent-client/member-client';
-import { credentialsSecretName, tlsSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { ApiError, isAlreadyExists, isNotFound } from '@radondb/kube/client/api-error';
-import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters/objects';
-import type { KubeObject, ObjectName, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
-import type { KubeReader, KubeWriter } from '@radondb/kube/ports';
+import type { MemberClient } from '@radondb/agent-client';
+import { authoritySecretName, credentialsSecretName, tlsSecretName } from '@radondb/api';
+import {
+  ApiError,
+  isAlreadyExists,
+  isNotFound,
+  type KubeObject,
+  type KubeReader,
+  type KubeWriter,
+  type ObjectName,
+  type ObjectToWrite,
+  type Resource,
+} from '@radondb/kube';
+import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters';
 import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';

@@ -1,6 +1,6 @@
 /** Which replicas follow, and would hold up commits if these depended on them now. Pure. */
 import { containsGtids, type MysqlReport, parseGtidSet, unionGtids } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
+import type { ClusterView } from '@radondb/api/status';
 
 /** As much as whoever joins may lag (agent/src/core/membership.ts). */
 const NEAR_MS = 5_000;

@@ -12,12 +12,11 @@ import {
   primaryServiceName,
   READER_LABEL,
   ROLE_LABEL,
+  recordOf,
   replicasServiceName,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { archiveStatus } from '@radondb/api/status/archive';
-import { describeRejections } from '@radondb/api/status/rejected-settings';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { archiveStatus, describeRejections } from '@radondb/api/status';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Kept } from './kept.ts';
 import { migrationConditions } from './migration/conditions.ts';
 import type { Observation } from './observation.ts';

@@ -1,7 +1,6 @@
 /** Keeps a rollout within the voters' PodDisruptionBudget, which also counts evictions. Pure. */
-import { isReaderName, statefulSetName } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { isReaderName, recordOf, statefulSetName } from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
 import { POD_DISRUPTION_BUDGETS } from '@radondb/kube/resources';
 import type { Observation } from './observation.ts';
 import type { PodFacts } from './pod-facts.ts';

@@ -1,8 +1,13 @@
 /** Objects of somebody else that have a name which a cluster needs: they are left alone. */
 import { CLUSTER_LABEL, clusterLabels } from '@radondb/api';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { KubeObject, ObjectToWrite, Resource } from '@radondb/kube/kube-object';
-import type { CallOptions, KubeReader } from '@radondb/kube/ports';
+import {
+  type CallOptions,
+  isNotFound,
+  type KubeObject,
+  type KubeReader,
+  type ObjectToWrite,
+  type Resource,
+} from '@radondb/kube';
 import { EVENT_REASONS, type PlannedEvent } from './actions.ts';
 
 const MANAGED_BY = 'app.kubernetes.io/managed-by';

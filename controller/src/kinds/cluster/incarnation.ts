@@ -4,11 +4,16 @@
  * one is written down. Pure.
  */
 
-import { possibleMembers, readersSetName, statefulSetName } from '@radondb/api';
-import { type ClusterRecovery, nextIncarnation } from '@radondb/api/cluster-config';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import {
+  type ClusterRecovery,
+  nextIncarnation,
+  possibleMembers,
+  readersSetName,
+  recordOf,
+  statefulSetName,
+} from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';
 import { isStillAsked, runningRecovery, whyTakenBack } from './operations/recovery-request.ts';

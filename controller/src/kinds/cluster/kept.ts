@@ -1,26 +1,25 @@
 /** What was decided once for a cluster, read back from where it is kept. Pure. */
 
 import {
+  CLUSTER_CONFIG_FILE,
+  type ClusterConfig,
   type CompleteMysqlClusterSpec,
+  claimName,
   configMapName,
+  FIRST_DEFAULTS_VERSION,
+  LATEST_DEFAULTS_VERSION,
   MOST_VOTERS,
   type MysqlCluster,
   type MysqlClusterStatus,
   memberNames,
+  parseClusterConfig,
   readersSetName,
+  recordOf,
   statefulSetName,
 } from '@radondb/api';
-import {
-  CLUSTER_CONFIG_FILE,
-  type ClusterConfig,
-  parseClusterConfig,
-} from '@radondb/api/cluster-config';
-import { FIRST_DEFAULTS_VERSION, LATEST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
-import type { Config } from '@radondb/api/my-cnf/dynamic-variables';
-import { claimName } from '@radondb/api/names';
-import { recordOf } from '@radondb/api/record';
-import { isMigrating } from '@radondb/api/status/migration';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import type { Config } from '@radondb/api/my-cnf';
+import { isMigrating } from '@radondb/api/status';
+import { objectKey } from '@radondb/kube/clusters';
 import { incarnationNow } from './incarnation.ts';
 import type { Observation } from './observation.ts';
 import { openPrimary } from './open-primary.ts';

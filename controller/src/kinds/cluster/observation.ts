@@ -1,10 +1,10 @@
 /** What a plan is made from: everything that was seen of one cluster, and the time. Data only. */
 
 import type { MemberReport } from '@radondb/api';
-import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import type { Restore } from '@radondb/api/v1/restore';
-import type { ResolvedSource, SourceError } from '@radondb/kube/clusters/restore-source';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
+import type { Restore } from '@radondb/api/v1';
+import type { KubeObject } from '@radondb/kube';
+import type { ResolvedSource, SourceError } from '@radondb/kube/clusters';
 import type { OperatorSettings } from './resources/model-of.ts';
 import type { ServerSource } from './tls/source.ts';
 

@@ -1,11 +1,15 @@
 /** Looks at one cluster: its objects from the caches, its members by asking them. */
 
-import type { MemberClient } from '@radondb/agent-client/member-client';
+import type { MemberClient } from '@radondb/agent-client';
 import {
   anyServiceName,
+  authoritySecretName,
+  caBundleName,
+  claimName,
   configMapName,
   credentialsSecretName,
   internalSecretName,
+  linkServiceName,
   type MemberReport,
   type MysqlClusterStatus,
   membersServiceName,
@@ -16,13 +20,9 @@ import {
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
-import { authoritySecretName, claimName } from '@radondb/api/names';
-import { linkServiceName } from '@radondb/api/sites';
-import { caBundleName } from '@radondb/api/tls';
-import type { Restore } from '@radondb/api/v1/restore';
-import { objectKey, targetOf } from '@radondb/kube/clusters/objects';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import type { Restore } from '@radondb/api/v1';
+import type { KubeObject, KubeReader, ObjectName, Resource } from '@radondb/kube';
+import { objectKey, targetOf } from '@radondb/kube/clusters';
 import * as resources from '@radondb/kube/resources';
 import { agentImageFor } from './agent-image.ts';
 import { observeMigration } from './migration/settings.ts';

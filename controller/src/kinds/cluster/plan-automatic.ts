@@ -1,6 +1,6 @@
 /** What the controller decides by itself: the primary's place and the number of readers. Pure. */
 import type { CompleteMysqlCluster } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
+import type { ClusterView } from '@radondb/api/status';
 import type { Action } from './actions.ts';
 import { planAutoscale } from './autoscale/plan.ts';
 import type { MaintenanceGate } from './maintenance/gate.ts';

@@ -2,12 +2,16 @@
  * `spec.bootstrap.restore`: the members start without data and without a cluster log. The first one
  * restores, and a cutover then founds the cluster on its data. Pure.
  */
-import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
-import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
-import { targetOrDefault } from '@radondb/api/restore-point';
-import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
-import type { BootstrapStatus } from '@radondb/api/v1/bootstrap';
-import { SourceError } from '@radondb/kube/clusters/restore-source';
+import {
+  type CompleteMysqlCluster,
+  type MemberReport,
+  type MysqlClusterStatus,
+  targetOrDefault,
+} from '@radondb/api';
+import type { RestoreReport } from '@radondb/api/agent-protocol';
+import { describeRestored, describeRestoreProgress } from '@radondb/api/status';
+import type { BootstrapStatus } from '@radondb/api/v1';
+import { SourceError } from '@radondb/kube/clusters';
 import { contentDigest } from '../../content-digest.ts';
 import type { Action } from './actions.ts';
 import type { Kept } from './kept.ts';

@@ -1,9 +1,8 @@
 /** Which objects differ from what they should be. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { configMapName, readersSetName, statefulSetName } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { configMapName, readersSetName, recordOf, statefulSetName } from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import type { Observation } from './observation.ts';
 import { covers } from './resources/covers.ts';

@@ -1,7 +1,7 @@
 /** Which pod is restarted next, of voters and readers together. Pure. */
 
 import { isReaderName, type MysqlCluster } from '@radondb/api';
-import { type ClusterView, viewCluster } from '@radondb/api/status/view';
+import { type ClusterView, viewCluster } from '@radondb/api/status';
 import { type Kept, namesOf } from './kept.ts';
 import { awaitsCopy } from './migration/plan.ts';
 import type { Observation } from './observation.ts';

@@ -1,13 +1,13 @@
 /** The generated passwords. They are made once and kept. Pure: how they are made is the shell's. */
 import { createHmac } from 'node:crypto';
 import {
+  authoritySecretName,
   type CompleteMysqlCluster,
   credentialsSecretName,
   internalSecretName,
   tlsSecretName,
 } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
+import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { contentDigest } from '../../content-digest.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import type { Observation } from './observation.ts';

@@ -1,7 +1,7 @@
 /** Brings `spec.sites` to the running agents. Pure. */
 import { isDeepStrictEqual } from 'node:util';
 import type { CompleteMysqlCluster, FieldProblem, MysqlClusterStatus } from '@radondb/api';
-import { checkSitesChange } from '@radondb/api/validate/sites';
+import { checkSitesChange } from '@radondb/api/validate';
 import type { Action } from './actions.ts';
 import { readConfig } from './kept.ts';
 import type { Observation } from './observation.ts';

@@ -1,6 +1,10 @@
 /** Who should vote and who reads, told to the members when it is not what they were told last. They get there by themselves. Pure. */
-import { type CompleteMysqlCluster, parseDurationMs } from '@radondb/api';
-import { type ClusterConfigMember, MEMBER_PORTS } from '@radondb/api/cluster-config';
+import {
+  type ClusterConfigMember,
+  type CompleteMysqlCluster,
+  MEMBER_PORTS,
+  parseDurationMs,
+} from '@radondb/api';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import type { Kept } from './kept.ts';
 import type { Observation } from './observation.ts';

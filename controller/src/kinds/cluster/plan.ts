@@ -7,11 +7,11 @@ import {
   isReaderName,
   type MysqlCluster,
   readFencedMembers,
+  recordOf,
   validateMysqlCluster,
   withoutRefusedLater,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { isMigrating } from '@radondb/api/status/migration';
+import { isMigrating } from '@radondb/api/status';
 import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './actions.ts';
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
 import { computeClusterStatus } from './cluster-status.ts';

@@ -1,6 +1,6 @@
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { recordOf } from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from './observation.ts';
 import { EXPORTER_CONTAINER } from './resources/exporter.ts';
 import { MYSQL_CONTAINER, REVISION_ANNOTATION } from './resources/pod-template.ts';

@@ -1,10 +1,17 @@
 /** One look at one cluster: observe, plan, apply, and the status in the end whatever came of it. */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { MemberClient } from '@radondb/agent-client/member-client';
+import type { MemberClient } from '@radondb/agent-client';
 import type { MysqlClusterStatus } from '@radondb/api';
-import { type KubeObject, nameOfKey, type ObjectToWrite } from '@radondb/kube/kube-object';
-import type { EventRecorder, KubeReader, KubeWriter, Reconcile } from '@radondb/kube/ports';
+import {
+  type EventRecorder,
+  type KubeObject,
+  type KubeReader,
+  type KubeWriter,
+  nameOfKey,
+  type ObjectToWrite,
+  type Reconcile,
+} from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';

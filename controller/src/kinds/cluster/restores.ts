@@ -1,6 +1,6 @@
 /** What restores mean for their cluster: fences, a cutover, and a member that must stay. Pure. */
 import type { FieldProblem, MysqlClusterStatus } from '@radondb/api';
-import type { Cutover } from '@radondb/api/v1/restore-status';
+import type { Cutover } from '@radondb/api/v1';
 import type { Observation } from './observation.ts';
 
 /** The cutover that ends this timeline. One that ended an earlier timeline is never repeated (B9). */

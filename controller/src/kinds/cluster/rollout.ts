@@ -1,7 +1,6 @@
 /** Which member is restarted next, so that all run with what the spec says now. Pure. */
 import type { MemberReport } from '@radondb/api';
-import { rejectionOf } from '@radondb/api/status/rejected-settings';
-import type { ClusterView } from '@radondb/api/status/view';
+import { type ClusterView, rejectionOf } from '@radondb/api/status';
 import { hasReceivedAll, isCatchingUp } from './catching-up.ts';
 import type { PodFacts } from './pod-facts.ts';
 

@@ -1,9 +1,13 @@
 /** What is wrong with a spec beside what is there already: the webhook compares with the old spec, here only the world is known. */
 
-import { type CompleteMysqlCluster, type FieldProblem, internalSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { checkNoDowngrade } from '@radondb/api/validate/mysql-version';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import {
+  authoritySecretName,
+  type CompleteMysqlCluster,
+  type FieldProblem,
+  internalSecretName,
+} from '@radondb/api';
+import { checkNoDowngrade } from '@radondb/api/validate';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Kept } from './kept.ts';
 import { type Observation, staying } from './observation.ts';
 import { checkKeptSites } from './plan-sites.ts';

@@ -1,7 +1,5 @@
-import { tlsSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { TLS_FILES } from '@radondb/api/tls';
-import { type SecretTexts, secretTexts } from '@radondb/kube/clusters/objects';
+import { authoritySecretName, TLS_FILES, tlsSecretName } from '@radondb/api';
+import { type SecretTexts, secretTexts } from '@radondb/kube/clusters';
 import { STATE_KEYS } from '../../certificates/certificates.ts';
 import type { Observation } from './observation.ts';
 import { podFacts } from './pod-facts.ts';

@@ -1,5 +1,4 @@
-import { keysFrom } from '@radondb/kube/keys-from';
-import { keyOf } from '@radondb/kube/kube-object';
+import { keyOf, keysFrom } from '@radondb/kube';
 import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
 import { BY_CLUSTER, changedBeyondProgress } from '../stored-backups.ts';

@@ -1,12 +1,10 @@
 /** The next step of an in-place Restore. Pure. See docs/design/restore.md. */
 
-import { applyDefaults, type MemberReport, type MysqlCluster } from '@radondb/api';
-import type { RestoreReport } from '@radondb/api/agent-protocol/restore';
-import { targetOrDefault } from '@radondb/api/restore-point';
-import { isMigrating } from '@radondb/api/status/migration';
-import { describeRestored, describeRestoreProgress } from '@radondb/api/status/restore';
-import type { Restore, RestoreStatus } from '@radondb/api/v1/restore';
-import { type ResolvedSource, SourceError } from '@radondb/kube/clusters/restore-source';
+import { applyDefaults, type MemberReport, type MysqlCluster, targetOrDefault } from '@radondb/api';
+import type { RestoreReport } from '@radondb/api/agent-protocol';
+import { describeRestored, describeRestoreProgress, isMigrating } from '@radondb/api/status';
+import type { Restore, RestoreStatus } from '@radondb/api/v1';
+import { type ResolvedSource, SourceError } from '@radondb/kube/clusters';
 import { contentDigest } from '../../content-digest.ts';
 import type { Verdict } from '../accounts/verdict.ts';
 import { openPrimary } from '../cluster/open-primary.ts';

@@ -1,14 +1,12 @@
 /** Observes the cluster of a Restore, makes at most one call to an agent, and stores the status. */
 import { isDeepStrictEqual } from 'node:util';
-import { MemberError } from '@radondb/agent-client/member-client';
+import { MemberError } from '@radondb/agent-client';
 import type { MysqlCluster } from '@radondb/api';
-import { isFinished } from '@radondb/api/status/restore';
-import { RESTORE_FINALIZER, type Restore } from '@radondb/api/v1/restore';
-import { validateRestore } from '@radondb/api/validate/restore';
-import { targetOf } from '@radondb/kube/clusters/objects';
-import { resolveSource, SourceError } from '@radondb/kube/clusters/restore-source';
-import { type KubeObject, nameOfKey } from '@radondb/kube/kube-object';
-import type { Reconcile } from '@radondb/kube/ports';
+import { isFinished } from '@radondb/api/status';
+import { RESTORE_FINALIZER, type Restore } from '@radondb/api/v1';
+import { validateRestore } from '@radondb/api/validate';
+import { type KubeObject, nameOfKey, type Reconcile } from '@radondb/kube';
+import { resolveSource, SourceError, targetOf } from '@radondb/kube/clusters';
 import { RESTORES } from '@radondb/kube/resources';
 import { observeCluster } from '../accounts/observe-cluster.ts';
 import { invalidSpec } from '../accounts/plan.ts';

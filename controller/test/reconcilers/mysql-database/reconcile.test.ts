@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { recordOf } from '@radondb/api/record';
+import { recordOf } from '@radondb/api';
 import { MYSQL_DATABASES } from '@radondb/kube/resources';
 import { FINALIZER } from '../../../src/kinds/accounts/plan.ts';
 import { conditionsOf, DONE, messageOf, World } from '../../accounts/world.ts';

@@ -1,6 +1,5 @@
-import { BACKUP_KIND } from '@radondb/api/v1/backup';
-import { BACKUP_SCHEDULE_KIND } from '@radondb/api/v1/backup-schedule';
-import { validateBackup, validateBackupSchedule } from '@radondb/api/validate/backup';
+import { BACKUP_KIND, BACKUP_SCHEDULE_KIND } from '@radondb/api/v1';
+import { validateBackup, validateBackupSchedule } from '@radondb/api/validate';
 import { clusterReferences } from './cluster-references.ts';
 import type { KindRules } from './kind-rules.ts';
 

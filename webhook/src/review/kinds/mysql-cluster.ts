@@ -1,11 +1,11 @@
 import {
   DEFAULT_MYSQL_CLUSTER_SPEC,
   MYSQL_CLUSTER_KIND,
+  makeChecker,
   mysqlClusterSchema,
   validateMysqlCluster,
   validateMysqlClusterUpdate,
 } from '@radondb/api';
-import { makeChecker } from '@radondb/api/schema/checker';
 import { fieldOf } from '../admission-review.ts';
 import { validateAgainst } from './compare.ts';
 import type { KindRules } from './kind-rules.ts';

@@ -1,10 +1,10 @@
 import {
   MYSQL_DATABASE_KIND,
+  makeChecker,
   mysqlDatabaseSchema,
   validateMysqlDatabase,
   validateMysqlDatabaseUpdate,
 } from '@radondb/api';
-import { makeChecker } from '@radondb/api/schema/checker';
 import { clusterReferences } from './cluster-references.ts';
 import { validateAgainst } from './compare.ts';
 import type { KindRules } from './kind-rules.ts';

@@ -1,10 +1,10 @@
 import {
   MYSQL_USER_KIND,
+  makeChecker,
   mysqlUserSchema,
   validateMysqlUser,
   validateMysqlUserUpdate,
 } from '@radondb/api';
-import { makeChecker } from '@radondb/api/schema/checker';
 import { fieldOf } from '../admission-review.ts';
 import type { Reference } from '../facts.ts';
 import { clusterReferences } from './cluster-references.ts';

@@ -1,5 +1,5 @@
-import { RESTORE_KIND } from '@radondb/api/v1/restore';
-import { validateRestore } from '@radondb/api/validate/restore';
+import { RESTORE_KIND } from '@radondb/api/v1';
+import { validateRestore } from '@radondb/api/validate';
 import { clusterReferences } from './cluster-references.ts';
 import type { KindRules } from './kind-rules.ts';
 

@@ -3,11 +3,10 @@ import {
   applyDatabaseDefaults,
   type CompleteMysqlDatabase,
   type FieldProblem,
+  recordOf,
   validateMysqlDatabase,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import type { KubeObject } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import type { KubeObject, KubeReader } from '@radondb/kube';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
 import { clusterOf } from '../user/observe.ts';

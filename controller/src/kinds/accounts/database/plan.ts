@@ -1,7 +1,6 @@
 /** From what was seen of a MysqlDatabase to what is asked of the primary. Pure. */
-import type { CompleteMysqlDatabase, ReleaseSchemaRequest } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import { type CompleteMysqlDatabase, type ReleaseSchemaRequest, recordOf } from '@radondb/api';
+import { type KubeObject, keyOf } from '@radondb/kube';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
   clusterVerdict,

@@ -1,6 +1,6 @@
 /** Keeps the schemas of MysqlDatabases. */
 
-import type { Reconcile } from '@radondb/kube/ports';
+import type { Reconcile } from '@radondb/kube';
 import { MYSQL_DATABASES } from '@radondb/kube/resources';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import { type ObserveDatabaseDeps, observeDatabase } from './observe.ts';

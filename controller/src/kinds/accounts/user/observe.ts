@@ -5,12 +5,10 @@ import {
   type CompleteMysqlUser,
   type FieldProblem,
   type MysqlUser,
+  recordOf,
   validateMysqlUser,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import { isNotFound, type KubeObject, type KubeReader, keyOf } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';

@@ -5,10 +5,10 @@ import {
   type EnsureAccountRequest,
   parseDurationMs,
   type ReleaseAccountRequest,
+  recordOf,
 } from '@radondb/api';
-import type { LockAccountRequest } from '@radondb/api/agent-protocol/accounts';
-import { recordOf } from '@radondb/api/record';
-import { type KubeObject, keyOf } from '@radondb/kube/kube-object';
+import type { LockAccountRequest } from '@radondb/api/agent-protocol';
+import { type KubeObject, keyOf } from '@radondb/kube';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
   clusterVerdict,

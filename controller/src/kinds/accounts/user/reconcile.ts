@@ -1,6 +1,6 @@
 /** Keeps the accounts of MysqlUsers. */
 
-import type { Reconcile } from '@radondb/kube/ports';
+import type { Reconcile } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';

@@ -1,8 +1,8 @@
 /** On a standby, a MysqlUser changes nothing. Its password is compared with the replicated one. */
 
-import type { MemberClient } from '@radondb/agent-client/member-client';
+import type { MemberClient } from '@radondb/agent-client';
 import type { MysqlCluster } from '@radondb/api';
-import { targetOf } from '@radondb/kube/clusters/objects';
+import { targetOf } from '@radondb/kube/clusters';
 import type { ReadObject } from '../../cluster/observe.ts';
 import { objectsOf, REQUEST_MS } from '../call-primary.ts';
 import { ownerOf } from '../plan.ts';

@@ -1,9 +1,7 @@
 /** Which grants a MysqlUser outside its cluster's namespace gets. Pure. */
-import type { Condition, MysqlCluster } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import type { Grant } from '@radondb/api/v1/grants';
-import { privilegeName, SCHEMA_PRIVILEGES, USAGE } from '@radondb/api/v1/privileges';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { type Condition, type MysqlCluster, recordOf } from '@radondb/api';
+import { type Grant, privilegeName, SCHEMA_PRIVILEGES, USAGE } from '@radondb/api/v1';
+import type { KubeObject } from '@radondb/kube';
 import { FINALIZER } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { UserObservation } from './observe.ts';

@@ -2,7 +2,7 @@
  * How many readers a cluster should have. All state is in `status.autoscale`, so a restart of the
  * controller neither repeats a step nor shortens a delay. Pure.
  */
-import type { AutoscaleStatus } from '@radondb/api/v1/autoscale';
+import type { AutoscaleStatus } from '@radondb/api/v1';
 
 /** A load within this share of the target changes nothing. */
 const TOLERANCE = 0.1;

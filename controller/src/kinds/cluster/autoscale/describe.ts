@@ -1,8 +1,8 @@
 /** The condition Autoscaling, and an event for each step with its reason. Pure. */
 import { readerNames } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
-import type { ClusterView, ConditionDraft } from '@radondb/api/status/view';
-import type { AutoscaleStatus } from '@radondb/api/v1/autoscale';
+import { membersLacking } from '@radondb/api/agent-protocol';
+import type { ClusterView, ConditionDraft } from '@radondb/api/status';
+import type { AutoscaleStatus } from '@radondb/api/v1';
 import { EVENT_REASONS as E, type EventReason, type PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { type StatusPart, storedReason } from '../status/part.ts';

@@ -1,8 +1,7 @@
 /** Sums up the load of the members that serve reads. Pure. */
-import { isReaderName, readerNames } from '@radondb/api';
-import { readQuantity } from '@radondb/api/quantity';
-import type { ClusterView } from '@radondb/api/status/view';
-import type { Autoscale } from '@radondb/api/v1/autoscale';
+import { isReaderName, readerNames, readQuantity } from '@radondb/api';
+import type { ClusterView } from '@radondb/api/status';
+import type { Autoscale } from '@radondb/api/v1';
 import type { PodFacts } from '../pod-facts.ts';
 import type { Measurement } from './decide.ts';
 

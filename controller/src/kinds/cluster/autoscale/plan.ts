@@ -3,9 +3,9 @@
  * out as if `spec.readers.replicas` had that value. Pure.
  */
 import { type CompleteMysqlCluster, parseDurationMs, readerNames } from '@radondb/api';
-import type { AutoscaleSettings } from '@radondb/api/agent-protocol/roles';
-import type { ClusterView } from '@radondb/api/status/view';
-import { AUTOSCALE_DEFAULTS, type Autoscale } from '@radondb/api/v1/autoscale';
+import type { AutoscaleSettings } from '@radondb/api/agent-protocol';
+import type { ClusterView } from '@radondb/api/status';
+import { AUTOSCALE_DEFAULTS, type Autoscale } from '@radondb/api/v1';
 import { readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import type { PodFacts } from '../pod-facts.ts';

@@ -1,6 +1,12 @@
 /** Whether planned, disruptive work may begin now. Pure. */
-import { type CompleteMysqlCluster, type OperationName, readRequest } from '@radondb/api';
-import { isWithin, type MaintenanceWindow, windowAt } from '@radondb/api/maintenance-window';
+import {
+  type CompleteMysqlCluster,
+  isWithin,
+  type MaintenanceWindow,
+  type OperationName,
+  readRequest,
+  windowAt,
+} from '@radondb/api';
 import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';
 

@@ -1,6 +1,6 @@
 /** Which restarts wait for the maintenance window. Pure. */
 import { isReaderName } from '@radondb/api';
-import { rejectionOf } from '@radondb/api/status/rejected-settings';
+import { rejectionOf } from '@radondb/api/status';
 import type { Kept } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import type { ObjectsPlan } from '../plan-objects.ts';

@@ -1,6 +1,6 @@
 /** `status.maintenance`, the condition MaintenancePending, and their events. Pure. */
-import type { ConditionDraft } from '@radondb/api/status/view';
-import type { MaintenanceStatus } from '@radondb/api/v1/maintenance';
+import type { ConditionDraft } from '@radondb/api/status';
+import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { NO_PART, type StatusPart, storedReason, storedStatus } from '../status/part.ts';

@@ -1,9 +1,12 @@
 /** `spec.bootstrap.migrate`: the members do the work, and the controller keeps them informed. Pure. */
 import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
-import type { MigrationProblem, MigrationReport } from '@radondb/api/agent-protocol/migration';
-import { describeMigrationProgress } from '@radondb/api/status/migration';
-import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1/migration-status';
+import {
+  type MigrationProblem,
+  type MigrationReport,
+  membersLacking,
+} from '@radondb/api/agent-protocol';
+import { describeMigrationProgress } from '@radondb/api/status';
+import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';

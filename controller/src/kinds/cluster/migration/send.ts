@@ -1,5 +1,5 @@
-import type { MemberClient } from '@radondb/agent-client/member-client';
-import { targetOf } from '@radondb/kube/clusters/objects';
+import type { MemberClient } from '@radondb/agent-client';
+import { targetOf } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 
 const ANSWER_MS = 2_000;

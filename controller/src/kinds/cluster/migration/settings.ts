@@ -1,15 +1,15 @@
 /** What the agents need for a migration: the spec, and the contents of its Secret. */
 
-import type { MysqlCluster } from '@radondb/api';
-import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol/migration';
-import { recordOf } from '@radondb/api/record';
-import { SOURCE_DEFAULTS, VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1/migration';
-import { isMigrationOver } from '@radondb/api/v1/migration-status';
-import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import { decodeSecretValue } from '@radondb/kube/clusters/restore-source';
-import type { KubeObject } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import { type MysqlCluster, recordOf } from '@radondb/api';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
+import {
+  isMigrationOver,
+  MYSQL_VERSIONS,
+  SOURCE_DEFAULTS,
+  VERIFY_MIGRATION_ANNOTATION,
+} from '@radondb/api/v1';
+import { isNotFound, type KubeObject, type KubeReader } from '@radondb/kube';
+import { decodeSecretValue } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
 import type { Observation } from '../observation.ts';

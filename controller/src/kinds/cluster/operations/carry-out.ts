@@ -1,7 +1,6 @@
 /** Stores `status.operations`, and then sends the call to an agent that is due. */
 import type { OperationStatus } from '@radondb/api';
-import type { KubeObject, ObjectToWrite } from '@radondb/kube/kube-object';
-import type { KubeWriter } from '@radondb/kube/ports';
+import type { KubeObject, KubeWriter, ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { PlannedEvent } from '../actions.ts';
 import type { CallContext, OperationOrder } from './operation.ts';

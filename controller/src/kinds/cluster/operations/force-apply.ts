@@ -3,9 +3,9 @@
  * voter is allowed to ignore row conflicts; only the one that the agents elect does so.
  */
 
-import { MemberError } from '@radondb/agent-client/member-client';
+import { MemberError } from '@radondb/agent-client';
 import type { MemberReport, OperationStatus } from '@radondb/api';
-import { describeMembers } from '@radondb/api/status/view';
+import { describeMembers } from '@radondb/api/status';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

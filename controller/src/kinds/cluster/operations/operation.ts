@@ -1,9 +1,9 @@
 /** The interface that every operation implements. See docs/development/extending.md. */
 
-import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
+import type { MemberClient, MemberTarget } from '@radondb/agent-client';
 import type { OperationName, OperationRequest, OperationStatus } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { ClusterView } from '@radondb/api/status';
+import type { KubeObject } from '@radondb/kube';
 import type { PodFacts } from '../pod-facts.ts';
 import type { RolloutStep } from '../rollout.ts';
 import type { TlsState } from '../tls-state.ts';

@@ -10,7 +10,7 @@ import {
   REMEMBERED_OPERATIONS,
   readRequest,
 } from '@radondb/api';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { KubeObject } from '@radondb/kube';
 import type { PlannedEvent } from '../actions.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';
 import { ended, eventOf, warningOf } from './record.ts';

@@ -3,9 +3,9 @@
  * and does each ID once: so it is asked until its report names the ID, whatever was lost on the way or forgotten by a newer epoch.
  */
 
-import { MemberError } from '@radondb/agent-client/member-client';
+import { MemberError } from '@radondb/agent-client';
 import type { OperationStatus } from '@radondb/api';
-import { type ClusterView, describeMembers } from '@radondb/api/status/view';
+import { type ClusterView, describeMembers } from '@radondb/api/status';
 import { again, commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

@@ -11,7 +11,7 @@ import {
   parseGtidSet,
   unionGtids,
 } from '@radondb/api';
-import { describeMembers, quorumOf } from '@radondb/api/status/view';
+import { describeMembers, quorumOf } from '@radondb/api/status';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';

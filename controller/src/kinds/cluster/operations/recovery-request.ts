@@ -4,10 +4,10 @@ import {
   type MysqlClusterStatus,
   type OperationStatus,
   readRequest,
+  recordOf,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { quorumOf } from '@radondb/api/status/view';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { quorumOf } from '@radondb/api/status';
+import type { KubeObject } from '@radondb/kube';
 
 /** Begins the ID of one that the policy asked for. No annotation's ID has a slash. */
 export const BY_POLICY = 'degrade/';

@@ -3,7 +3,7 @@
  * lost, the members' log shows the outcome.
  */
 
-import { MemberError } from '@radondb/agent-client/member-client';
+import { MemberError } from '@radondb/agent-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
 import { storedStatus } from '../status/part.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';

@@ -1,7 +1,6 @@
 /** Turns `spec.verify` into requests for the operation `verify`. Pure. */
-import type { OperationRequest, OperationStatus } from '@radondb/api';
-import { isWithin, windowAt } from '@radondb/api/maintenance-window';
-import { DEFAULT_VERIFY_LOAD_PERCENT, type Verify } from '@radondb/api/v1/verify';
+import { isWithin, type OperationRequest, type OperationStatus, windowAt } from '@radondb/api';
+import { DEFAULT_VERIFY_LOAD_PERCENT, type Verify } from '@radondb/api/v1';
 import type { OperationsInput } from './operation.ts';
 
 /** The ID of an annotation cannot contain a slash. */

@@ -3,7 +3,7 @@
  * until its report names the ID, so after a change of primary the comparison starts again.
  */
 import type { OperationStatus } from '@radondb/api';
-import { VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol/verify';
+import { VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol';
 import { describeDifferences, describeGaps, withRun } from '../verify/results.ts';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';

@@ -1,5 +1,5 @@
-import { JOB_PROGRESS_PORT } from '@radondb/api/backup/job';
-import { BACKUP_OF_LABEL } from '@radondb/api/v1/backup';
+import { JOB_PROGRESS_PORT } from '@radondb/api/backup';
+import { BACKUP_OF_LABEL } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

@@ -1,10 +1,14 @@
-import { configMapName } from '@radondb/api';
-import type { HaSettings } from '@radondb/api/agent-protocol/configure';
-import { backupConfigOf } from '@radondb/api/backup-config';
-import { CLUSTER_CONFIG_FILE, type ClusterConfig, MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
-import { splitConfig } from '@radondb/api/my-cnf/dynamic-variables';
-import { readQuantity } from '@radondb/api/quantity';
+import {
+  backupConfigOf,
+  CLUSTER_CONFIG_FILE,
+  type ClusterConfig,
+  configMapName,
+  FIRST_DEFAULTS_VERSION,
+  MEMBER_PORTS,
+  readQuantity,
+} from '@radondb/api';
+import type { HaSettings } from '@radondb/api/agent-protocol';
+import { splitConfig } from '@radondb/api/my-cnf';
 import { CONFIG_MAPS } from '@radondb/kube/resources';
 import { contentDigest } from '../../../content-digest.ts';
 import { INLINE_SQL_KEY } from './init-sql.ts';

@@ -1,4 +1,4 @@
-import { readQuantity } from '@radondb/api/quantity';
+import { readQuantity } from '@radondb/api';
 
 /**
  * Whether `found` has everything that `wanted` says: more fields are fine (defaults of the API server, other writers), other values

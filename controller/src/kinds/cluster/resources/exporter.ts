@@ -1,12 +1,12 @@
 /** Adds the mysqld_exporter sidecar of `spec.monitoring.exporter` to the pod of a member. */
 import type { V1Container, V1Volume } from '@kubernetes/client-node';
-import { MEMBER_PORTS } from '@radondb/api/cluster-config';
+import { MEMBER_PORTS } from '@radondb/api';
 import {
   DEFAULT_EXPORTER_COLLECTORS,
   DEFAULT_EXPORTER_IMAGE,
   EXPORTER_PORT,
   type ExporterSpec,
-} from '@radondb/api/v1/monitoring';
+} from '@radondb/api/v1';
 
 export const EXPORTER_CONTAINER = 'mysqld-exporter';
 

@@ -1,5 +1,5 @@
 /** Brings the script of `spec.initSql` to the agents as the file RADONDB_INIT_SQL. */
-import type { InitSqlSpec } from '@radondb/api/v1/init-sql';
+import type { InitSqlSpec } from '@radondb/api/v1';
 import { type Mounted, userSecret } from './store-access.ts';
 
 /** The key of the cluster's own ConfigMap that holds an inline script. */

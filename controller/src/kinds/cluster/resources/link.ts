@@ -1,7 +1,8 @@
 /** What `spec.sites` adds to a cluster's resources. Without it, each function returns nothing. */
-import type { SiteSettings } from '@radondb/api/agent-protocol/site-settings';
-import { LINK_PORT, linkServiceName } from '@radondb/api/sites';
-import type { Sites } from '@radondb/api/v1/sites';
+
+import { LINK_PORT, linkServiceName } from '@radondb/api';
+import type { SiteSettings } from '@radondb/api/agent-protocol';
+import type { Sites } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

@@ -4,17 +4,17 @@ import {
   API_VERSION,
   CLUSTER_LABEL,
   clusterLabels,
+  FIRST_DEFAULTS_VERSION,
   MYSQL_CLUSTER_KIND,
   OPERATION_ANNOTATIONS,
   READER_LABEL,
 } from '@radondb/api';
-import { FIRST_DEFAULTS_VERSION } from '@radondb/api/defaults/versions';
 import {
   apiVersionOf,
   type ObjectToWrite,
   type OwnerReference,
   type Resource,
-} from '@radondb/kube/kube-object';
+} from '@radondb/kube';
 import { contentDigest } from '../../../content-digest.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 

@@ -1,20 +1,19 @@
 import { createHash } from 'node:crypto';
 import {
+  binlogRetentionOf,
+  type ClusterConfigMember,
+  type ClusterRecovery,
   type CompleteMysqlCluster,
+  FIRST_READER_ID,
   memberNames,
   membersServiceName,
   parseDurationMs,
   readerNames,
+  versionedDefaults,
+  withDefaultConfig,
 } from '@radondb/api';
-import { binlogRetentionOf } from '@radondb/api/binlog-retention';
-import {
-  type ClusterConfigMember,
-  type ClusterRecovery,
-  FIRST_READER_ID,
-} from '@radondb/api/cluster-config';
-import { versionedDefaults, withDefaultConfig } from '@radondb/api/defaults/versions';
-import { logSettingsOf, withSlowLog } from '@radondb/api/logs/settings';
-import { withoutOperatorValues } from '@radondb/api/my-cnf/operator-values';
+import { logSettingsOf, withSlowLog } from '@radondb/api/logs';
+import { withoutOperatorValues } from '@radondb/api/my-cnf';
 import { RESTART_ANNOTATION } from './metadata.ts';
 import type { Amounts, ClusterModel, ContainerResources, OperatorModel } from './model.ts';
 

@@ -1,14 +1,14 @@
 /** Everything that the objects of a cluster are made from: the complete spec, what was decided once and is kept, and the operator's own settings. */
 
-import type { CompleteMysqlClusterSpec } from '@radondb/api';
-import type { BinlogRetention } from '@radondb/api/agent-protocol/binlog-retention';
-import type { AutoscaleSettings, ElectionSettings } from '@radondb/api/agent-protocol/roles';
-import type { ClusterConfigMember, ClusterRecovery } from '@radondb/api/cluster-config';
-import type { LogSettings } from '@radondb/api/logs/settings';
-import type { ClusterBackupSpec } from '@radondb/api/v1/cluster-backup';
-import type { ExporterSpec } from '@radondb/api/v1/monitoring';
-import type { Sites } from '@radondb/api/v1/sites';
-import type { ObjectToWrite, Resource } from '@radondb/kube/kube-object';
+import type { ClusterConfigMember, ClusterRecovery, CompleteMysqlClusterSpec } from '@radondb/api';
+import type {
+  AutoscaleSettings,
+  BinlogRetention,
+  ElectionSettings,
+} from '@radondb/api/agent-protocol';
+import type { LogSettings } from '@radondb/api/logs';
+import type { ClusterBackupSpec, ExporterSpec, Sites } from '@radondb/api/v1';
+import type { ObjectToWrite, Resource } from '@radondb/kube';
 
 /** An amount as Kubernetes writes it: `500m`, `2Gi`. */
 export interface Amounts {

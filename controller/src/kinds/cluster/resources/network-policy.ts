@@ -1,8 +1,11 @@
-import { statefulSetName } from '@radondb/api';
-import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
-import { versionedDefaults } from '@radondb/api/defaults/versions';
-import { LINK_PORT } from '@radondb/api/sites';
-import { EXPORTER_PORT } from '@radondb/api/v1/monitoring';
+import {
+  LINK_PORT,
+  MEMBER_PORTS,
+  type MemberPortName,
+  statefulSetName,
+  versionedDefaults,
+} from '@radondb/api';
+import { EXPORTER_PORT } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { backupPodLabels } from './backup-network-policy.ts';
 import { memberSelector, objectOf } from './metadata.ts';

@@ -1,5 +1,5 @@
 /** What new clusters get so that they fit service meshes, quotas and nodes without zone labels. */
-import { versionedDefaults } from '@radondb/api/defaults/versions';
+import { versionedDefaults } from '@radondb/api';
 import type { ClusterModel, ContainerResources } from './model.ts';
 import { resourcesAsTexts } from './pod-settings.ts';
 

@@ -1,6 +1,6 @@
 /** Adds what `spec.pod` asks for to the operator's own pod. Without settings, nothing changes. */
 import type { V1Container, V1PodSecurityContext } from '@kubernetes/client-node';
-import type { ContainerAmounts, EnvVar, Sidecar, Volume } from '@radondb/api/v1/containers';
+import type { ContainerAmounts, EnvVar, Sidecar, Volume } from '@radondb/api/v1';
 import { asTexts, type MemberPod, SERVICE_ACCOUNT } from './exporter.ts';
 import type { ClusterModel } from './model.ts';
 

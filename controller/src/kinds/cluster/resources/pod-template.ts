@@ -1,14 +1,15 @@
 import {
+  CLUSTER_CONFIG_FILE,
   clusterLabels,
   configMapName,
   credentialsSecretName,
+  DATA_VOLUME,
   internalSecretName,
+  MEMBER_PORTS,
   READER_LABEL,
   statefulSetName,
   tlsSecretName,
 } from '@radondb/api';
-import { CLUSTER_CONFIG_FILE, MEMBER_PORTS } from '@radondb/api/cluster-config';
-import { DATA_VOLUME } from '@radondb/api/names';
 import { contentDigest } from '../../../content-digest.ts';
 import { restartConfig } from './config-map.ts';
 import { withExporter } from './exporter.ts';

@@ -3,6 +3,7 @@
  * on outlive the MysqlCluster where its volumes do.
  */
 import {
+  authoritySecretName,
   credentialsSecretName,
   internalSecretName,
   OPERATION_ANNOTATIONS,
@@ -10,7 +11,6 @@ import {
   replicasServiceName,
   tlsSecretName,
 } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
 import { SECRETS } from '@radondb/kube/resources';
 import { NOT_PRUNED, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

@@ -1,7 +1,7 @@
 /** What the three Services for clients have in common. */
 
-import { MEMBER_PORTS, type MemberPortName } from '@radondb/api/cluster-config';
-import { type ClientService, serviceSettings } from '@radondb/api/v1/routing';
+import { MEMBER_PORTS, type MemberPortName } from '@radondb/api';
+import { type ClientService, serviceSettings } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
 import { memberSelector, objectOf } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

@@ -1,5 +1,4 @@
-import { membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
-import { DATA_VOLUME } from '@radondb/api/names';
+import { DATA_VOLUME, membersServiceName, readersSetName, statefulSetName } from '@radondb/api';
 import { STATEFUL_SETS } from '@radondb/kube/resources';
 import { claimLabels, memberSelector, objectOf, readerSelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';

@@ -1,5 +1,5 @@
 import type { V1EnvVar, V1Volume, V1VolumeMount } from '@kubernetes/client-node';
-import type { BackupStoreSpec } from '@radondb/api/v1/backup-store';
+import type { BackupStoreSpec } from '@radondb/api/v1';
 
 /** Volumes for a pod, with the mounts and variables by which its container finds them. */
 export interface Mounted {

@@ -1,5 +1,5 @@
-import { claimName } from '@radondb/api/names';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import { claimName } from '@radondb/api';
+import type { ObjectToWrite } from '@radondb/kube';
 import { claimLabels, NOT_PRUNED, ownerReference } from './metadata.ts';
 import type { ClusterModel } from './model.ts';
 

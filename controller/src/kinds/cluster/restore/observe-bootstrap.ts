@@ -1,7 +1,6 @@
 import type { MysqlCluster } from '@radondb/api';
-import { resolveSource, SourceError, withSecrets } from '@radondb/kube/clusters/restore-source';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
-import type { KubeReader } from '@radondb/kube/ports';
+import type { KubeObject, KubeReader, ObjectName, Resource } from '@radondb/kube';
+import { resolveSource, SourceError, withSecrets } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 
 interface Readers {

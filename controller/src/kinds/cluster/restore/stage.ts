@@ -1,7 +1,7 @@
-import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
-import type { StageRestoreRequest } from '@radondb/api/agent-protocol/restore';
-import { type ResolvedSource, withSecrets } from '@radondb/kube/clusters/restore-source';
-import type { KubeReader } from '@radondb/kube/ports';
+import type { MemberClient, MemberTarget } from '@radondb/agent-client';
+import type { StageRestoreRequest } from '@radondb/api/agent-protocol';
+import type { KubeReader } from '@radondb/kube';
+import { type ResolvedSource, withSecrets } from '@radondb/kube/clusters';
 
 /** The agent may first have to stop an earlier attempt. */
 const ANSWER_MS = 15_000;

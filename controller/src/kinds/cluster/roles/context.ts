@@ -1,5 +1,5 @@
 import type { CompleteMysqlCluster } from '@radondb/api';
-import type { ClusterView } from '@radondb/api/status/view';
+import type { ClusterView } from '@radondb/api/status';
 import type { MaintenanceGate } from '../maintenance/gate.ts';
 import type { Observation } from '../observation.ts';
 import type { RolloutStep } from '../rollout.ts';

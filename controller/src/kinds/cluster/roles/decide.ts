@@ -1,7 +1,7 @@
 /** Whether the primary should be moved, where to and when. Pure. */
 import type { FailoverRecord } from '@radondb/api';
-import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol/roles';
-import type { PlacementStatus } from '@radondb/api/v1/primary';
+import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol';
+import type { PlacementStatus } from '@radondb/api/v1';
 
 const DAY_MS = 24 * 3_600_000;
 /** The delay that is doubled is at least this long, so that `delay: 0s` cannot flap either. */

@@ -1,6 +1,6 @@
 /** The condition PrimaryPlaced and its warning event. Pure. */
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
-import type { ConditionDraft } from '@radondb/api/status/view';
+import { membersLacking } from '@radondb/api/agent-protocol';
+import type { ConditionDraft } from '@radondb/api/status';
 import { EVENT_REASONS } from '../actions.ts';
 import { type StatusPart, storedReason } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';

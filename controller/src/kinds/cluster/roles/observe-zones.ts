@@ -2,11 +2,9 @@
  * The zones of the members. Since 1.35, Kubernetes copies the node's label to the pod. Otherwise
  * the node is read, and only for a cluster whose `spec.primary` names zones.
  */
-import { MOST_VOTERS, memberNames } from '@radondb/api';
-import { memo } from '@radondb/api/memo';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeReader } from '@radondb/kube/ports';
+import { MOST_VOTERS, memberNames, memo, recordOf } from '@radondb/api';
+import type { KubeReader } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import { NODES } from '@radondb/kube/resources';
 import type { Observation } from '../observation.ts';
 

@@ -1,6 +1,6 @@
 /** Moves the primary to where `spec.primary` wants it, and reports where it is. Pure. */
 import { memberNames, parseDurationMs } from '@radondb/api';
-import { DEFAULT_SWITCH_BACK_DELAY } from '@radondb/api/v1/primary';
+import { DEFAULT_SWITCH_BACK_DELAY } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { isCatchingUp } from '../catching-up.ts';
 import { isRequested } from '../maintenance/gate.ts';

@@ -1,6 +1,6 @@
 /** Resolves the names and zones of `spec.primary` to voters. Pure. */
-import type { ElectionSettings } from '@radondb/api/agent-protocol/roles';
-import type { PrimarySpec } from '@radondb/api/v1/primary';
+import type { ElectionSettings } from '@radondb/api/agent-protocol';
+import type { PrimarySpec } from '@radondb/api/v1';
 import { contentDigest } from '../../../content-digest.ts';
 import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';

@@ -1,6 +1,6 @@
 /** A cluster with `spec.initSql` is not Ready before its primary has run the script. Pure. */
 import type { CompleteMysqlCluster, Condition, MysqlClusterStatus } from '@radondb/api';
-import { INITIALIZED } from '@radondb/api/v1/init-sql';
+import { INITIALIZED } from '@radondb/api/v1';
 import type { Observation } from '../observation.ts';
 import { CONTROLLER_REASONS as R } from './reasons.ts';
 

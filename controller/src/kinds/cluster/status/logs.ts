@@ -1,5 +1,5 @@
 import type { CompleteMysqlCluster } from '@radondb/api';
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
+import { membersLacking } from '@radondb/api/agent-protocol';
 import type { Observation } from '../observation.ts';
 
 /** An older agent accepts `spec.logs` and writes nothing. Null when every wanted log is written. */

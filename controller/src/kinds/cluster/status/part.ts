@@ -1,5 +1,5 @@
 import type { MysqlClusterStatus } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status/view';
+import type { ConditionDraft } from '@radondb/api/status';
 import type { PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 

@@ -1,7 +1,6 @@
 /** Reports voters that one node would take down together. Pure. */
-import type { Condition } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { type Condition, recordOf } from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS } from './reasons.ts';
 

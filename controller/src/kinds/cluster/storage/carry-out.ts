@@ -1,7 +1,11 @@
 /** Writes and deletes claims. */
-import { ApiError, isConflict, isNotFound } from '@radondb/kube/client/api-error';
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
-import type { KubeWriter } from '@radondb/kube/ports';
+import {
+  ApiError,
+  isConflict,
+  isNotFound,
+  type KubeWriter,
+  type ObjectToWrite,
+} from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS as CLAIMS } from '@radondb/kube/resources';
 import { type Action, EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import { RESIZE_REFUSED } from './volume.ts';

@@ -1,5 +1,5 @@
 /** What the controller writes to an existing claim: its owner, its records and its size. Pure. */
-import type { ObjectToWrite } from '@radondb/kube/kube-object';
+import type { ObjectToWrite } from '@radondb/kube';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { covers } from '../resources/covers.ts';
 import type { ClusterModel } from '../resources/model.ts';

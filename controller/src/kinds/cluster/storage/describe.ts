@@ -1,6 +1,6 @@
 /** The storage conditions, and an event for each change of them. Pure. */
-import type { ConditionDraft } from '@radondb/api/status/view';
-import type { StorageStatus } from '@radondb/api/v1/storage-status';
+import type { ConditionDraft } from '@radondb/api/status';
+import type { StorageStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type EventReason, type PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { type StatusPart, storedReason, storedStatus } from '../status/part.ts';

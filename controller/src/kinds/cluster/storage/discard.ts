@@ -1,6 +1,6 @@
 /** The only place that plans the deletion of a claim. Its callers hold the conditions. Pure. */
 
-import { recordOf } from '@radondb/api/record';
+import { recordOf } from '@radondb/api';
 import { type Action, EVENT_REASONS } from '../actions.ts';
 import { isTemplateCurrent, podOf, type StorageState, whyUnscheduled } from './state.ts';
 import { bytesOf, hasOldClass, isUnbound, type Volume, volumeOf } from './volume.ts';

@@ -1,5 +1,5 @@
 /** Applies the growth decision to every volume of a cluster. Pure. */
-import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
+import type { VolumeReport } from '@radondb/api/agent-protocol';
 import type { Action } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import type { ClusterModel } from '../resources/model.ts';

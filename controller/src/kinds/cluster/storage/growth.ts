@@ -1,11 +1,7 @@
 /** Whether one volume is expanded now, to which size, and otherwise why not. Pure. */
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
-import type { VolumeReport } from '@radondb/api/agent-protocol/volume';
-import {
-  DEFAULT_EXPAND_STEP,
-  DEFAULT_EXPAND_THRESHOLD,
-  type Expand,
-} from '@radondb/api/v1/storage';
+import type { VolumeReport } from '@radondb/api/agent-protocol';
+import { DEFAULT_EXPAND_STEP, DEFAULT_EXPAND_THRESHOLD, type Expand } from '@radondb/api/v1';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';
 import { bytesOf, GIB, MIB, type Resize, sizeText, type Volume } from './volume.ts';
 

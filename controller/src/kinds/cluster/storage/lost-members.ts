@@ -1,8 +1,7 @@
 /** Whether a member whose node and local volume are gone is replaced now. Pure. */
 import { parseDurationMs } from '@radondb/api';
-import { quorumOf } from '@radondb/api/status/view';
-import { DEFAULT_LOST_AFTER } from '@radondb/api/v1/lost-members';
-import type { LostMember } from '@radondb/api/v1/storage-status';
+import { quorumOf } from '@radondb/api/status';
+import { DEFAULT_LOST_AFTER, type LostMember } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { storedStatus } from '../status/part.ts';
 import { discard } from './discard.ts';

@@ -2,11 +2,8 @@
  * Asks whether the nodes of local volumes still exist. Nodes and PersistentVolumes are not cached:
  * they are read only for a member that cannot be scheduled, and only if the spec asks for it.
  */
-import { possibleMembers } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import type { KubeObject } from '@radondb/kube/kube-object';
-import type { KubeReader, Selection } from '@radondb/kube/ports';
+import { possibleMembers, recordOf } from '@radondb/api';
+import { isNotFound, type KubeObject, type KubeReader, type Selection } from '@radondb/kube';
 import { NODES, PERSISTENT_VOLUMES } from '@radondb/kube/resources';
 import type { NodeVerdict, Observation } from '../observation.ts';
 import { podOf, whyUnscheduled } from './state.ts';

@@ -7,7 +7,7 @@
  * stored; everything else follows from the claims and the cluster log.
  */
 import { MOST_VOTERS, memberName, memberNames } from '@radondb/api';
-import type { VolumeReplacement } from '@radondb/api/v1/storage-status';
+import type { VolumeReplacement } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { discard } from './discard.ts';
 import { type Notice, STORAGE_REASONS as R } from './reasons.ts';

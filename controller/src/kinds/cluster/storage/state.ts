@@ -4,13 +4,13 @@ import {
   type LogReport,
   memberName,
   readersSetName,
+  recordOf,
   statefulSetName,
 } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { type ClusterView, describeMembers } from '@radondb/api/status/view';
-import type { VolumeReplacement } from '@radondb/api/v1/storage-status';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { type ClusterView, describeMembers } from '@radondb/api/status';
+import type { VolumeReplacement } from '@radondb/api/v1';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import { isCatchingUp } from '../catching-up.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';

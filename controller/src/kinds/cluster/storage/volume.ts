@@ -1,10 +1,8 @@
 /** A member's volume, as its claim describes it. Pure. */
 
-import { claimName } from '@radondb/api/names';
-import { readQuantity } from '@radondb/api/quantity';
-import { recordOf } from '@radondb/api/record';
-import { objectKey } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import { claimName, readQuantity, recordOf } from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 import { DECLARED_CLASS } from '../resources/volume-claim.ts';
 

@@ -1,8 +1,11 @@
 /** The condition `CertificatesReady`, for a cluster with `spec.tls` or with a rotation. Pure. */
-import type { CompleteMysqlCluster } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import type { ConditionDraft } from '@radondb/api/status/view';
-import { certManagerName, serverSecretName } from '@radondb/api/tls';
+import {
+  type CompleteMysqlCluster,
+  certManagerName,
+  recordOf,
+  serverSecretName,
+} from '@radondb/api';
+import type { ConditionDraft } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
 import type { Observation } from '../observation.ts';

@@ -1,10 +1,8 @@
 /** Reads the objects that provide the certificate of mysqld. No cache holds them. */
 
-import { authoritySecretName } from '@radondb/api/names';
-import { certManagerName, serverSecretName } from '@radondb/api/tls';
-import { isNotFound } from '@radondb/kube/client/api-error';
-import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
-import type { KubeReader } from '@radondb/kube/ports';
+import { authoritySecretName, certManagerName, serverSecretName } from '@radondb/api';
+import { isNotFound, type KubeReader } from '@radondb/kube';
+import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
 import { requiredNames } from '../../../certificates/names.ts';
 import {

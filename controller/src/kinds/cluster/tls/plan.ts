@@ -1,9 +1,13 @@
 /** Issues, renews and rotates certificates, also while the cluster is paused or stalled. Pure. */
-import { type CompleteMysqlCluster, readRequest, tlsSecretName } from '@radondb/api';
-import { authoritySecretName } from '@radondb/api/names';
-import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api/operations/annotations';
-import { serverSecretName } from '@radondb/api/tls';
-import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
+import {
+  authoritySecretName,
+  type CompleteMysqlCluster,
+  DEFAULT_CA_OVERLAP_MS,
+  readRequest,
+  serverSecretName,
+  tlsSecretName,
+} from '@radondb/api';
+import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import {
   type Cluster,
   certificatesDigest,

@@ -1,9 +1,15 @@
 /** What follows from the certificates for applications, for kubelets and for cert-manager. Pure. */
 import { isIP } from 'node:net';
-import { anyServiceName, credentialsSecretName, tlsSecretName } from '@radondb/api';
-import { caBundleName, certManagerName, TLS_FILES } from '@radondb/api/tls';
-import { objectKey, secretTexts } from '@radondb/kube/clusters/objects';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import {
+  anyServiceName,
+  caBundleName,
+  certManagerName,
+  credentialsSecretName,
+  TLS_FILES,
+  tlsSecretName,
+} from '@radondb/api';
+import type { KubeObject } from '@radondb/kube';
+import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
 import { type ClusterNames, serviceNames } from '../../../certificates/names.ts';
 import type { Action } from '../actions.ts';

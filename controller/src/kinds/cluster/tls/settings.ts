@@ -1,6 +1,6 @@
 /** The part of `spec.tls` that certificates depend on. Pure. */
-import type { TlsSpec } from '@radondb/api/v1/tls';
-import type { SecretTexts } from '@radondb/kube/clusters/objects';
+import type { TlsSpec } from '@radondb/api/v1';
+import type { SecretTexts } from '@radondb/kube/clusters';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 
 export type TlsSettings = Omit<TlsSpec, 'mode'>;

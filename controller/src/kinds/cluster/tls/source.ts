@@ -1,4 +1,4 @@
-import type { KubeObject, Resource } from '@radondb/kube/kube-object';
+import type { KubeObject, Resource } from '@radondb/kube';
 import type {
   CertificateProblem,
   ServerCertificate,

@@ -2,8 +2,8 @@
  * U5: a clone works only within one series, and all pods share a template. So the template gets the
  * series that a member needs until that member has been restarted with it. Pure.
  */
-import { seriesDiffer } from '@radondb/api/series';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
+import { seriesDiffer } from '@radondb/api';
+import type { UpgradeStatus } from '@radondb/api/v1';
 import { readConfig } from '../kept.ts';
 import { openPrimary } from '../open-primary.ts';
 import type { UpgradeContext } from './context.ts';

@@ -1,8 +1,8 @@
 /** What the steps of an upgrade decide by. */
 import type { CompleteMysqlClusterSpec } from '@radondb/api';
-import type { UpgradeFinding } from '@radondb/api/agent-protocol/upgrade';
-import type { ClusterView } from '@radondb/api/status/view';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
+import type { UpgradeFinding } from '@radondb/api/agent-protocol';
+import type { ClusterView } from '@radondb/api/status';
+import type { UpgradeStatus } from '@radondb/api/v1';
 import type { Observation } from '../observation.ts';
 
 const FINDINGS_IN_STATUS = 20;

@@ -1,4 +1,4 @@
-import { DEFAULT_MYSQL_IMAGES } from '@radondb/api/images';
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import type { Observation } from '../observation.ts';
 import type { OperatorSettings } from '../resources/model-of.ts';
 import { templateImage } from './facts.ts';

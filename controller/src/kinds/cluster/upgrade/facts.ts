@@ -1,8 +1,14 @@
 /** What an observation says about MySQL series and images. Pure. */
-import { isReaderName, type MemberReport, readersSetName, statefulSetName } from '@radondb/api';
-import { recordOf } from '@radondb/api/record';
-import { newestSeries, seriesOf } from '@radondb/api/series';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import {
+  isReaderName,
+  type MemberReport,
+  newestSeries,
+  readersSetName,
+  recordOf,
+  seriesOf,
+  statefulSetName,
+} from '@radondb/api';
+import { objectKey } from '@radondb/kube/clusters';
 import type { Kept } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';

@@ -1,8 +1,8 @@
 /** What an upgrade in progress needs beyond the usual observation. */
 
-import type { MemberClient, MemberTarget } from '@radondb/agent-client/member-client';
-import type { UpgradeCheck } from '@radondb/api/agent-protocol/upgrade';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube/kube-object';
+import type { MemberClient, MemberTarget } from '@radondb/agent-client';
+import type { UpgradeCheck } from '@radondb/api/agent-protocol';
+import type { KubeObject, ObjectName, Resource } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';

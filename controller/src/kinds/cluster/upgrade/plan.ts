@@ -1,10 +1,11 @@
 /** A change of `spec.mysql.version`, step by step. See docs/design/upgrade.md. Pure. */
-import type { CompleteMysqlCluster, CompleteMysqlClusterSpec } from '@radondb/api';
-import { GONE_IN_9, NEW_IN_9 } from '@radondb/api/my-cnf/known-variables';
-import { readVariableName } from '@radondb/api/my-cnf/variable-name';
-import { isNewerSeries } from '@radondb/api/series';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
-import { MYSQL_VERSIONS } from '@radondb/api/v1/values';
+import {
+  type CompleteMysqlCluster,
+  type CompleteMysqlClusterSpec,
+  isNewerSeries,
+} from '@radondb/api';
+import { GONE_IN_9, NEW_IN_9, readVariableName } from '@radondb/api/my-cnf';
+import { MYSQL_VERSIONS, type UpgradeStatus } from '@radondb/api/v1';
 import { type Kept, namesOf, settingsInUse } from '../kept.ts';
 import { maintenanceGate } from '../maintenance/gate.ts';
 import type { Observation } from '../observation.ts';

@@ -1,7 +1,7 @@
 /** U1, U2: what must hold before the pod template gets the new image. Pure. */
-import { membersLacking } from '@radondb/api/agent-protocol/capabilities';
-import { timeInName } from '@radondb/api/v1/backup';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { membersLacking } from '@radondb/api/agent-protocol';
+import { timeInName } from '@radondb/api/v1';
+import { objectKey } from '@radondb/kube/clusters';
 import { isUsable, type StoredBackup, taskOf } from '../../stored-backups.ts';
 import { installerImageOf } from '../agent-image.ts';
 import { openPrimary } from '../open-primary.ts';

@@ -1,9 +1,8 @@
 /** U1, U2, U4, U6: which member is upgraded next, once the pod template has the new image. Pure. */
-import { isReaderName } from '@radondb/api';
-import { seriesDiffer } from '@radondb/api/series';
-import { applierErrorOf } from '@radondb/api/status/view';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
-import { objectKey } from '@radondb/kube/clusters/objects';
+import { isReaderName, seriesDiffer } from '@radondb/api';
+import { applierErrorOf } from '@radondb/api/status';
+import type { UpgradeStatus } from '@radondb/api/v1';
+import { objectKey } from '@radondb/kube/clusters';
 import { checkOf, describeFindings, lastCheckOf, type UpgradeContext } from './context.ts';
 import { isMadeWith, seriesOfMember, whyNoContainer } from './facts.ts';
 import type { Step } from './types.ts';

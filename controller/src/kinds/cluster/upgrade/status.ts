@@ -1,6 +1,6 @@
 /** The status, conditions and events of an upgrade. Pure. */
-import type { ConditionDraft } from '@radondb/api/status/view';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
+import type { ConditionDraft } from '@radondb/api/status';
+import type { UpgradeStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { type StatusPart, storedStatus } from '../status/part.ts';

@@ -1,6 +1,6 @@
-import type { UpgradeCheck } from '@radondb/api/agent-protocol/upgrade';
-import type { UpgradeStatus } from '@radondb/api/v1/upgrade';
-import type { KubeObject } from '@radondb/kube/kube-object';
+import type { UpgradeCheck } from '@radondb/api/agent-protocol';
+import type { UpgradeStatus } from '@radondb/api/v1';
+import type { KubeObject } from '@radondb/kube';
 
 export interface UpgradeObservation {
   /** The finished checks by member. A member whose check is still running is absent. */

@@ -1,5 +1,5 @@
 /** The results of row comparisons as metrics, computed from the cache at each scrape. */
-import type { VerifyStatus } from '@radondb/api/v1/verify';
+import type { VerifyStatus } from '@radondb/api/v1';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../../sources.ts';

@@ -1,6 +1,6 @@
 /** Merges the members' comparisons into `status.verify`, and puts them into words. Pure. */
-import type { VerifyRun } from '@radondb/api/agent-protocol/verify';
-import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1/verify';
+import type { VerifyRun } from '@radondb/api/agent-protocol';
+import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 
 const MAX_PER_MEMBER = 20;
 const MAX_NAMED = 5;

@@ -1,7 +1,7 @@
 /** `status.verify`, the condition DataConsistent and its event. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import type { ConditionDraft } from '@radondb/api/status/view';
-import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1/verify';
+import type { ConditionDraft } from '@radondb/api/status';
+import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';

@@ -3,12 +3,14 @@
  * which clones take along. The cutover imports those that have changed since, and drops the table.
  */
 import { createHash } from 'node:crypto';
-import { migratedOwner } from '@radondb/mysql/accounts/migrated-owner';
-import type { WriteSession } from '@radondb/mysql/accounts/observe';
-import { CLAIMS_TABLE, renderStatement } from '@radondb/mysql/accounts/render';
-import { MysqlStatementError } from '@radondb/mysql/client/errors';
-import { quote, quoteAccount } from '@radondb/mysql/client/quote';
-import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql/names';
+import {
+  CLAIMS_TABLE,
+  migratedOwner,
+  renderStatement,
+  type WriteSession,
+} from '@radondb/mysql/accounts';
+import { MysqlStatementError, quote, quoteAccount } from '@radondb/mysql/client';
+import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql';
 
 const TABLE = 'radondb.migrated_accounts';
 /** A grant names a column, table or routine that is newer than the copy. The cutover repeats it. */

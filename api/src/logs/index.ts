@@ -1,0 +1,2 @@
+export * from './safe-text.ts';
+export * from './settings.ts';

@@ -1,0 +1,5 @@
+export * from './catalog.ts';
+export * from './chain.ts';
+export * from './health.ts';
+export * from './markers.ts';
+export * from './messages.ts';

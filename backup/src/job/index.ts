@@ -1,0 +1,3 @@
+export * from './job.ts';
+export * from './main.ts';
+export * from './progress.ts';

@@ -1,0 +1,2 @@
+export * from './disk-space.ts';
+export * from './durable-files.ts';

@@ -1,0 +1,49 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { allowedImports, importProblems } from '../src/imports/rules.ts';
+
+const ALLOWED = allowedImports(`## Packages
+
+| Package | Role | Imports |
+| --- | --- | --- |
+| [\`low\`](low/README.md) | Used by \`high\` | |
+| \`high\` | | \`low\` |
+
+## Next
+`);
+const USES_LOW = { 'high/src/main.ts': "import { a } from '@radondb/low/sql';" };
+const problemsOf = (files) => importProblems(new Map(Object.entries(files)), ALLOWED);
+
+test('imports that follow the table pass, and a folder may import its parent', () => {
+  const files = {
+    ...USES_LOW,
+    'low/src/a/one.ts': "import { b } from './inner/two.ts';\nexport * from '../b/three.ts';",
+    'low/src/a/inner/two.ts': "import type { C } from '../four.ts';",
+  };
+  assert.deepEqual(problemsOf(files), []);
+});
+
+test('an import against the table is reported, also a dynamic or a relative one', () => {
+  const text = "await import('@radondb/high');\nimport { a } from '../../high/src/main.ts';";
+  assert.deepEqual(problemsOf({ ...USES_LOW, 'low/src/one.ts': text }), [
+    'low/src/one.ts: ARCHITECTURE.md does not allow low to import high',
+    'low/src/one.ts: import ../../high/src/main.ts by package name',
+  ]);
+});
+
+test('a table entry that no source needs is reported', () => {
+  assert.deepEqual(problemsOf({}), ['ARCHITECTURE.md: high does not import low']);
+});
+
+test('a cycle through three nested folders is reported with its imports', () => {
+  const files = {
+    ...USES_LOW,
+    'low/src/x/a/1.ts': "import { b } from '../b/deep/2.ts';",
+    'low/src/x/b/3.ts': "import type { C } from '../c/4.ts';",
+    'low/src/x/c/5.ts': "import { a } from '../a/6.ts';",
+  };
+  assert.deepEqual(problemsOf(files), [
+    'Folders import each other: low/src/x/a/1.ts imports low/src/x/b/deep/2.ts, ' +
+      'low/src/x/b/3.ts imports low/src/x/c/4.ts, low/src/x/c/5.ts imports low/src/x/a/6.ts',
+  ]);
+});
