@@ -1,9 +1,10 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-/** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { TlsFiles } from '@radondb/agent-client';
 import { lockDirectory } from '@radondb/raft/node';
+/** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
+import { messageOf } from '@radondb/runtime';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
 import { openAddressBook } from './cluster/address-file.ts';
@@ -126,7 +127,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
 /** Left where the supervisor finds it: why starting again may not help. */
 async function fatal(directory: string, log: Pino, error: unknown): Promise<number> {
   const code = String((error as { code?: unknown }).code ?? 'UNEXPECTED');
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   log.fatal({ err: error, code }, 'agent ends');
   const final = FATAL_CODES.has(code) || code.startsWith('RAFT_LOG_');
   if (!final) return 1;

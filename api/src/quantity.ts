@@ -59,3 +59,9 @@ function split(text: string): Parts | null {
     denominator: 10n ** BigInt(Math.max(0, -exponent)),
   };
 }
+
+/** A size for a message, such as `1.5 GiB`. */
+export function formatBytes(bytes: number): string {
+  const [size, unit] = bytes >= 1024 ** 3 ? [1024 ** 3, 'GiB'] : [1024 ** 2, 'MiB'];
+  return `${(bytes / size).toFixed(1)} ${unit}`;
+}

@@ -1,6 +1,7 @@
 import type { MysqlCluster, SwitchoverRequest } from '@radondb/api';
 import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { keepAppliedSpec } from './cluster/applied.ts';
 import { checkApplied } from './cluster/check-applied.ts';
@@ -18,7 +19,7 @@ import type { BoxLayout } from './data-folder/layout.ts';
 import { type Lock, takeLock } from './data-folder/lock.ts';
 import { openDataFolder } from './data-folder/open.ts';
 import { requireSpace } from './data-folder/space.ts';
-import { MachineError, messageOf, NotFoundError, SpecRefusedError } from './errors.ts';
+import { MachineError, NotFoundError, SpecRefusedError } from './errors.ts';
 import { readText } from './files/read-json.ts';
 import { writeFileAtomic } from './files/write-file-atomic.ts';
 import { createBoxLog } from './log.ts';

@@ -48,15 +48,3 @@ export class BoxFailedError extends BoxError {
   override readonly name = 'BoxFailedError';
   readonly code = 'failed';
 }
-
-/** The `code` of a system error (`ENOENT`), or null. */
-export function systemCode(error: unknown): string | null {
-  return error instanceof Error && 'code' in error && typeof error.code === 'string'
-    ? error.code
-    : null;
-}
-
-/** An error's words, without its class and stack. */
-export function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}

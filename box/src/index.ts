@@ -29,11 +29,9 @@ export {
   DataRefusedError,
   HeldError,
   MachineError,
-  messageOf,
   NotFoundError,
   PortInUseError,
   SpecRefusedError,
-  systemCode,
 } from './errors.ts';
 export { writeFileAtomic } from './files/write-file-atomic.ts';
 export { lastLines } from './kubelet/agent-log.ts';

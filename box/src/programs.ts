@@ -1,8 +1,8 @@
 /** The programs that the box starts, each as one plain JavaScript file: stripping hundreds of TypeScript files anew costs seconds. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import { messageOf } from './errors.ts';
 import { bundleAgent } from './kubelet/agent-bundle.ts';
 
 export interface Programs {

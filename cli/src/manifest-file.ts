@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { type Manifest, type MysqlCluster, parseManifest } from '@radondb/api';
-import { systemCode } from '@radondb/box';
+import { codeOf } from '@radondb/runtime';
 import { UsageError } from './exit-codes.ts';
 import { decodeYaml, parseYaml } from './yaml-documents.ts';
 
@@ -45,7 +45,7 @@ async function readBytes(path: string): Promise<Buffer> {
   try {
     return await readFile(path);
   } catch (cause) {
-    const code = systemCode(cause);
+    const code = codeOf(cause);
     const why =
       code === 'ENOENT'
         ? 'there is no such file'

@@ -1,4 +1,4 @@
-import { messageOf } from '@radondb/box';
+import { messageOf } from '@radondb/runtime';
 import { Command, CommanderError } from 'commander';
 import manifest from '../package.json' with { type: 'json' };
 import { backupCommand } from './commands/backup.ts';

@@ -1,4 +1,5 @@
 /** Reads YAML as people save it, and as kubectl reads it. */
+import { messageOf } from '@radondb/runtime';
 import { parseAllDocuments, type YAMLParseError } from 'yaml';
 import { UsageError } from './exit-codes.ts';
 
@@ -39,7 +40,7 @@ export function parseYaml(path: string, text: string): readonly unknown[] {
     return documents.map((document): unknown => document.toJS());
   } catch (cause) {
     // Aliases that expand without end.
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new UsageError(`${path} cannot be read: ${why}`, { cause });
   }
 }

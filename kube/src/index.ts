@@ -1,5 +1,4 @@
 /** The controller's runtime: everything between the Kubernetes API and a reconcile function. Knows nothing of MySQL. */
-export { type Backoff, backoffDelayMs } from './backoff.ts';
 export * from './client/answers.ts';
 export * from './client/api-error.ts';
 export type { Credentials, KubeConnection, TlsMaterial } from './client/connection.ts';

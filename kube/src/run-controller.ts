@@ -1,7 +1,7 @@
 /** Runs one reconcile function over the keys that its sources name. */
 import { randomUUID } from 'node:crypto';
+import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import type { Backoff } from './backoff.ts';
 import { ApiError, isConflict } from './client/api-error.ts';
 import { type Clock, systemClock } from './clock.ts';
 import type { KeySource } from './keys-from.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it, mock } from 'node:test';
-import { backoffDelayMs } from '../src/backoff.ts';
+import { backoffDelayMs } from '@radondb/runtime';
 import { leaseClock, sleep, systemClock } from '../src/clock.ts';
 import { aConfigMap, aFakeApi } from './support/builders.ts';
 import { create } from './support/direct.ts';

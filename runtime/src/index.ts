@@ -1,4 +1,6 @@
 export * from './aborted.ts';
+export * from './backoff.ts';
+export * from './errors.ts';
 export * from './event-log.ts';
 export * from './every-one.ts';
 export * from './name-list.ts';

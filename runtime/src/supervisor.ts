@@ -1,6 +1,8 @@
 /** Runs the agent's background tasks in the roles that they ask for, and restarts failed ones. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { aborted } from './aborted.ts';
+import { messageOf } from './errors.ts';
 import type { Logger } from './ports.ts';
 
 /** What this member's mysqld does now. Each epoch and each start of mysqld is a new role. */
@@ -132,7 +134,7 @@ export class Supervisor {
         // An error after the abort is its consequence, for example a closed connection.
         if (signal.aborted) break;
         entry.failures += 1;
-        entry.error = error instanceof Error ? error.message : String(error);
+        entry.error = messageOf(error);
         this.#log.warn({ task: task.name, error, retryMs: backoffMs }, 'background task failed');
       } finally {
         clearTimeout(recovered);

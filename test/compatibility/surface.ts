@@ -134,7 +134,7 @@ function* reasons({ read }) {
     'proxy',
   ];
   const texts = read(
-    '{api,agent,mysql,backup,migration,controller}/src/**/*.ts',
+    '{{api,agent,mysql,backup,migration,controller}/src,kube/src/clusters}/**/*.ts',
     internal.map((folder) => `**/${folder}/**`),
   );
   const literal = /(?<!(?:\bname|[kK]ind)(?::| =| [=!]==) )'([A-Z][a-z]+(?:[A-Z][a-z]*)*)'/g;

@@ -3,9 +3,9 @@ import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createPeerClient, type PeerEndpoint, PeerRefusedError } from '@radondb/agent-client';
 import { parseClusterConfig } from '@radondb/api';
-import { BackupError, codeOf, messageOf } from '@radondb/backup';
+import { BackupError } from '@radondb/backup';
 import type { BackupSource } from '@radondb/backup/job';
-import type { EventLog } from '@radondb/runtime';
+import { codeOf, type EventLog, messageOf } from '@radondb/runtime';
 import { type PodPlace, podAgentConfig } from '../config/pod-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 

@@ -1,6 +1,7 @@
 /** The raft leader's shell: keeps sight of the members, collects promises while an epoch is revoked, acts on core/coordinate.ts. */
+
 import { containsGtids, formatGtidSet, type PromiseAnswer, parseGtidSet } from '@radondb/api';
-import { aborted, type Clock, type Logger } from '@radondb/runtime';
+import { aborted, assertNever, type Clock, type Logger } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { choosePrimary, type Promised } from '../core/choose.ts';
 import {
@@ -281,7 +282,7 @@ export class Coordinator {
         });
       }
       default:
-        return assertNever(decision);
+        return assertNever(decision, 'decision');
     }
   }
 
@@ -406,8 +407,4 @@ function parseAnswer(answer: PromiseAnswer): Promised {
     priority: answer.priority,
     ...(answer.series !== undefined && { series: answer.series }),
   };
-}
-
-function assertNever(value: never): never {
-  throw new Error(`unknown decision: ${JSON.stringify(value)}`);
 }

@@ -1,6 +1,8 @@
 /** The only reader of the agent's environment and arguments. */
+
 import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
+import { messageOf } from '@radondb/runtime';
 import { type AgentConfig, type AgentCredentials, HA_TIMES } from './agent-config.ts';
 import { type PodSettings, readPodSettings } from './pod-settings.ts';
 
@@ -65,7 +67,7 @@ async function podSettings(
     const { config, credentials, ...pod } = await readPodSettings(clusterFile, env);
     return { config, credentials, logLevel, pod };
   } catch (cause) {
-    throw new ConfigError(cause instanceof Error ? cause.message : String(cause), { cause });
+    throw new ConfigError(messageOf(cause), { cause });
   }
 }
 

@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, listenHostOf, parseClusterConfig } from '@radondb/api';
+import { messageOf } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from './agent-config.ts';
 import { containerLimits } from './container-limits.ts';
 import { exporterAccount } from './exporter-account.ts';
@@ -125,7 +126,7 @@ async function readClusterConfig(path: string): Promise<ClusterConfig> {
   try {
     return parseClusterConfig(value);
   } catch (cause) {
-    throw new Error(`${path}: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    throw new Error(`${path}: ${messageOf(cause)}`, {
       cause,
     });
   }

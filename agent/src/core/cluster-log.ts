@@ -2,7 +2,9 @@
  * The cluster log: what the members agree on, and the small pure state machine that it drives. Every member applies
  * the same entries in the same order and checks each in the same way; a refused entry changes nothing (X11).
  */
+
 import { type FailoverRecord, newestSeries } from '@radondb/api';
+import { assertNever } from '@radondb/runtime';
 import type { History } from './history.ts';
 import type { Migrated } from './migration.ts';
 import {
@@ -242,7 +244,7 @@ export function applyEntry(state: ClusterState, entry: ClusterEntry): ApplyResul
     case 'site':
       return note(state, entry);
     default:
-      return assertNever(entry);
+      return assertNever(entry, 'cluster entry');
   }
 }
 
@@ -433,8 +435,4 @@ function amendLast(
 
 function refused(state: ClusterState, reason: string): ApplyResult {
   return { applied: false, state, reason };
-}
-
-function assertNever(value: never): never {
-  throw new Error(`unknown cluster entry: ${JSON.stringify(value)}`);
 }

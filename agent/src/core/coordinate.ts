@@ -2,8 +2,10 @@
  * What the raft leader does next for the cluster: found it, revoke an epoch whose primary is lost, choose among the
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
+
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
 import type { ElectionSettings } from '@radondb/api/agent-protocol';
+import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
 import {
   type ClusterState,
@@ -116,7 +118,7 @@ export function coordinate(
     case 'open':
       return watchOpen(view, times);
     default:
-      return assertNever(state.phase);
+      return assertNever(state.phase, 'phase');
   }
 }
 
@@ -389,8 +391,4 @@ function leadershipToPrimary(
   if (name === view.self || !well || view.leaderForMs < 1_000 || view.phaseForMs < 500)
     return ALL_IS_WELL;
   return { do: 'transfer-leadership', to: name };
-}
-
-function assertNever(value: never): never {
-  throw new Error(`unknown phase: ${String(value)}`);
 }

@@ -9,13 +9,12 @@ import type { LinkFacts, LinkReport, SiteWriter } from '@radondb/api/agent-proto
 import { clusterFolder } from '@radondb/api/backup';
 import { RELAY_FILE_PREFIX, removeReplayChannel } from '@radondb/backup/restore';
 import { Sessions } from '@radondb/mysql/client';
-import type { Clock, Logger } from '@radondb/runtime';
+import { type Clock, type Logger, messageOf } from '@radondb/runtime';
 import { exists, writeFileDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import type { CatchUpInput, CatchUpProgress, CatchUpResult } from './archive-worker.ts';
-import { messageOf } from './protocol.ts';
 import { replayServer } from './replay-server.ts';
 
 /** How long the outcome of an attempt is reported. */

@@ -1,9 +1,11 @@
 /** Connects to the link port of a site, and accepts only the certificate of that site. */
+
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP, type Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import { LINK_REASONS, parseRefusal } from '@radondb/api/agent-protocol';
+import { codeOf, messageOf } from '@radondb/runtime';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
 import {
@@ -11,7 +13,6 @@ import {
   KEEP_ALIVE_MS,
   KEY_HEADER,
   LinkError,
-  messageOf,
   readJsonBody,
   TUNNEL_PATH,
   TUNNEL_PROTOCOL,
@@ -167,10 +168,6 @@ export class LinkClient {
       { cause },
     );
   }
-}
-
-function codeOf(error: unknown): string {
-  return String((error as { readonly code?: unknown } | undefined)?.code ?? '');
 }
 
 async function answerOf(response: IncomingMessage): Promise<unknown> {

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { createSecureContext } from 'node:tls';
 import { LINK_FILES } from '@radondb/api';
 import { LINK_REASONS, parseSiteToken, type SiteToken } from '@radondb/api/agent-protocol';
-import { LinkError, messageOf } from './protocol.ts';
+import { messageOf } from '@radondb/runtime';
+import { LinkError } from './protocol.ts';
 
 const MIN_KEY_LENGTH = 32;
 const REPAIR = 'Run radondb site pair --secrets-only to write it again.';

@@ -16,7 +16,7 @@ import {
   type SiteWriter,
 } from '@radondb/api/agent-protocol';
 import { Sessions } from '@radondb/mysql/client';
-import type { Clock, Logger } from '@radondb/runtime';
+import { type Clock, type Logger, messageOf } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
@@ -30,7 +30,7 @@ import { runGate } from './gate.ts';
 import { KeyRing } from './key-ring.ts';
 import type { LinkKeys } from './keys.ts';
 import { LagMeter } from './lag.ts';
-import { LinkError, messageOf } from './protocol.ts';
+import { LinkError } from './protocol.ts';
 import { Resolver } from './resolver.ts';
 import { type LinkServer, listenForPeer } from './server.ts';
 import { splice } from './splice.ts';

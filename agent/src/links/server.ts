@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { LINK_REASONS, parseWriterId } from '@radondb/api/agent-protocol';
-import type { Logger } from '@radondb/runtime';
+import { type Logger, messageOf } from '@radondb/runtime';
 import type { ListenAddress } from '../config/agent-config.ts';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
@@ -14,7 +14,6 @@ import {
   KEEP_ALIVE_MS,
   KEY_HEADER,
   LinkError,
-  messageOf,
   readJsonBody,
   TUNNEL_PATH,
   TUNNEL_PROTOCOL,

@@ -3,8 +3,10 @@
  * request, the elected one applies its relay log with `replica_exec_mode=IDEMPOTENT`. The election
  * itself is unchanged, so the new primary still holds every acknowledged transaction (I4).
  */
+
 import { formatGtidSet, type GtidSet } from '@radondb/api';
 import type { ForceApplyReport, ForceApplyRequest } from '@radondb/api/agent-protocol';
+import { messageOf } from '@radondb/runtime';
 import { lastOpened } from '../core/cluster-log.ts';
 import { kindOfApplierError } from '../core/repair.ts';
 import type { MemberContext } from './context.ts';
@@ -81,7 +83,7 @@ export async function withForceApply(
     );
   } catch (error) {
     if (signal.aborted) memory.forceApply = null;
-    else set('failed', error instanceof Error ? error.message : String(error));
+    else set('failed', messageOf(error));
     throw error;
   } finally {
     // A server that stayed in this mode would hide every later conflict.

@@ -2,7 +2,9 @@
  * A pod that is asked to end while another member is away: nobody would be left to acknowledge what the primary writes. It goes on until the other one is back, for a
  * while. Of several that are asked at once, the first by name relies on the others. Where all are asked, nobody waits.
  */
+
 import type { MemberReport } from '@radondb/api';
+import { messageOf } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import type { MemberContext } from './context.ts';
@@ -66,7 +68,7 @@ async function whyNeeded(context: MemberContext, signal: AbortSignal): Promise<s
     await mustNotDependOnUs(context, primary, signal);
     return null;
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -1,4 +1,5 @@
 /** A clone that does not fit beside the data that it is to replace: they go first, where they are of no use and nothing depends on them. */
+import { messageOf } from '@radondb/runtime';
 import type { Primaryship } from '../core/cluster-log.ts';
 import { type MemberContext, mustBeNewest, report, settle } from './context.ts';
 import { mustNotDependOnUs } from './rebuild.ts';
@@ -70,5 +71,5 @@ export async function makeRoom(
 }
 
 function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  return messageOf(error);
 }

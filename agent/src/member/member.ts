@@ -9,7 +9,7 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
-import { Bell, Turn } from '@radondb/runtime';
+import { assertNever, Bell, backoffMs, codeOf, messageOf, Turn } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isStandby } from '../core/site.ts';
@@ -35,7 +35,7 @@ import { answerSwitchover, handOver, planSwitchover } from './switchover.ts';
 const IDLE_MS = 250;
 /** Milliseconds for a switchover away from a full disk. */
 const REFUGE_MS = 10_000;
-const RETRY_MS = { first: 50, most: 5_000 };
+const RETRY_MS = { baseMs: 50, maxMs: 5_000 };
 
 export { SupersededError } from './superseded-error.ts';
 
@@ -247,7 +247,7 @@ export class Member {
         await file.update(judged);
       } catch (error) {
         log.error({ error: describe(error) }, 'what the log says of this disk is not written yet');
-        return RETRY_MS.most;
+        return RETRY_MS.maxMs;
       }
     }
     const step = keptOut(nextMemberStep(memberView(this.#context)), this.#context);
@@ -273,7 +273,7 @@ export class Member {
       this.#repeated = afterFailure(this.#repeated, failure);
       this.#stepFailed(step, error);
       this.#say(this.#state, this.#why);
-      return Math.min(RETRY_MS.first * 2 ** this.#failures, RETRY_MS.most);
+      return backoffMs(RETRY_MS, this.#failures + 1);
     } finally {
       signal.removeEventListener('abort', stopWith);
       this.#running = null;
@@ -337,7 +337,7 @@ export class Member {
         this.#say('cloning', step.why);
         return await reseed(context, step, signal);
       default:
-        return assertNever(step);
+        return assertNever(step, 'step');
     }
   }
 
@@ -442,13 +442,5 @@ async function quietPrimary(context: MemberContext): Promise<boolean> {
 }
 
 function describe(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
-}
-
-function codeOf(error: unknown): unknown {
-  return (error as { readonly code?: unknown }).code;
-}
-
-function assertNever(value: never): never {
-  throw new Error(`unknown step: ${JSON.stringify(value)}`);
+  return messageOf(error);
 }

@@ -3,9 +3,10 @@
  * voters. Beside the member's own steps: a promise must not wait for a barrier. Everything that is asked of the server here may fail
  * or come late; what counts is the entry, which is refused outside its epoch.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberReport } from '@radondb/api';
-import { Bell } from '@radondb/runtime';
+import { assertNever, Bell } from '@radondb/runtime';
 import {
   type MemberAddress,
   type Reader,
@@ -253,7 +254,7 @@ export class Membership {
         return await this.#change({ ...step.change, ...plain }, step.unreachable, signal);
       }
       default:
-        return assertNever(step);
+        return assertNever(step, 'step');
     }
   }
 
@@ -443,8 +444,4 @@ export function isSameMembership(
     ) &&
     addresses.every((address) => isDeepStrictEqual(known.get(address.name), address))
   );
-}
-
-function assertNever(value: never): never {
-  throw new Error(`unknown step: ${JSON.stringify(value)}`);
 }

@@ -10,6 +10,7 @@ import {
   rolledBackSince,
   runServer,
 } from '@radondb/mysql/server';
+import { messageOf } from '@radondb/runtime';
 import { removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
@@ -218,8 +219,4 @@ async function endCleanly(child: MysqldProcess, deadlineMs: number): Promise<voi
 
 function donorName(donor: ReplicationSource): string {
   return `${donor.dnsName ?? donor.host}:${Math.trunc(donor.port)}`;
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,6 @@
 import { access } from 'node:fs/promises';
 import { connect } from 'node:net';
+import { codeOf } from '@radondb/runtime';
 
 const ANSWER_MS = 1_000;
 
@@ -38,8 +39,4 @@ async function refuses({
     connection.once('connect', () => settle(false));
     connection.once('error', (error) => settle(codeOf(error) === 'ECONNREFUSED'));
   });
-}
-
-function codeOf(error: unknown): unknown {
-  return error instanceof Error && 'code' in error ? error.code : undefined;
 }

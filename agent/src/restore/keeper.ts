@@ -8,10 +8,9 @@ import type {
   StageRestoreRequest,
 } from '@radondb/api/agent-protocol';
 import type { Restored, RestoreProgress } from '@radondb/api/v1';
-import { messageOf } from '@radondb/backup';
 import { failureOf } from '@radondb/backup/restore';
 import { killServersOf } from '@radondb/mysql/server';
-import { type Logger, Turn } from '@radondb/runtime';
+import { type Logger, messageOf, Turn } from '@radondb/runtime';
 import { exists, removeDurably, renameDurably, writeJsonDurably } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import {

@@ -2,7 +2,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ArchiveReport } from '@radondb/api/agent-protocol';
 import { EMPTY_GTIDS, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
-import { messageOf } from '@radondb/backup';
 import {
   ArchiveHealth,
   type ArchiverInput,
@@ -10,6 +9,7 @@ import {
   NO_STATE,
   type WatermarkMessage,
 } from '@radondb/backup/archiver';
+import { messageOf } from '@radondb/runtime';
 import { type RunningWorker, startWorker } from '../workers/start-worker.ts';
 import { archiverInput } from './archive-input.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';

@@ -1,15 +1,15 @@
 /** A restore in words. */
 
+import { formatBytes } from '../quantity.ts';
 import type { RestoreStatus } from '../v1/restore.ts';
 import type { Restored, RestoreProgress } from '../v1/restore-status.ts';
 
-/** Such as `Downloading: 120.0 MB of 480.0 MB, 36 s left`. */
+/** Such as `Downloading: 120.0 MiB of 480.0 MiB, 36 s left`. */
 export function describeRestoreProgress(progress: RestoreProgress | undefined): string {
   if (progress === undefined) return 'Starting';
   const { step, bytesDone, bytesTotal, secondsLeft } = progress;
   if (bytesTotal === 0) return step;
-  const size = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;
-  const done = `${step}: ${size(bytesDone)} of ${size(bytesTotal)}`;
+  const done = `${step}: ${formatBytes(bytesDone)} of ${formatBytes(bytesTotal)}`;
   if (secondsLeft === undefined) return done;
   return `${done}, ${secondsLeft < 120 ? `${secondsLeft} s` : `${Math.round(secondsLeft / 60)} min`} left`;
 }

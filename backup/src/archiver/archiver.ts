@@ -12,7 +12,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import { codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { listSegments, readArchive, readSpans } from './catalog.ts';
 import type { Archive, BackupPoint } from './chain.ts';
 import { hasDiscarded, isDiscarded } from './discarded.ts';

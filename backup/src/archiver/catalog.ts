@@ -1,6 +1,6 @@
 /** Reads what an archive contains. This needs no private key. */
 import { containsGtids, type GtidSet, subtractGtids, unionGtids } from '@radondb/api/gtid';
-import { codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import type { Archive, Span, UnreadableSegment } from './chain.ts';
 import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';

@@ -2,7 +2,8 @@
 import { createHash } from 'node:crypto';
 import { pipeline, type Transform } from 'node:stream';
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib';
-import { BackupError, messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
+import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
 import { AGE_MAGIC, decrypt, encrypt } from './encryption.ts';
 

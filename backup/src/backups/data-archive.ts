@@ -2,8 +2,9 @@
 import { createReadStream } from 'node:fs';
 import { type FileHandle, lstat, mkdir, open, readdir } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { extract, type Header, type Pack, pack } from 'tar-stream';
-import { BackupError, codeOf, messageOf } from '../errors.ts';
+import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
 
 const READ_BYTES = 1024 ** 2;

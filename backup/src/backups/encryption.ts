@@ -1,8 +1,9 @@
 /** Encryption with the user's key, in the age format. The library loads only when it is needed. */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { codeOf, messageOf } from '@radondb/runtime';
 import type { Decrypter, Encrypter } from 'age-encryption';
-import { BackupError, codeOf, messageOf } from '../errors.ts';
+import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
 import { decodeText } from '../store/text-file.ts';
 

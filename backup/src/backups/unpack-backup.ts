@@ -1,6 +1,7 @@
 import { mkdir, statfs } from 'node:fs/promises';
+import { formatBytes } from '@radondb/api';
 import { type BackupManifest, backupFolder } from '@radondb/api/backup';
-import { BackupError, formatBytes } from '../errors.ts';
+import { BackupError } from '../errors.ts';
 import { type Chunks, isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import { checked, decodeObject } from './codec.ts';
 import { unpackData } from './data-archive.ts';

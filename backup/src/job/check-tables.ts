@@ -1,5 +1,6 @@
 import { quoteName, type Session } from '@radondb/mysql/client';
-import { BackupError, messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
+import { BackupError } from '../errors.ts';
 import type { Report } from './progress.ts';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES

@@ -20,7 +20,8 @@ import {
   type Workplace,
   withPrivateServer,
 } from '@radondb/mysql/server';
-import { BackupError, messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
+import { BackupError } from '../errors.ts';
 import type { BackupSource, Donor, Job } from './job.ts';
 
 /** A recipient needs every plugin that is active on the donor. */

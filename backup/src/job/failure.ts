@@ -1,5 +1,6 @@
 import type { JobFailureReason } from '@radondb/api/backup';
-import { BackupError, codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
+import { BackupError } from '../errors.ts';
 
 const REASONS: Readonly<Record<string, JobFailureReason>> = {
   STORE_NOT_FOUND: 'BackupDamaged',

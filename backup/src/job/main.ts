@@ -15,8 +15,9 @@ import {
   parseJobRequest,
   storeMounts,
 } from '@radondb/api/backup';
+import { messageOf } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
-import { BackupError, messageOf } from '../errors.ts';
+import { BackupError } from '../errors.ts';
 import { openStore } from '../store/open-store.ts';
 import { failureOf } from './failure.ts';
 import { type Report, trackProgress } from './progress.ts';

@@ -11,13 +11,13 @@ import {
 } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
 import type { Workplace } from '@radondb/mysql/server';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { readArchive } from '../archiver/catalog.ts';
 import { followArchive } from '../archiver/chain.ts';
 import { readBackup } from '../backups/catalog.ts';
 import { readIdentities } from '../backups/encryption.ts';
 import { withHold } from '../backups/hold.ts';
 import { downloadData } from '../backups/unpack-backup.ts';
-import { codeOf, messageOf } from '../errors.ts';
 import { withRestoredData } from '../restore/restore-data.ts';
 import { checkTables } from './check-tables.ts';
 import { shortened } from './failure.ts';

@@ -1,5 +1,5 @@
 import type { RestoreReport } from '@radondb/api/agent-protocol';
-import { codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
 
 /** Each reason, and whether the same request can succeed later. */
 export const RESTORE_FAILURE_REASONS = Object.freeze({

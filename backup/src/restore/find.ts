@@ -4,9 +4,9 @@ import { formatTimeUs } from '@radondb/api';
 import type { FindAnswer, FindRequest, FoundStatement } from '@radondb/api/agent-protocol';
 import { singleGtid } from '@radondb/api/gtid';
 import { BinlogEventReader, EVENT_TYPE } from '@radondb/mysql/binlog';
+import { codeOf, messageOf } from '@radondb/runtime';
 import type { Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
-import { codeOf, messageOf } from '../errors.ts';
 import type { Store } from '../store/store.ts';
 import type { TimelineContent } from './plan.ts';
 

@@ -1,5 +1,6 @@
 /** Restores a backup and the archive after it into a folder. */
 import { mkdir } from 'node:fs/promises';
+import { formatBytes } from '@radondb/api';
 import type { BackupManifest } from '@radondb/api/backup';
 import { equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import type { Session } from '@radondb/mysql/client';
@@ -11,7 +12,7 @@ import {
 } from '@radondb/mysql/server';
 import { spaceOf } from '@radondb/runtime/files';
 import { unpackBackup } from '../backups/unpack-backup.ts';
-import { BackupError, formatBytes } from '../errors.ts';
+import { BackupError } from '../errors.ts';
 import type { Store } from '../store/store.ts';
 import { executedGtids, type ReplayServer } from './applier.ts';
 import { RestoreError } from './errors.ts';

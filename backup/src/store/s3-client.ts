@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
 import { S3Client } from '@aws-sdk/client-s3';
 import { CA_FILE, CREDENTIAL_FILES, type S3Settings, type StoreAccess } from '@radondb/api/backup';
-import { codeOf } from '../errors.ts';
+import { codeOf } from '@radondb/runtime';
 import { awaitingContinue } from './await-continue.ts';
 import { StoreError } from './store.ts';
 import { decodeText } from './text-file.ts';

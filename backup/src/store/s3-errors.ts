@@ -1,5 +1,5 @@
 /** Explains the failures of the AWS SDK. */
-import { codeOf, messageOf } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { StoreError, type StoreErrorCode } from './store.ts';
 
 type Cause = readonly [StoreErrorCode, string];

@@ -1,4 +1,5 @@
 /** A store in a bucket of S3 or a compatible service. */
+
 import { createHash } from 'node:crypto';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -18,6 +19,7 @@ import {
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import type { S3Settings, StoreAccess } from '@radondb/api/backup';
+import { backoffMs } from '@radondb/runtime';
 import { createS3Client } from './s3-client.ts';
 import { s3Failure } from './s3-errors.ts';
 import { partBytesFor, sendParts } from './s3-parts.ts';
@@ -33,8 +35,7 @@ import {
 
 const IDLE_TIMEOUT_MS = 30_000;
 const ATTEMPTS = 3;
-const FIRST_PAUSE_MS = 100;
-const MAX_PAUSE_MS = 5_000;
+const PAUSE = { baseMs: 100, maxMs: 5_000 };
 const ABORT_MS = 5_000;
 
 export async function openS3Store(
@@ -242,7 +243,7 @@ class S3Store implements Store {
         deadline ??= performance.now() + patienceMs;
         if (!mayPass || (attempt >= ATTEMPTS && performance.now() >= deadline)) throw error;
         this.#options.onRetry?.(error);
-        const pauseMs = Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (attempt - 1));
+        const pauseMs = backoffMs(PAUSE, attempt);
         await sleep(pauseMs, undefined, { signal }).catch(() => signal?.throwIfAborted());
       }
     }

@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto';
 import { createReadStream, type Dirent } from 'node:fs';
 import { type FileHandle, mkdir, open, readdir, rename, rm, rmdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { syncFolder } from '@radondb/runtime/files';
-import { codeOf, messageOf } from '../errors.ts';
 import {
   asFolder,
   type Chunks,

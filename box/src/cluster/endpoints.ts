@@ -4,8 +4,8 @@ import {
   type RouteSource,
   type TcpProxy,
 } from '@radondb/agent/proxy';
-import type { EventLog } from '@radondb/runtime';
-import { PortInUseError, systemCode } from '../errors.ts';
+import { codeOf, type EventLog } from '@radondb/runtime';
+import { PortInUseError } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import type { ClusterPorts } from '../ports/port-plan.ts';
 
@@ -34,7 +34,7 @@ export async function openEndpoints(
       await proxy.start();
     } catch (cause) {
       await close();
-      if (systemCode(cause) !== 'EADDRINUSE') throw cause;
+      if (codeOf(cause) !== 'EADDRINUSE') throw cause;
       throw new PortInUseError(`${LOOPBACK}:${port} (the ${kind} endpoint) is in use`, { cause });
     }
     opened.push(proxy);

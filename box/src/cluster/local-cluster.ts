@@ -13,9 +13,9 @@ import {
 } from '@radondb/api';
 import { isMigrating } from '@radondb/api/status';
 import { INITIALIZED } from '@radondb/api/v1';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
-import { messageOf } from '../errors.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import type { TlsFiles } from '../pki/pki.ts';
 import { LOOPBACK } from '../ports/free-port.ts';

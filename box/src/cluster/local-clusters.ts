@@ -13,10 +13,9 @@ import {
 } from '@radondb/api';
 import { type KubeClient, type KubeObject, keyOf, Reflector } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
-import { Turn } from '@radondb/runtime';
+import { messageOf, Turn } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { type BoxLayout, type ClusterLayout, clusterLayout } from '../data-folder/layout.ts';
-import { messageOf } from '../errors.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import { pickClusterPorts, withMemberPorts } from '../ports/port-plan.ts';
 import { forgetAppliedSpec } from './applied.ts';

@@ -1,9 +1,9 @@
 /** The Kubernetes API that the control plane serves: our own, or a real etcd and kube-apiserver in its place. */
 import { join } from 'node:path';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { startApiServer } from '../api-server/index.ts';
 import { kubeconfig } from '../api-server/kubeconfig.ts';
-import { messageOf } from '../errors.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { type ControlPlanePrograms, startControlPlane } from '../kube/control-plane.ts';
 import { requestServiceAccountToken } from '../kube/service-account-token.ts';

@@ -6,9 +6,10 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
+import { codeOf } from '@radondb/runtime';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { BoxFailedError, NotFoundError, systemCode } from '../errors.ts';
+import { BoxFailedError, NotFoundError } from '../errors.ts';
 import { isRecord } from '../files/read-json.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import { type ControlAddress, readControlAddress } from './address.ts';
@@ -36,7 +37,7 @@ export async function connectBox(layout: BoxLayout): Promise<BoxClient | null> {
     await client.info();
     return client;
   } catch (error) {
-    const code = systemCode(error);
+    const code = codeOf(error);
     if (code === 'ECONNREFUSED' || code === 'ENOENT' || code === 'ECONNRESET') return null;
     throw error;
   }

@@ -1,12 +1,18 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
 import { chmod, rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:http';
-import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
-import { type MysqlCluster, ProtocolError, parseSwitchoverRequest } from '@radondb/api';
+import {
+  type MysqlCluster,
+  ProtocolError,
+  parseSwitchoverRequest,
+  type SwitchoverAnswer,
+  type SwitchoverRequest,
+} from '@radondb/api';
+import { messageOf } from '@radondb/runtime';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { BoxError, messageOf, NotFoundError } from '../errors.ts';
+import { BoxError, NotFoundError } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import {
   type ControlAddress,

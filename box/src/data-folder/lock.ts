@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { createServer, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { codeOf } from '@radondb/runtime';
 import { commandName } from '../command-name.ts';
-import { HeldError, systemCode } from '../errors.ts';
+import { HeldError } from '../errors.ts';
 import { isRecord, readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { bootId, isAlive, type ProcessIdentity, startTimeOf } from '../processes/proc.ts';
@@ -84,7 +85,7 @@ async function takeGuard(layout: BoxLayout): Promise<Server> {
     try {
       return await listenAbstract(`\0radondb-box-${name}`);
     } catch (error) {
-      if (systemCode(error) !== 'EADDRINUSE') throw error;
+      if (codeOf(error) !== 'EADDRINUSE') throw error;
       if (performance.now() > deadline) {
         throw new HeldError(`${layout.root} is being locked by another process: try again`);
       }

@@ -1,7 +1,8 @@
 import { constants, existsSync } from 'node:fs';
 import { access, mkdir, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { DataRefusedError, MachineError, messageOf, systemCode } from '../errors.ts';
+import { codeOf, messageOf } from '@radondb/runtime';
+import { DataRefusedError, MachineError } from '../errors.ts';
 import { isRecord, readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { type BoxLayout, boxLayout } from './layout.ts';
@@ -36,7 +37,7 @@ async function makeFolder(path: string): Promise<void> {
   try {
     await mkdir(path, { recursive: true, mode: 0o700 });
   } catch (error) {
-    if (systemCode(error) !== 'ENOENT') throw error;
+    if (codeOf(error) !== 'ENOENT') throw error;
     let parent = dirname(path);
     while (parent !== dirname(parent) && !existsSync(parent)) parent = dirname(parent);
     await access(parent, constants.W_OK);
@@ -88,7 +89,7 @@ function checkFormat(layout: BoxLayout, content: unknown): void {
 
 /** A system error about the data folder in words that say what to do; others as they are. */
 export function folderError(root: string, error: unknown): unknown {
-  const code = systemCode(error);
+  const code = codeOf(error);
   const reason =
     code === 'EROFS'
       ? 'it is on a read-only file system'

@@ -1,4 +1,5 @@
 import { statfs } from 'node:fs/promises';
+import { formatBytes } from '@radondb/api';
 import { MachineError } from '../errors.ts';
 
 const MIB = 1024 * 1024;
@@ -13,11 +14,7 @@ export async function requireSpace(path: string, newMembers: number): Promise<vo
   const needed = newMembers * BYTES_PER_MEMBER;
   if (free >= needed) return;
   throw new MachineError(
-    `Not enough space in ${path}: ${newMembers} new member(s) need ${gib(needed)}, ${gib(free)} are free. ` +
+    `Not enough space in ${path}: ${newMembers} new member(s) need ${formatBytes(needed)}, ${formatBytes(free)} are free. ` +
       'Free some, or choose another file system with --data or RADONDB_DATA.',
   );
-}
-
-function gib(bytes: number): string {
-  return `${(bytes / (1024 * MIB)).toFixed(1)} GiB`;
 }

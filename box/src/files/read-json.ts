@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import { DataRefusedError, systemCode } from '../errors.ts';
+import { codeOf } from '@radondb/runtime';
+import { DataRefusedError } from '../errors.ts';
 
 /** The value of a JSON file, unchecked; null when there is no such file. @throws DataRefusedError when it is not JSON. */
 export async function readJson(path: string): Promise<unknown> {
@@ -17,7 +18,7 @@ export async function readText(path: string): Promise<string | null> {
   try {
     return await readFile(path, 'utf8');
   } catch (error) {
-    if (systemCode(error) === 'ENOENT') return null;
+    if (codeOf(error) === 'ENOENT') return null;
     throw error;
   }
 }

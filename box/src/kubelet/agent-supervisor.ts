@@ -1,5 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
 import type { AgentCommand } from './agent-command.ts';
 import { lastLines, openAgentLog, rotateAgentLog } from './agent-log.ts';
 import { createBackoff } from './backoff.ts';

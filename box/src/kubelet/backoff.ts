@@ -1,5 +1,6 @@
-const FIRST_MS = 100;
-const LONGEST_MS = 5_000;
+import { backoffMs } from '@radondb/runtime';
+
+const PAUSE = { baseMs: 100, maxMs: 5_000 };
 /** A process that lived this long was well: the next exit starts from the beginning. */
 const WELL_AFTER_MS = 10_000;
 
@@ -14,7 +15,7 @@ export function createBackoff(leastMs = 0): Backoff {
   return {
     next: (livedMs) => {
       if (livedMs >= WELL_AFTER_MS) failures = 0;
-      const waitMs = failures === 0 ? 0 : Math.min(FIRST_MS * 2 ** (failures - 1), LONGEST_MS);
+      const waitMs = failures === 0 ? 0 : backoffMs(PAUSE, failures);
       failures += 1;
       return Math.max(leastMs, waitMs);
     },

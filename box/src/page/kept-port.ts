@@ -1,7 +1,7 @@
 import { join } from 'node:path';
+import { codeOf } from '@radondb/runtime';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { systemCode } from '../errors.ts';
 import { isRecord, readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { takeFreePort } from '../ports/free-port.ts';
@@ -33,7 +33,7 @@ export async function serveKeptPage(
       return page;
     } catch (error) {
       // Somebody was faster.
-      if (systemCode(error) !== 'EADDRINUSE') throw error;
+      if (codeOf(error) !== 'EADDRINUSE') throw error;
     }
   }
 }

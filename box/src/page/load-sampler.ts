@@ -1,5 +1,5 @@
 import type { MemberStatus } from '@radondb/api';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
 import { type Loads, type MemberLoad, withReading } from './load-history.ts';
 import type { PageSource } from './source.ts';
 

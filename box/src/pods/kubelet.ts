@@ -11,8 +11,8 @@ import {
   Reflector,
 } from '@radondb/kube';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import { messageOf } from '../errors.ts';
 import { podSpecOf } from '../kube/pod-spec.ts';
 import type { PodAddresses } from './addresses.ts';
 import { PodRunner } from './pod-runner.ts';

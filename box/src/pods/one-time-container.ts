@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
 import { readText } from '../files/read-json.ts';
 import { lastLines, openAgentLog } from '../kubelet/agent-log.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { KubeClient, KubeObject } from '@radondb/kube';
-import { messageOf } from '../errors.ts';
+import { messageOf } from '@radondb/runtime';
 import { type Container, podSpecOf } from '../kube/pod-spec.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import {

@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { recordOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
+import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import { messageOf } from '../errors.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 export function hostsOf(services: Iterable<KubeObject>): Readonly<Record<string, string>> {

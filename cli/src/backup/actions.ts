@@ -1,5 +1,5 @@
 /** `backup create`, `verify` and `delete`. Each waits, and returns what to print. */
-import { API_VERSION } from '@radondb/api';
+import { API_VERSION, formatBytes } from '@radondb/api';
 import {
   BACKUP_FINALIZER,
   BACKUP_KIND,
@@ -16,7 +16,6 @@ import type { KubeAccess } from '../kube/connect.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import { newRequestId } from '../kube/operation.ts';
 import type { Terminal } from '../terminal.ts';
-import { megabytes } from '../transfer/progress.ts';
 import { conditionOf } from './describe.ts';
 import { findBackup, listBackups, noSuchBackup } from './objects.ts';
 import { waitForBackup } from './wait.ts';
@@ -64,7 +63,7 @@ export async function createBackup(
   if (id === undefined) throw failure(backup);
   if (retention?.problem !== undefined)
     terminal.err(`warning: retention failed: ${printable(retention.problem)}\n`);
-  const stored = `${name}: stored ${megabytes(storedBytes)} as ${id}, with the data as of ${consistentAt}.`;
+  const stored = `${name}: stored ${formatBytes(storedBytes)} as ${id}, with the data as of ${consistentAt}.`;
   return verify ? verdict(backup, stored, ['Verified', 'KeyMissing']) : stored;
 }
 

@@ -1,23 +1,24 @@
 /** Backups in words and as a table. Pure. */
+
 import type { Condition } from '@radondb/api';
+import { formatBytes } from '@radondb/api';
 import type { Backup } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
 import { renderTable } from '../output/table.ts';
-import { megabytes } from '../transfer/progress.ts';
 
 export function conditionOf({ status }: Backup, type: string): Condition | undefined {
   return status?.conditions?.find((it) => it.type === type);
 }
 
-/** Such as `Uploading: 120.0 MB of 480.0 MB, 36 s left`. */
+/** Such as `Uploading: 120.0 MiB of 480.0 MiB, 36 s left`. */
 export function progressOf(backup: Backup): string {
   const { progress } = backup.status ?? {};
   if (progress === undefined)
     return conditionOf(backup, 'Ready')?.message ?? 'Waiting for the controller.';
   const { phase, bytesDone, bytesTotal, secondsLeft, message } = progress;
-  const total = bytesTotal === undefined ? '' : ` of ${megabytes(bytesTotal)}`;
+  const total = bytesTotal === undefined ? '' : ` of ${formatBytes(bytesTotal)}`;
   const details = [
-    ...(bytesDone === undefined ? [] : [`${megabytes(bytesDone)}${total}`]),
+    ...(bytesDone === undefined ? [] : [`${formatBytes(bytesDone)}${total}`]),
     ...(secondsLeft === undefined ? [] : [`${timeOf(secondsLeft)} left`]),
     ...(message === undefined ? [] : [message]),
   ];
@@ -37,7 +38,7 @@ export function backupTable(backups: readonly Backup[]): string {
       backup.spec.clusterRef.name,
       conditionOf(backup, 'Ready')?.reason ?? 'Queued',
       consistentAt ?? '-',
-      storedBytes === undefined ? '-' : megabytes(storedBytes),
+      storedBytes === undefined ? '-' : formatBytes(storedBytes),
       verification?.outcome ?? '-',
       id ?? '-',
     ];

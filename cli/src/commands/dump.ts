@@ -1,10 +1,11 @@
+import { formatBytes } from '@radondb/api';
 import type { Login } from '@radondb/box';
 import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { count, megabytes, withProgress } from '../transfer/progress.ts';
+import { count, withProgress } from '../transfer/progress.ts';
 import { withEndpoint } from '../with-endpoint.ts';
 
 export function dumpCommand(context: Context): Command {
@@ -28,7 +29,7 @@ async function runDump({ terminal }: Context, login: Login, names: readonly stri
   const { Dumper } = await import('../dump/dumper.ts');
   const connection = await connectToPrimary(login);
   const dumper = new Dumper(connection, process.stdout);
-  const amount = (): string => `${count(dumper.rows, 'row')}, ${megabytes(dumper.bytes)}`;
+  const amount = (): string => `${count(dumper.rows, 'row')}, ${formatBytes(dumper.bytes)}`;
   const place = (): string =>
     dumper.table ? ` at table ${printable(quoteName(dumper.table.schema, dumper.table.name))}` : '';
   const run = () => dumper.run(names);

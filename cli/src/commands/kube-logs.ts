@@ -1,8 +1,9 @@
 /** `logs` of a Kubernetes cluster: the members' standard output, merged by time. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
-import { messageOf, NotFoundError } from '@radondb/box';
+import { NotFoundError } from '@radondb/box';
 import { ApiError } from '@radondb/kube';
+import { messageOf } from '@radondb/runtime';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeControls } from '@radondb/api/logs';
-import { type Login, messageOf } from '@radondb/box';
+import type { Login } from '@radondb/box';
+import { messageOf } from '@radondb/runtime';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { messageOf } from '@radondb/box';
+import { messageOf } from '@radondb/runtime';
 import { Command, Option } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';

@@ -1,8 +1,9 @@
 /** Serves the status page for the clusters of a Kubernetes namespace, with the user's permissions. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MEMBER_PORTS } from '@radondb/api';
-import { type ClusterView, messageOf, PortInUseError, systemCode } from '@radondb/box';
+import { type ClusterView, PortInUseError } from '@radondb/box';
 import { fetchMetrics, type PageSource, serveStatusPage } from '@radondb/box/page';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type Forwarding, forwardPort } from '../kube/forward.ts';
@@ -46,7 +47,7 @@ export async function serveKubePage(access: KubeAccess, options: KubePageOptions
       failure ?? (views.length === 0 ? `No MysqlCluster in namespace ${access.namespace}` : null),
   };
   const page = await serveStatusPage(port, () => views, source).catch((error: unknown) => {
-    if (systemCode(error) !== 'EADDRINUSE') throw error;
+    if (codeOf(error) !== 'EADDRINUSE') throw error;
     throw new PortInUseError(`Port ${port} is already in use: choose another one with --port`);
   });
   options.onListening(page.url);

@@ -1,7 +1,7 @@
 /** The messages of an import that is running or has stopped early. Pure. */
+import { formatBytes } from '@radondb/api';
 import { SqlError } from '@radondb/mysql/client';
 import { InputError, printable, quoteName } from '@radondb/mysql/sql';
-import { megabytes } from '../transfer/progress.ts';
 import type { Importer } from './importer.ts';
 
 const DENIED =
@@ -24,10 +24,10 @@ const ADVICE: Readonly<Record<number, string>> = {
 
 export function describeProgress(importer: Importer, size: number | null): string {
   const { phase, bytesRead, line, completedLine, report } = importer;
-  const share = size ? ` of ${megabytes(size)} (${Math.floor((100 * bytesRead) / size)} %)` : '';
-  if (phase === 'checking') return `Checking the file: ${megabytes(bytesRead)}${share}`;
+  const share = size ? ` of ${formatBytes(size)} (${Math.floor((100 * bytesRead) / size)} %)` : '';
+  if (phase === 'checking') return `Checking the file: ${formatBytes(bytesRead)}${share}`;
   const table = report.lastTable === null ? '' : `, table ${quoteName(report.lastTable.name)}`;
-  return `Importing: ${megabytes(bytesRead)}${share}, line ${line ?? completedLine}${table}`;
+  return `Importing: ${formatBytes(bytesRead)}${share}, line ${line ?? completedLine}${table}`;
 }
 
 /** Names the line, the cause, and what was loaded before it. */

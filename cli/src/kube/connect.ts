@@ -11,6 +11,7 @@ import {
   type KubeconfigConnection,
   type KubeconfigSource,
 } from '@radondb/kube/kubeconfig';
+import { messageOf } from '@radondb/runtime';
 import { type Context, dataArgument, layoutOf, quote } from '../context.ts';
 import { ConnectionError } from '../exit-codes.ts';
 import { requireBox } from '../running-box.ts';
@@ -53,7 +54,7 @@ export async function connectKube(
       ...(maySignIn ? { person: { canAnswer: process.stdin.isTTY === true } } : {}),
     });
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw new ConnectionError(
       `${why}. Select another one with --kubeconfig and --context (see kubectl config get-contexts)`,
       { cause: error },

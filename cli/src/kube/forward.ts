@@ -1,7 +1,8 @@
 /** A port of this machine that leads to one of a pod, through the API server, as `kubectl port-forward` makes it. */
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type Duplex, PassThrough, Writable } from 'node:stream';
-import { LOOPBACK, messageOf } from '@radondb/box';
+import { LOOPBACK } from '@radondb/box';
+import { messageOf } from '@radondb/runtime';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';
 

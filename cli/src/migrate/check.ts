@@ -1,4 +1,5 @@
 /** `migrate check`: the check that the cluster runs before its copy, from this machine. */
+import { formatBytes } from '@radondb/api';
 import type { SourceCheck } from '@radondb/api/agent-protocol';
 import type { SourceTlsMode } from '@radondb/api/v1';
 import { stringify } from 'yaml';
@@ -7,7 +8,7 @@ import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
 import { oneLine } from '../output/migration-lines.ts';
 import type { StatusFormat } from '../output/status-format.ts';
-import { count, megabytes } from '../transfer/progress.ts';
+import { count } from '../transfer/progress.ts';
 
 export interface CheckOptions {
   readonly host: string;
@@ -48,7 +49,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
 
 export function checkLines({ version, tables, bytes, findings }: SourceCheck): readonly string[] {
   const errors = findings.filter(({ severity }) => severity === 'error').length;
-  const size = `MySQL ${version}: ${count(tables, 'table')}, about ${megabytes(bytes)}`;
+  const size = `MySQL ${version}: ${count(tables, 'table')}, about ${formatBytes(bytes)}`;
   const lines = [
     ...(version === '' ? [] : [size, '']),
     ...findings.flatMap(({ severity, reason, message, fix }) => [

@@ -2,7 +2,7 @@
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
-import { systemCode } from '@radondb/box';
+import { codeOf } from '@radondb/runtime';
 import { pack } from 'tar-stream';
 import { UsageError } from '../exit-codes.ts';
 import type { ReportFile } from './collect.ts';
@@ -17,10 +17,10 @@ export async function writeArchive(
   for (const file of files) archive.entry({ name: `${folder}/${file.path}` }, file.text);
   archive.finalize();
   const out = await open(path, 'wx', 0o600).catch((error: unknown) => {
-    const code = systemCode(error);
+    const code = codeOf(error);
     if (code === 'EEXIST')
       throw new UsageError(`${path} exists: choose another file with --file`, { cause: error });
-    if (code === null) throw error;
+    if (code === '') throw error;
     throw new UsageError(`${path} cannot be written (${code}): choose another file with --file`, {
       cause: error,
     });

@@ -3,9 +3,10 @@
 import { readFile } from 'node:fs/promises';
 import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
 import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
-import { type BoxLayout, clusterLayout, memberLayout, messageOf } from '@radondb/box';
+import { type BoxLayout, clusterLayout, memberLayout } from '@radondb/box';
 import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import type { KubeAccess } from '../kube/connect.ts';

@@ -1,6 +1,7 @@
 /** What `radondb restore` and `radondb backup find` do once their options are parsed. */
+
 import { createInterface } from 'node:readline/promises';
-import { describeRestoreTo, targetOrDefault } from '@radondb/api';
+import { describeRestoreTo, formatBytes, targetOrDefault } from '@radondb/api';
 import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol';
 import type { RestoreTo } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
@@ -8,7 +9,7 @@ import { ConnectionError, ForbiddenError, NotDoneError, UsageError } from '../ex
 import { getCluster } from '../kube/clusters.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
 import { renderTable } from '../output/table.ts';
-import { count, megabytes, withProgress } from '../transfer/progress.ts';
+import { count, withProgress } from '../transfer/progress.ts';
 import type { Call } from './follow.ts';
 import { pendingRestore, restoreInPlace, setOutcome } from './in-place.ts';
 import { restoreInto } from './into.ts';
@@ -68,13 +69,13 @@ async function planIfReachable(source: Source, to: RestoreTo): Promise<PlanResto
 
 function describePlan(plan: PlanRestoreAnswer, to: RestoreTo): string {
   const { id, consistentAt, mysqlVersion, storedBytes, diskBytes, encrypted } = plan.backup;
-  const size = `${megabytes(storedBytes)}${encrypted ? ', encrypted' : ''}`;
+  const size = `${formatBytes(storedBytes)}${encrypted ? ', encrypted' : ''}`;
   const lines = [
     `Target:    ${describeRestoreTo(to)}`,
     `Timeline:  ${plan.timeline}, recoverable until ${plan.recoverableUntil}`,
     `Backup:    ${id} of ${consistentAt} (MySQL ${mysqlVersion})`,
-    `Download:  ${size}; ${megabytes(diskBytes)} on disk`,
-    `Replay:    at most ${count(plan.segments, 'segment')}, ${megabytes(plan.segmentBytes)}`,
+    `Download:  ${size}; ${formatBytes(diskBytes)} on disk`,
+    `Replay:    at most ${count(plan.segments, 'segment')}, ${formatBytes(plan.segmentBytes)}`,
   ];
   return lines.map(printable).join('\n');
 }

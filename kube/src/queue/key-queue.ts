@@ -3,7 +3,7 @@
  * worked on, and comes back behind all others when it was added meanwhile. What has happened goes before what is only due again:
  * a controller that cannot keep up with looking at everything still answers to events at once.
  */
-import { type Backoff, backoffDelayMs } from '../backoff.ts';
+import { type Backoff, backoffDelayMs } from '@radondb/runtime';
 
 export interface TakenKey {
   readonly key: string;

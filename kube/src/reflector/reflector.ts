@@ -3,8 +3,9 @@
  * cut and silent connections, half lists and restarts of the server; what it missed is made up by the next watch, which
  * goes on at the last version seen, or by the next list.
  */
+
+import type { Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
-import type { Backoff } from '../backoff.ts';
 import { ApiError, isGone, WatchSilentError } from '../client/api-error.ts';
 import { type Clock, sleep, systemClock } from '../clock.ts';
 import type { Gate } from '../gate.ts';

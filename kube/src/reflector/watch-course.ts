@@ -1,5 +1,5 @@
 /** What a reflector does after a watch or a list has ended. Pure. */
-import { type Backoff, backoffDelayMs } from '../backoff.ts';
+import { type Backoff, backoffDelayMs } from '@radondb/runtime';
 
 /** How it ended. `refused`: the server answered with an error; `unreachable`: no answer, or a cut connection. */
 export type RoundEnd = 'closed' | 'gone' | 'went-back' | 'silent' | 'refused' | 'unreachable';

@@ -1,4 +1,5 @@
 import { EMPTY_GTIDS, type GtidSet, GtidSetBuilder, unionGtids } from '@radondb/api/gtid';
+import { messageOf } from '@radondb/runtime';
 import { BinlogCorruptError } from './errors.ts';
 import { type BinlogEvent, EVENT_TYPE, IN_USE_FLAG } from './event-types.ts';
 import { decodePreviousGtids } from './gtid-events.ts';
@@ -89,7 +90,7 @@ function decode<T>(file: string, event: BinlogEvent, read: () => T): T {
     return read();
   } catch (error) {
     // The checksum was right and the content is not: a format that this parser does not know. Guessing would lose writes.
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new BinlogCorruptError(file, event.offset, `event of type ${event.type}: ${reason}`);
   }
 }

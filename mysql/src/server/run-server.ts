@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { messageOf } from '@radondb/runtime';
 import { MysqlUnreachableError } from '../client/errors.ts';
 import { logSize, readLogTail } from './log-tail.ts';
 import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
@@ -40,7 +41,7 @@ export async function runServer(options: {
   try {
     child = await spawnMysqld(config, args, logFile);
   } catch (error) {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     throw new MysqldStartError(
       `mysqld cannot be started: ${reason}`,
       'Is the path of mysqld right?',

@@ -1,10 +1,12 @@
 /** The leaf in a mounted Secret, read again when its content changes. */
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { type KeyAndCertificate, readPair } from '@radondb/kube/x509';
 import type { Logger } from '@radondb/runtime';
+import { messageOf } from '@radondb/runtime';
 import { TlsHolder, type TlsSource } from './tls-source.ts';
 
 export interface MountedSecretOptions {
@@ -36,7 +38,7 @@ export async function openMountedSecret(options: MountedSecretOptions): Promise<
       complained = '';
       return pair;
     } catch (error) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       if (why !== complained) log.warn({ why, directory }, 'the certificate cannot be used yet');
       complained = why;
       return undefined;

@@ -1,5 +1,7 @@
 /** Asks Kubernetes what the author of a change may do. Unlike a look-up, it fails closed. */
+
 import type { FieldProblem } from '@radondb/api';
+import { messageOf } from '@radondb/runtime';
 import { describePermission, type NeededPermission, type Permission } from '../review/access.ts';
 import type { AdmissionRequest } from '../review/admission-review.ts';
 
@@ -40,7 +42,7 @@ export async function accessProblems(
       if ((await may(ofAll)) || (await may(permission))) return [];
       return refuse(`requires permission to ${what}, which ${author.user.username} does not have`);
     } catch (error) {
-      const cause = error instanceof Error ? error.message : String(error);
+      const cause = messageOf(error);
       return refuse(`cannot check your permission to ${what} (${cause}): try again`);
     }
   };

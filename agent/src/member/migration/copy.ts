@@ -7,9 +7,9 @@ import type {
   SourceCheck,
 } from '@radondb/api/agent-protocol';
 import { MOST_LISTED } from '@radondb/api/v1';
-import { messageOf } from '@radondb/backup';
 import { importAccounts } from '@radondb/migration/accounts';
 import type { MigrationInput } from '@radondb/migration/worker';
+import { messageOf } from '@radondb/runtime';
 import { describeFinding, problemOfCheck, progressOf } from '../../migration/problems.ts';
 import { SourceReader } from '../../migration/source-reader.ts';
 import type { MysqldSql } from '../../ports.ts';

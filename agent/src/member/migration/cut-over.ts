@@ -1,8 +1,8 @@
 /** The lead ends the migration once the source's data can no longer change (M4). */
 import { formatGtidSet, unionGtids } from '@radondb/api';
 import type { MigrationSettings } from '@radondb/api/agent-protocol';
-import { messageOf } from '@radondb/backup';
 import { cutOverStatements, readImported } from '@radondb/migration/accounts';
+import { messageOf } from '@radondb/runtime';
 import { type SourceFacts, whyNotFinal, whyStillChanging } from '../../core/migration.ts';
 import type { SourceReader } from '../../migration/source-reader.ts';
 import type { MemberContext } from '../context.ts';

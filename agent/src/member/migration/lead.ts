@@ -2,9 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unionGtids } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
-import { messageOf } from '@radondb/backup';
 import type { ServerLogin } from '@radondb/mysql/client';
-import { Bell } from '@radondb/runtime';
+import { Bell, messageOf } from '@radondb/runtime';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
 import { addressOf } from '../../migration/channel.ts';

@@ -1,3 +1,4 @@
+import { messageOf } from '@radondb/runtime';
 import { deepEqual, isObject, type JsonObject, type KubeObject } from '../object.ts';
 import { applyJsonPatch } from '../patch/json-patch.ts';
 import { celErrorText } from '../schema/cel-environment.ts';
@@ -125,7 +126,7 @@ async function review(
   } catch (error) {
     if (error instanceof StatusError) throw error;
     if (webhook.failurePolicy === 'Ignore') return request.object;
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     throw internalError(`failed calling webhook "${webhook.name}": ${why}`);
   }
 }

@@ -1,3 +1,4 @@
+import { messageOf } from '@radondb/runtime';
 import { apiVersionOf, type Resource } from '../kinds/resource.ts';
 import type { JsonObject, KubeObject } from '../object.ts';
 import { type Status, StatusError } from '../status-error.ts';
@@ -65,7 +66,7 @@ function withoutType({ apiVersion: _version, kind: _kind, ...rest }: KubeObject)
 /** What an error is answered with; an unexpected one is ours, and says so. */
 export function statusOf(error: unknown): Status {
   if (error instanceof StatusError) return error.status;
-  const message = error instanceof Error ? error.message : String(error);
+  const message = messageOf(error);
   return new StatusError(500, 'InternalError', `Internal error occurred: ${message}`, {
     causes: [{ message }],
   }).status;

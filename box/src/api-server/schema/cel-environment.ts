@@ -1,6 +1,7 @@
 import { isIP } from 'node:net';
 import { Environment, type ParseResult } from '@marcbachmann/cel-js';
 import { NANO, quantityNanos } from '@radondb/api';
+import { messageOf } from '@radondb/runtime';
 import { isCidr } from './formats.ts';
 import { regularExpression } from './validate.ts';
 
@@ -50,9 +51,7 @@ export function celErrorText(error: unknown): string {
   const summary =
     error instanceof Error && 'summary' in error && typeof error.summary === 'string'
       ? error.summary
-      : error instanceof Error
-        ? error.message
-        : String(error);
+      : messageOf(error);
   return summary.charAt(0).toLowerCase() + summary.slice(1);
 }
 

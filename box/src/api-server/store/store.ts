@@ -1,4 +1,4 @@
-import { messageOf } from '../../errors.ts';
+import { messageOf } from '@radondb/runtime';
 import type { Journal, JournalContent } from '../journal/journal.ts';
 import type { JournalRecord } from '../journal/record.ts';
 import type { KubeObject } from '../object.ts';

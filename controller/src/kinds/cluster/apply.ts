@@ -15,6 +15,7 @@ import {
 } from '@radondb/kube';
 import { objectKey, secretTexts, targetOf } from '@radondb/kube/clusters';
 import { NETWORK_POLICIES, PODS, SECRETS, STATEFUL_SETS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
 import { findForeign } from './foreign.ts';
@@ -301,7 +302,7 @@ async function switchover(
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     return tell(
       'Warning',
       EVENT_REASONS.switchoverFailed,
@@ -325,7 +326,7 @@ async function configure(
     signal.throwIfAborted();
     deps.record({
       ...{ type: 'Warning', reason: EVENT_REASONS.settingsFailed, action: 'Configure' },
-      note: `Could not apply dynamic settings: ${error instanceof Error ? error.message : String(error)}`,
+      note: `Could not apply dynamic settings: ${messageOf(error)}`,
     });
   }
 }
@@ -343,7 +344,7 @@ async function setMembers(
     signal.throwIfAborted();
     deps.record({
       ...{ type: 'Warning', reason: EVENT_REASONS.scalingFailed, action: 'Scale' },
-      note: `Retrying: ${error instanceof Error ? error.message : String(error)}`,
+      note: `Retrying: ${messageOf(error)}`,
     });
   }
 }
@@ -372,7 +373,7 @@ async function fence(
     await deps.members.fence(target, { fenced }, { signal, timeoutMs: CONFIGURE_MS });
   } catch (error) {
     signal.throwIfAborted();
-    const why = error instanceof Error ? error.message : String(error);
+    const why = messageOf(error);
     const what = fenced ? 'is not fenced yet' : 'is still fenced';
     return tell('Warning', EVENT_REASONS.fenceFailed, `${member} ${what}: ${why}`);
   }

@@ -1,5 +1,5 @@
 /** How long a rollout waits after a hand-over that failed: each try shuts all clients out for a moment before it is taken back. */
-import { backoffDelayMs } from '@radondb/kube';
+import { backoffDelayMs } from '@radondb/runtime';
 
 const PAUSE = { baseMs: 15_000, maxMs: 600_000 } as const;
 

@@ -2,9 +2,11 @@
  * Asks whether the nodes of local volumes still exist. Nodes and PersistentVolumes are not cached:
  * they are read only for a member that cannot be scheduled, and only if the spec asks for it.
  */
+
 import { possibleMembers, recordOf } from '@radondb/api';
 import { isNotFound, type KubeObject, type KubeReader, type Selection } from '@radondb/kube';
 import { NODES, PERSISTENT_VOLUMES } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import type { NodeVerdict, Observation } from '../observation.ts';
 import { podOf, whyUnscheduled } from './state.ts';
 import { volumeOf } from './volume.ts';
@@ -33,7 +35,7 @@ export async function observeNodes(
       if (why !== null) nodes.set(member, { is: 'gone', why });
     } catch (error) {
       signal.throwIfAborted();
-      const cause = error instanceof Error ? error.message : String(error);
+      const cause = messageOf(error);
       const why = isNotFound(error) ? `its volume ${volume.volumeName} does not exist` : cause;
       nodes.set(member, { is: 'unknown', why });
     }

@@ -6,11 +6,15 @@ export interface Backoff {
   readonly maxMs: number;
 }
 
+/** Doubles with every failure, up to `maxMs`. `failures` ≥ 1. */
+export function backoffMs({ baseMs, maxMs }: Backoff, failures: number): number {
+  return Math.min(maxMs, baseMs * 2 ** (failures - 1));
+}
+
 /**
- * Doubles with every failure, up to maxMs; then a random part of the upper half, so that a thousand clients which an
+ * `backoffMs`, reduced to a random part of the upper half, so that a thousand clients which an
  * outage has made step together do not come back together. `failures` ≥ 1; `random` in [0, 1).
  */
 export function backoffDelayMs(backoff: Backoff, failures: number, random: number): number {
-  const full = Math.min(backoff.maxMs, backoff.baseMs * 2 ** Math.min(failures - 1, 30));
-  return full * (0.5 + random / 2);
+  return backoffMs(backoff, failures) * (0.5 + random / 2);
 }

@@ -1,0 +1,13 @@
+export function messageOf(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}
+
+/** The `code` of an error, such as ENOENT. Empty if it has none. */
+export function codeOf(error: unknown): string {
+  return String((error as { readonly code?: unknown } | null | undefined)?.code ?? '');
+}
+
+/** Ends an exhaustive switch. */
+export function assertNever(value: never, what: string): never {
+  throw new Error(`unknown ${what}: ${JSON.stringify(value)}`);
+}
