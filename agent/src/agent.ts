@@ -211,7 +211,7 @@ export class Agent {
     const proxies = await startProxies(this.#parts, this.#routes);
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
-    log.info({ pid: process.pid, raftId: config.raftId }, 'agent runs');
+    log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
     const standstills = watchStandstills(log);
     const refresh = setInterval(() => this.#refresh(), REFRESH_MS);
     const background = [

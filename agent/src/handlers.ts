@@ -48,7 +48,8 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
   return {
     ...restoreHandlers(context, monitor),
     promise: (request, { signal }) => {
-      if (request.clusterId !== config.clusterId) throw new SupersededError('of another cluster');
+      if (request.clusterId !== config.clusterId)
+        throw new SupersededError('the request is for another cluster');
       return member.promise(request, signal);
     },
     health: (health, { response }) => peerWatch.hear(health, response.req.socket),

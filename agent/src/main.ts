@@ -112,13 +112,13 @@ async function run(settings: Settings, log: Pino): Promise<number> {
   const running = agent.run(stop.signal);
   const end = await Promise.race([asked, failed, running.then(() => 'stop' as const)]);
   if (typeof end !== 'string') {
-    log.fatal({ error: end.message }, 'the raft log failed: this process must not go on');
+    log.fatal({ error: end.message }, 'the raft log failed; killing mysqld and exiting');
     await server.kill();
     throw end;
   }
-  log.info({ signal: end }, 'agent stops');
+  log.info({ signal: end }, 'agent is shutting down');
   await agent.stop(end === 'switchover');
-  stop.abort(new Error('the agent stops'));
+  stop.abort(new Error('the agent is shutting down'));
   await running;
   await raft.close();
   return 0;
@@ -128,7 +128,7 @@ async function run(settings: Settings, log: Pino): Promise<number> {
 async function fatal(directory: string, log: Pino, error: unknown): Promise<number> {
   const code = String((error as { code?: unknown }).code ?? 'UNEXPECTED');
   const message = messageOf(error);
-  log.fatal({ err: error, code }, 'agent ends');
+  log.fatal({ err: error, code }, 'agent is exiting after a fatal error');
   const final = FATAL_CODES.has(code) || code.startsWith('RAFT_LOG_');
   if (!final) return 1;
   const folder = join(directory, 'agent');

@@ -69,8 +69,8 @@ suite('health of this member', () => {
 
 test('a member that is named no more is a rejection like any other, not an exception', async () => {
   const peers = peersOf({ peers: [] }, {} as never);
-  await assert.rejects(peers.health('demo-4', HEALTH), /names no member demo-4/);
+  await assert.rejects(peers.health('demo-4', HEALTH), /has no member demo-4/);
   const options = { timeoutMs: 1, signal: AbortSignal.timeout(1_000) };
-  await assert.rejects(peers.status('demo-4', options), /names no member demo-4/);
-  await assert.rejects(peers.mark('demo-4', { epoch: 1 }, options), /names no member demo-4/);
+  await assert.rejects(peers.status('demo-4', options), /has no member demo-4/);
+  await assert.rejects(peers.mark('demo-4', { epoch: 1 }, options), /has no member demo-4/);
 });

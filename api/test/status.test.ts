@@ -321,7 +321,7 @@ describe('the status of a cluster', () => {
     const status = statusOf({ reports: reportsOf(primary(), replica(1), failed) });
     assert.equal(conditionsOf(status)['Stalled'], 'True/MemberFailed');
     assert.equal(conditionsOf(status)['Reconciling'], 'False/MemberFailed');
-    assert.match(messageOf(status, 'Stalled'), /demo-2 is failed: The disk is full: add space/);
+    assert.match(messageOf(status, 'Stalled'), /demo-2 has failed: The disk is full: add space/);
     const { problems } = validateMysqlCluster(aCluster({ replicas: 9 }));
     const invalid = statusOf({ problems });
     assert.equal(conditionsOf(invalid)['Stalled'], 'True/InvalidSpec');

@@ -13,3 +13,14 @@ test('up says once why a starting cluster is stalled', () => {
   for (const status of ['False', 'True', 'True']) reporter.update([viewWith(status)], null);
   assert.deepEqual(lines, [`demo: ${message} (RestoreFailed)\n`]);
 });
+
+test('up names the state of a member only where its activity does not', () => {
+  const lines = [];
+  const reporter = plainReporter({ terminal: { out: (text) => lines.push(text) } }, {});
+  const members = [
+    { name: 'demo-0', state: 'starting', why: 'starting mysqld' },
+    { name: 'demo-1', state: 'failed', why: 'the disk is full' },
+  ];
+  reporter.update([{ cluster: { metadata: { name: 'demo' }, status: { members } } }], null);
+  assert.deepEqual(lines, ['demo-0: starting mysqld\n', 'demo-1: failed, the disk is full\n']);
+});

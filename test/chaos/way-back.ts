@@ -7,7 +7,7 @@ export function wayBack(log: string, sinceUnixMs: number): WayBack {
     const { time, msg, void: cut } = parse(line);
     if (Number(time) < sinceUnixMs) continue;
     if (msg === 'cloned') return 'clone';
-    if (typeof msg === 'string' && msg.startsWith('rewound') && cut !== '') way = 'rewind';
+    if (typeof msg === 'string' && msg.startsWith('rewind completed') && cut !== '') way = 'rewind';
   }
   return way;
 }

@@ -73,7 +73,7 @@ describe('a process that is to be hit', () => {
 describe('what became of the data of a former primary', () => {
   const line = (time: number, msg: string, more: object = {}): string =>
     JSON.stringify({ level: 30, time, member: 'demo-0', msg, ...more });
-  const rewound = 'rewound: what never happened was rolled back';
+  const rewound = 'rewind completed: unacknowledged transactions were rolled back';
 
   it('is read in its log, from the fault on', () => {
     const log = [line(10, 'cloned'), line(20, rewound, { void: 'a:1-2' }), 'no JSON', ''];

@@ -314,7 +314,7 @@ describe('sessions in the proxy', { skip }, () => {
     const client = await aClient();
     await client.query('SELECT 1/0');
     await switchOver();
-    await assert.rejects(client.query('SHOW WARNINGS'), /not known after a switchover/);
+    await assert.rejects(client.query('SHOW WARNINGS'), /last statement is unknown/);
     client.destroy();
   });
 

@@ -243,8 +243,8 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
   it('explains the last changes of primary step by step', async () => {
     const { stdout } = await ok(['explain', 'demo', '--last', '1']);
     assert.match(stdout, /^epoch \d+ {2}switchover {2}demo-\d → demo-\d {2}12 ms without writes/);
-    assert.match(stdout, /\+3 ms +3 ms .*revoked/);
-    assert.match(stdout, /\+11 ms +4 ms .*barrier/);
+    assert.match(stdout, /\+3 ms +3 ms .*new epoch started/);
+    assert.match(stdout, /\+11 ms +4 ms .*committed its first transaction/);
   });
 
   it('scales by the scale subresource alone, and says what comes of it', async () => {

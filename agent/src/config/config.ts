@@ -87,10 +87,10 @@ function configProblems(config: Partial<AgentConfig>): readonly string[] {
   }
   const me = config.peers?.find((p) => p.name === config.member);
   if (config.peers !== undefined && me === undefined)
-    problems.push(`peers does not name this member, ${config.member}`);
+    problems.push(`peers does not include this member, ${config.member}`);
   if (me !== undefined && me.raftId !== config.raftId)
     problems.push(
-      `raftId ${config.raftId} is not the one that peers gives ${me.name}: ${me.raftId}`,
+      `raftId ${config.raftId} differs from the raftId of ${me.name} in peers: ${me.raftId}`,
     );
   const ids = config.peers?.map((p) => p.raftId) ?? [];
   if (new Set(ids).size !== ids.length) problems.push('two peers have the same raftId');

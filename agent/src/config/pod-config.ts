@@ -132,7 +132,7 @@ function memberOf(cluster: ClusterConfig, name: string): ClusterConfigMember {
   if (member !== undefined) return member;
   const names = all.map((it) => it.name).join(', ');
   throw new RangeError(
-    `it does not name this member, ${name} (RADONDB_MEMBER): the members of ${cluster.clusterName} are ${names}`,
+    `it does not include this member, ${name} (RADONDB_MEMBER): the members of ${cluster.clusterName} are ${names}`,
   );
 }
 

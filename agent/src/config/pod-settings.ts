@@ -52,7 +52,7 @@ export async function readPodSettings(
   const wanted = env['RADONDB_CLUSTER_ID'] ?? cluster.clusterId;
   if (wanted !== cluster.clusterId)
     throw new Error(
-      `${clusterFile} is of cluster ${cluster.clusterId}, and this pod was made for ${wanted}: the file is mounted anew within a minute`,
+      `${clusterFile} belongs to cluster ${cluster.clusterId}, but this pod belongs to ${wanted}; the kubelet updates the file within a minute`,
     );
   try {
     return {
@@ -173,7 +173,7 @@ function jsonOf<T>(
   } catch {
     // Told below, as any other wrong value.
   }
-  problems.push(`${name} must be JSON like ${fallback}, with strings in it`);
+  problems.push(`${name} must be JSON like ${fallback}, with string values`);
   return null;
 }
 

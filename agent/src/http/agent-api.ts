@@ -63,7 +63,7 @@ export function createAgentApi(
     route: (_request, { response }) => streamRoutes(response, routes),
     health: (report, call) => {
       if (report.member !== call.caller.name)
-        throw new ApiFailureError(403, 'FORBIDDEN', 'a member reports its own health only');
+        throw new ApiFailureError(403, 'FORBIDDEN', 'a member may report only its own health');
       return handlers.health?.(report, call);
     },
   };
@@ -75,7 +75,7 @@ export function createAgentApi(
     app[endpoint.method === 'GET' ? 'get' : 'post'](endpoint.path, steps);
   }
   app.use(admit('member', 'operator'), (request) => {
-    throw new ApiFailureError(404, 'NOT_FOUND', `nothing answers ${request.method} here`);
+    throw new ApiFailureError(404, 'NOT_FOUND', `no ${request.method} endpoint at this path`);
   });
   app.use(answerFailure(log));
   return app;
@@ -114,7 +114,7 @@ function requireCaller(request: Request): Caller {
 function goneSignal(response: Response): AbortSignal {
   const controller = new AbortController();
   const gone = (): void => {
-    if (!response.writableFinished) controller.abort(new Error('the caller went away'));
+    if (!response.writableFinished) controller.abort(new Error('the caller disconnected'));
   };
   // It may have left while its body was being parsed: then 'close' has been and will not come again.
   if (response.destroyed || response.closed) gone();
@@ -126,7 +126,8 @@ function goneSignal(response: Response): AbortSignal {
 function answerFailure(log: EventLog | undefined) {
   return (error: unknown, request: Request, response: Response, _next: NextFunction): void => {
     const { status, body, unexpected } = describeFailure(error);
-    if (unexpected) log?.warn({ error, method: request.method, path: request.path }, 'API failed');
+    if (unexpected)
+      log?.warn({ error, method: request.method, path: request.path }, 'agent API request failed');
     if (response.headersSent || response.destroyed) {
       response.destroy();
       return;

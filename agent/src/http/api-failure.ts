@@ -35,7 +35,7 @@ const BODY_FAILURES: ReadonlyMap<string, readonly [status: number, code: string,
     ['entity.parse.failed', [400, 'BAD_JSON', 'the body is not JSON']],
     ['encoding.unsupported', [415, 'BAD_ENCODING', 'send the body without compression']],
     ['charset.unsupported', [415, 'BAD_CHARSET', 'send the body as UTF-8']],
-    ['request.size.invalid', [400, 'BAD_LENGTH', 'the body is not as long as announced']],
+    ['request.size.invalid', [400, 'BAD_LENGTH', 'the body does not match Content-Length']],
     ['request.aborted', [400, 'ABORTED', 'the request was aborted']],
   ]);
 
@@ -59,7 +59,7 @@ export function describeFailure(error: unknown): ApiFailure & { readonly unexpec
     return { status: 400, body, unexpected: false };
   }
   if (!(error instanceof Error) || !isOurs(fields)) {
-    const message = 'the agent failed to answer; its log says why';
+    const message = 'internal error; see the log of the agent';
     return { status: 500, body: { code: 'INTERNAL', message, details: [] }, unexpected: true };
   }
   const code = String(fields['code']);

@@ -38,7 +38,7 @@ export function createMetricsApp(deps: MetricsAppDeps): Express {
     response.set('content-type', 'text/plain; version=0.0.4; charset=utf-8').send(text);
   });
   app.use((_request, response) => {
-    response.status(404).type('text/plain').send('/healthz, /readyz and /metrics are here\n');
+    response.status(404).type('text/plain').send('not found; use /healthz, /readyz or /metrics\n');
   });
   return app;
 }

@@ -11,7 +11,7 @@ export function peersOf(config: Pick<AgentConfig, 'peers'>, client: PeerClient):
     endpoint,
     async (member: string, ...rest: unknown[]): Promise<unknown> => {
       const peer = config.peers.find(({ name }) => name === member);
-      if (peer === undefined) throw new Error(`the configuration names no member ${member}`);
+      if (peer === undefined) throw new Error(`the configuration has no member ${member}`);
       return await Reflect.apply(client[endpoint], client, [peer, ...rest]);
     },
   ]);

@@ -83,7 +83,7 @@ export async function keepPodRoles(options: {
       if (failed !== undefined && !signal.aborted)
         log[wasWritten ? 'warn' : 'debug'](
           { error: String(failed.reason) },
-          'a role label was not written, so Services may send clients elsewhere or nowhere; tried again',
+          'cannot update the role label of a pod, so Services may have wrong endpoints; retrying',
         );
       wasWritten = failed === undefined;
       const againMs = failed === undefined ? REPEAT_MS : RETRY_MS;

@@ -14,7 +14,7 @@ const LOOK_EVERY_MS = 500;
 export function notReady(pod: string, now: string): PodPatch {
   const condition = {
     ...{ type: 'Ready', status: 'False', reason: 'MemberSilent', lastTransitionTime: now },
-    message: 'The primary does not hear this member.',
+    message: 'The primary receives no health reports from this member.',
   };
   return { pod, of: 'status', value: { status: { conditions: [condition] } } };
 }
@@ -41,10 +41,10 @@ export async function keepSilentPodsOut(options: {
         if (told.has(member)) return [member];
         try {
           await patch(identity, notReady(member, new Date().toISOString()), signal);
-          log.info({ peer: member }, 'a member is silent: its pod is taken out of the Services');
+          log.info({ peer: member }, 'marked the pod of an unreachable member as not ready');
           return [member];
         } catch (error) {
-          log.debug({ peer: member, error: String(error) }, 'a pod was not changed; tried again');
+          log.debug({ peer: member, error: String(error) }, 'cannot patch a pod; retrying');
           return [];
         }
       }),

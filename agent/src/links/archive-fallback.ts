@@ -131,7 +131,8 @@ export class ArchiveFallback {
       this.#appliedAtMs = transactions > 0 ? clock.monotonicMs() : before;
       this.#newer = newerWriter && { writer: newerWriter, than: writer };
       this.#note(error);
-      if (transactions > 0) log.info({ transactions }, 'applied the archive of the active site');
+      if (transactions > 0)
+        log.info({ transactions }, 'applied archived binlogs of the active site');
       return transactions > 0;
     } catch (error) {
       this.#appliedAtMs = before;
@@ -156,7 +157,7 @@ export class ArchiveFallback {
   #note(error: string | null): void {
     const { clock, log } = this.#parts;
     if (error !== null && error !== this.#failure?.error)
-      log.warn({ error }, 'cannot apply the archive of the active site');
+      log.warn({ error }, 'cannot apply archived binlogs of the active site');
     this.#failure = error === null ? null : { error, atMs: clock.monotonicMs() };
   }
 }

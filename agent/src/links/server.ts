@@ -146,7 +146,7 @@ function authenticate(
       LINK_REASONS.keysDiffer,
       `The link Secrets of ${self} and ${caller} have different shared keys. Run radondb site pair --secrets-only.`,
     );
-  if (request.url !== path) throw new Error('it does not know this request');
+  if (request.url !== path) throw new Error('unknown request');
   return caller;
 }
 

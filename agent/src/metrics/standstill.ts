@@ -33,7 +33,10 @@ export function watchStandstills(
     last = next;
     if (stoodStillMs < WORTH_TELLING_MS) return;
     const spent = before !== null && next.times !== null ? since(before, next.times) : {};
-    log.warn({ stoodStillMs: Math.round(stoodStillMs), ...spent }, 'this agent stood still');
+    log.warn(
+      { stoodStillMs: Math.round(stoodStillMs), ...spent },
+      "the agent's event loop stalled",
+    );
   };
   const timer = setInterval(look, LOOK_EVERY_MS);
   timer.unref();

@@ -51,7 +51,7 @@ export class SourceReader {
     } catch (error) {
       end();
       this.#session = null;
-      throw isLate ? new Error(`it does not answer within ${FACTS_MS / 1_000} s`) : error;
+      throw isLate ? new Error(`no response within ${FACTS_MS / 1_000} s`) : error;
     } finally {
       clearTimeout(timer);
       signal.removeEventListener('abort', end);

@@ -92,7 +92,7 @@ export async function fetchClone(
       { folder: layout.incoming, mode: 'closed', end: 'stop', args },
       async (sql) => {
         // The donor's own source came along, with positions in relay logs that do not exist here.
-        await sql.execute('forget the source of the donor', 'RESET REPLICA ALL');
+        await sql.execute('reset the cloned replication channel', 'RESET REPLICA ALL');
         const content = await sql.content();
         const missing = subtractGtids(expected, content.executed);
         if (!isEmptyGtids(missing)) {
@@ -110,7 +110,7 @@ export async function fetchClone(
     const { xa } = await rolledBackSince(layout.log, logFrom);
     return xa === 0
       ? null
-      : `${LOST_BY_CLONE} rolled back ${xa} XA transaction(s) that its donor may hold prepared`;
+      : `${LOST_BY_CLONE} rolled back ${xa} XA transaction(s) that may still be prepared on its donor`;
   } catch (error) {
     await removeUnfinished(layout);
     signal.throwIfAborted();
@@ -152,7 +152,7 @@ async function watchProgress(
   while (!isOver()) {
     try {
       const [row] = await sql.rows(
-        'clone progress',
+        'read the clone progress',
         'SELECT COALESCE(SUM(ESTIMATE), 0) AS total, COALESCE(SUM(DATA), 0) AS done FROM performance_schema.clone_progress',
       );
       context.onProgress({
@@ -213,7 +213,7 @@ async function endCleanly(child: MysqldProcess, deadlineMs: number): Promise<voi
   clearTimeout(timer);
   if (exit.code !== 0)
     throw new CloneError(
-      `the cloned server did not end cleanly (${exit.signal ?? `code ${exit.code}`})`,
+      `the cloned server did not shut down cleanly (${exit.signal ?? `code ${exit.code}`})`,
     );
 }
 

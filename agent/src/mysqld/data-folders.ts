@@ -20,7 +20,7 @@ export async function takeOverFolders(layout: MysqldLayout, log: Logger): Promis
   const { data, scratch, incoming, initialising } = layout;
   // A leftover clone recipient would answer on the member's port, with the same password.
   const pids = await killServersOf([data, scratch, incoming, initialising], KILL_MS);
-  if (pids.length > 0) log.warn({ pids }, 'killed a mysqld that had outlived its agent');
+  if (pids.length > 0) log.warn({ pids }, 'killed a mysqld left running by a previous agent');
   await finishSwap(layout);
 }
 
@@ -34,7 +34,7 @@ export async function createDataFolder(
   const { data, initialising, log } = layout;
   // An empty folder may have been made for a volume; anything in it may be somebody's data.
   await rmdir(data).catch(() => {});
-  if (await exists(data)) throw new MysqldStateError(`${data} exists already`);
+  if (await exists(data)) throw new MysqldStateError(`${data} already exists`);
   await removeUnfinished(layout);
   try {
     await createEmptyServer({ config, credentials, folder: initialising, logFile: log, signal });

@@ -24,7 +24,7 @@ export async function finishSwap(layout: MysqldLayout): Promise<void> {
   if (marker === null) return;
   const name = typeof marker === 'object' && 'previous' in marker ? String(marker.previous) : '';
   if (!name.startsWith(PREVIOUS_PREFIX))
-    throw new Error(`${layout.swapFile} is not a swap's marker`);
+    throw new Error(`${layout.swapFile} is not a valid record of a data directory swap`);
   const previous = path.join(layout.root, name);
   if (await exists(layout.incoming)) {
     if ((await exists(layout.data)) && !(await exists(previous)))

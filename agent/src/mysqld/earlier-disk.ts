@@ -49,7 +49,7 @@ export async function comeBack(
   }
   if (founds && !(await server.hasData()))
     throw new NothingToRecoverError(
-      `the cluster was to be recovered from ${record.member}, which has no data: ask for it again, from another member`,
+      `cannot recover the cluster from ${record.member}, which has no data: recover from another member`,
     );
   await setRaftAside(directory);
   const since = {
@@ -59,14 +59,14 @@ export async function comeBack(
     ...((isRestore || record.outdated) && { outdated: isRestore && !founds }),
   };
   if (!founds) {
-    log.warn({ clusterId }, 'the cluster was recovered without this member: it joins anew');
+    log.warn({ clusterId }, 'the cluster was recovered from another member; rejoining it');
     // Whatever it has beyond the recovered history goes with a clone, acknowledged or not: nothing is cut off as if nobody had been told of it.
     return { ...record, ...since, inService: null, lastPrimaryEpoch: null, amnesiaSinceEpoch: 0 };
   }
   const { epoch } = recovery;
   // What it once wrote and has lost must not be written again under the same numbers (I11).
   await renewServerUuid(mysqldLayout(directory).data);
-  log.warn({ clusterId, epoch }, 'the cluster begins anew with the data of this member');
+  log.warn({ clusterId, epoch }, 'recovering the cluster from the data of this member');
   return {
     ...{ ...record, ...since },
     inService: record.inService === null ? null : epoch,

@@ -54,7 +54,7 @@ export class Fence {
   /** One statement: every client waits for it. */
   async open(): Promise<void> {
     const open = `SET ${WRITABLE}, GLOBAL offline_mode=OFF`;
-    await this.#use('open', async (session) => {
+    await this.#use('disable offline_mode', async (session) => {
       try {
         await session.execute(`${open}, GLOBAL event_scheduler=ON`);
       } catch (error) {
@@ -66,18 +66,18 @@ export class Fence {
   }
 
   async letReadersIn(): Promise<void> {
-    await this.#use('let readers in', async (session) => {
+    await this.#use('allow read-only clients', async (session) => {
       const scheduler = only(
         await session.rows('SELECT @@GLOBAL.event_scheduler AS value'),
-        'let readers in',
+        'allow read-only clients',
       );
       if (isOn(scheduler['value'])) await session.execute('SET GLOBAL event_scheduler=OFF');
       const row = only(
         await session.rows('SELECT @@GLOBAL.super_read_only AS value'),
-        'let readers in',
+        'allow read-only clients',
       );
       if (!isOn(row['value']))
-        throw new UnsafeServerError('super_read_only is off: clients of a replica must not write');
+        throw new UnsafeServerError('cannot allow clients on a replica with super_read_only=OFF');
       await session.execute('SET GLOBAL offline_mode=OFF');
     });
   }
@@ -87,7 +87,7 @@ export class Fence {
    * CONNECTION_ADMIN, which it spares, are killed one by one: only the agents and replicas stay.
    */
   async shut(deadlineMs: number): Promise<void> {
-    const use = { what: 'shut clients out', deadlineMs };
+    const use = { what: 'enable offline_mode', deadlineMs };
     await this.#sessions.use(use, async (session) => {
       const now = only(
         await session.rows(
@@ -107,8 +107,7 @@ export class Fence {
         deadlineMs,
         everyMs: 2,
       });
-      if (isShut !== true)
-        throw new MysqlUnreachableError('shut clients out: some are left at the deadline');
+      if (isShut !== true) throw new MysqlUnreachableError('timed out disconnecting clients');
     });
   }
 
@@ -121,7 +120,7 @@ export class Fence {
     let id = 0;
     const deny = this.#sessions
       .use(
-        { what: 'deny writes', deadlineMs: deadlineMs + STATEMENT_MS, keep: false },
+        { what: 'enable super_read_only', deadlineMs: deadlineMs + STATEMENT_MS, keep: false },
         async (session) => {
           id = session.id;
           if (within.aborted) return false;
@@ -141,9 +140,10 @@ export class Fence {
         throw error;
       });
     const giveUp = (): void => {
-      this.#use('deny writes', async (session) => await session.execute(`KILL QUERY ${id}`)).catch(
-        () => {},
-      );
+      this.#use(
+        'enable super_read_only',
+        async (session) => await session.execute(`KILL QUERY ${id}`),
+      ).catch(() => {});
     };
     within.addEventListener('abort', giveUp, { once: true });
     try {
@@ -153,7 +153,7 @@ export class Fence {
     }
     // It sets read_only first and leaves that behind when it gives up.
     await this.#use(
-      'deny writes',
+      'enable super_read_only',
       async (session) => await session.execute('SET GLOBAL read_only=OFF'),
     );
     return await this.#readOnlyIs(true);
@@ -164,7 +164,7 @@ export class Fence {
    * binlog: "not quiet", and the caller asks again.
    */
   async isQuiet(): Promise<boolean> {
-    const row = await this.#use('is it quiet', async (session) =>
+    const row = await this.#use('check for commits in doubt', async (session) =>
       only(
         await session.rows(`SELECT @@GLOBAL.gtid_executed AS executed,
           (SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Rpl_semi_sync_source_wait_sessions') AS waiting`),
@@ -179,8 +179,8 @@ export class Fence {
   }
 
   async makeWay(places: number): Promise<boolean> {
-    return await this.#use('make way', async (session) => {
-      const row = only(await session.rows(CONNECTED), 'make way');
+    return await this.#use('raise max_connections', async (session) => {
+      const row = only(await session.rows(CONNECTED), 'raise max_connections');
       const most = Number(row['most']);
       if (Number(row['connected']) < most) return false;
       await session.execute(`SET GLOBAL max_connections=${most + places}`);
@@ -189,7 +189,7 @@ export class Fence {
   }
 
   async commitsStand(): Promise<boolean> {
-    return await this.#use('do commits stand', async (session) => {
+    return await this.#use('check for stalled commits', async (session) => {
       const before = committingIn(only(await session.rows(COMMITTING), 'commits'));
       if (before.threads.length === 0 || before.waiting) return false;
       await new Promise((resolve) => setTimeout(resolve, STANDING_MS));
@@ -219,7 +219,7 @@ export class Fence {
   }
 
   async #readOnlyIs(wanted: boolean): Promise<boolean> {
-    return await this.#use('deny writes', async (session) => {
+    return await this.#use('enable super_read_only', async (session) => {
       const row = only(
         await session.rows('SELECT @@GLOBAL.super_read_only AS value'),
         'super_read_only',

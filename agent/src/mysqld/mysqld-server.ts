@@ -157,7 +157,7 @@ class MysqldServerAdapter implements MysqldServer {
   async #initialise(signal: AbortSignal): Promise<void> {
     await this.#whileDown('initialise', async () => {
       await createDataFolder(this.#layout, this.#config, this.#credentials, signal);
-      this.#log.info({ folder: this.#layout.data }, 'created an empty server');
+      this.#log.info({ folder: this.#layout.data }, 'initialized the data directory');
     });
   }
 
@@ -168,7 +168,7 @@ class MysqldServerAdapter implements MysqldServer {
   async #start(signal: AbortSignal, found: RecoveryFindings): Promise<void> {
     await this.#whileDown('start', async () => {
       if (!(await exists(this.#layout.data)))
-        throw new MysqldStateError('there is no data to start');
+        throw new MysqldStateError('cannot start mysqld: the data directory does not exist');
       const beganMs = performance.now();
       await emptyTemporary(this.#layout);
       await repairLogTables(this.#layout.data);
@@ -213,11 +213,11 @@ class MysqldServerAdapter implements MysqldServer {
         });
         await this.#marker.afterStart();
         await timeZones.finish(this.#sql);
-        if (child.ended) throw new MysqldStateError('mysqld ended right after its start');
+        if (child.ended) throw new MysqldStateError('mysqld exited immediately after starting');
         this.#state = 'up';
         this.#log.info(
           { pid: child.pid, tookMs: Math.round(performance.now() - beganMs) },
-          'mysqld is up, closed',
+          'mysqld started with offline_mode=ON and super_read_only=ON',
         );
       } catch (error) {
         // Whatever failed after it came up: a mysqld that runs while it counts as down would be in everybody's way.
@@ -317,7 +317,7 @@ class MysqldServerAdapter implements MysqldServer {
   ): Promise<string | null> {
     return await this.#whileDown('clone', async () => {
       const began = performance.now();
-      this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'clone begins');
+      this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'clone started');
       const unsound = await this.#guard.run(() =>
         fetchClone(donor, {
           config: this.#config,
@@ -334,7 +334,7 @@ class MysqldServerAdapter implements MysqldServer {
       // The files are new, and their server was stopped cleanly.
       await this.#marker.afterStart();
       const tookMs = Math.round(performance.now() - began);
-      this.#log.info({ tookMs, unsound }, 'clone is in place');
+      this.#log.info({ tookMs, unsound }, 'clone completed');
       return unsound;
     });
   }
@@ -387,7 +387,7 @@ class MysqldServerAdapter implements MysqldServer {
 
   async renewServerUuid(): Promise<void> {
     await this.#whileDown(
-      'renew the server uuid',
+      'renew server_uuid',
       async () => await renewServerUuid(this.#layout.data),
     );
   }
@@ -413,7 +413,7 @@ class MysqldServerAdapter implements MysqldServer {
     if (why === null) {
       this.#log.info(
         { epoch: rewound.epoch, void: rewound.void_.toString() },
-        'rewound: what never happened was rolled back',
+        'rewind completed: unacknowledged transactions were rolled back',
       );
       await forgetRewind(this.#layout);
       return;
@@ -460,7 +460,7 @@ class MysqldServerAdapter implements MysqldServer {
       this.#child = null;
       this.#state = 'down';
       this.#sql.reset();
-      this.#log.info({ ...exit, generation }, 'mysqld has ended');
+      this.#log.info({ ...exit, generation }, 'mysqld exited');
       for (const listener of this.#listeners) listener({ ...exit, generation });
     });
   }
@@ -470,7 +470,8 @@ class MysqldServerAdapter implements MysqldServer {
     const before = this.#turn ?? Promise.resolve();
     const turn = before.then(async () => {
       if (!READ_ONLY.has(what)) this.#scanned = null;
-      if (this.#child !== null) throw new MysqldStateError(`cannot ${what}: mysqld runs`);
+      if (this.#child !== null)
+        throw new MysqldStateError(`cannot ${what} while mysqld is running`);
       await takeOverFolders(this.#layout, this.#log);
       return await work();
     });

@@ -96,14 +96,16 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async observe(deadlineMs = OBSERVE_MS): Promise<MysqlObservation> {
-    return await this.#sessions.use({ what: 'observe', deadlineMs }, async (session) =>
-      observationOf(only(await session.rows(observationQuery(this.#ownUsers)), 'observe')),
+    return await this.#sessions.use(
+      { what: 'read the server status', deadlineMs },
+      async (session) =>
+        observationOf(only(await session.rows(observationQuery(this.#ownUsers)), 'observe')),
     );
   }
 
   async answer(deadlineMs: number): Promise<void> {
     await this.#sessions.use(
-      { what: 'answer', deadlineMs },
+      { what: 'check that mysqld responds', deadlineMs },
       async (session) => await session.rows('SELECT 1'),
     );
   }
@@ -181,7 +183,7 @@ export class MysqldSqlAdapter implements MysqldSql {
 
   async beginBinlog(): Promise<void> {
     await this.#sessions.use(
-      { what: 'begin a binlog file', deadlineMs: STATEMENT_MS },
+      { what: 'rotate the binlog', deadlineMs: STATEMENT_MS },
       async (session) => await session.execute('FLUSH BINARY LOGS'),
     );
   }
@@ -197,7 +199,7 @@ export class MysqldSqlAdapter implements MysqldSql {
     const how = { user: this.#replicationUser, isAgain: !this.#hasAdmitted };
     this.#hasAdmitted = false;
     await this.#sessions.use(
-      { what: 'admit replicas', deadlineMs: STATEMENT_MS },
+      { what: 'update the replication accounts', deadlineMs: STATEMENT_MS },
       async (session) => {
         const admit = (): Promise<void> => admitReplicas(session, how, accounts);
         await (options?.isReadOnly ? pastSuperReadOnly(session, admit) : admit());
@@ -210,12 +212,15 @@ export class MysqldSqlAdapter implements MysqldSql {
     // One whose acknowledgement was lost keeps its row locked until a later write is acknowledged: this one.
     const row = NUDGE_ROWS.first + (this.#nudges % NUDGE_ROWS.count);
     this.#nudges += 1;
-    await this.#sessions.use({ what: 'nudge', deadlineMs, keep: false }, async (session) => {
-      await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
-      await session.execute(
-        `REPLACE INTO radondb.epoch (id, epoch, server_uuid) VALUES (${row}, ${Math.trunc(epoch)}, @@server_uuid)`,
-      );
-    });
+    await this.#sessions.use(
+      { what: 'commit a transaction to release waiting commits', deadlineMs, keep: false },
+      async (session) => {
+        await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
+        await session.execute(
+          `REPLACE INTO radondb.epoch (id, epoch, server_uuid) VALUES (${row}, ${Math.trunc(epoch)}, @@server_uuid)`,
+        );
+      },
+    );
   }
 
   async allowWrites(): Promise<void> {
@@ -225,7 +230,7 @@ export class MysqldSqlAdapter implements MysqldSql {
   /** On a connection of its own, which is destroyed at the deadline: KILL does not end the wait for acknowledgements (fact 1). */
   async barrier(epoch: number, deadlineMs: number): Promise<GtidSet> {
     return await this.#sessions.use(
-      { what: 'barrier', deadlineMs, keep: false },
+      { what: 'commit the barrier transaction', deadlineMs, keep: false },
       async (session) => {
         await session.execute(
           "SET SESSION sql_log_bin=1, session_track_gtids='OWN_GTID', gtid_next='AUTOMATIC'",
@@ -270,7 +275,7 @@ export class MysqldSqlAdapter implements MysqldSql {
     olderThanSeconds: number,
   ): Promise<readonly { id: number; ageSeconds: number; what: string }[]> {
     return await this.#sessions.use(
-      { what: 'long transactions', deadlineMs: STATEMENT_MS },
+      { what: 'find long transactions', deadlineMs: STATEMENT_MS },
       async (session) => {
         const rows = await session.rows(longTransactionsQuery(olderThanSeconds, this.#ownUsers));
         return rows.map((row) => ({
@@ -283,30 +288,36 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async proxiedSessions(deadlineMs: number): Promise<ProxiedSessions> {
-    return await this.#sessions.use({ what: 'proxied sessions', deadlineMs }, async (session) => {
-      const row = only(await session.rows(PROXIED_SESSIONS), 'proxied sessions');
-      return {
-        all: Number(row['everybody']),
-        inTransaction: Number(row['in_transaction']),
-        events: Number(row['events']),
-      };
-    });
+    return await this.#sessions.use(
+      { what: 'list proxied sessions', deadlineMs },
+      async (session) => {
+        const row = only(await session.rows(PROXIED_SESSIONS), 'list proxied sessions');
+        return {
+          all: Number(row['everybody']),
+          inTransaction: Number(row['in_transaction']),
+          events: Number(row['events']),
+        };
+      },
+    );
   }
 
   async setGlobals(changes: readonly SettingChange[]): Promise<void> {
     if (changes.length === 0) return;
-    await this.#sessions.use({ what: 'settings', deadlineMs: STATEMENT_MS }, async (session) => {
-      for (const { name, value } of changes) {
-        const literal =
-          value === null ? 'DEFAULT' : value.kind === 'number' ? value.text : quote(value.text);
-        await session.execute(`SET GLOBAL ${quoteName(name)} = ${literal}`);
-      }
-    });
+    await this.#sessions.use(
+      { what: 'set system variables', deadlineMs: STATEMENT_MS },
+      async (session) => {
+        for (const { name, value } of changes) {
+          const literal =
+            value === null ? 'DEFAULT' : value.kind === 'number' ? value.text : quote(value.text);
+          await session.execute(`SET GLOBAL ${quoteName(name)} = ${literal}`);
+        }
+      },
+    );
   }
 
   async accountsThatBypassFence(): Promise<readonly string[]> {
     return await this.#sessions.use(
-      { what: 'accounts', deadlineMs: STATEMENT_MS },
+      { what: 'update accounts', deadlineMs: STATEMENT_MS },
       async (session) => {
         const rows = await session.rows(bypassQuery(this.#ownUsers));
         return rows.map((row) => String(row['account']));
@@ -316,7 +327,7 @@ export class MysqldSqlAdapter implements MysqldSql {
 
   async ensureApplicationAccount(account: ApplicationAccount): Promise<void> {
     await this.#sessions.use(
-      { what: 'application account', deadlineMs: ACCOUNT_MS, keep: false },
+      { what: 'update the application account', deadlineMs: ACCOUNT_MS, keep: false },
       async (session) => {
         await ensureApplicationAccount(session, account);
       },
@@ -364,6 +375,6 @@ function trackedGtids(result: object): GtidSet {
   const gtids: unknown =
     typeof changes === 'object' && changes !== null && 'gtids' in changes ? changes.gtids : null;
   if (!Array.isArray(gtids) || gtids.length === 0)
-    throw new Error('barrier: the server did not say its GTID');
+    throw new Error('mysqld did not report the GTID of the barrier transaction');
   return parseGtidSet(gtids.map(String).join(','));
 }

@@ -35,11 +35,11 @@ export async function whyUnsound(
   const changes = await xaChanges(binlog).catch(() => null);
   const lost = lostIn(changes ?? [], prepared);
   if (lost > 0)
-    return `recovery rolled back ${xa} XA transaction(s), of which its binlog has ${lost} prepared`;
+    return `recovery rolled back ${xa} XA transaction(s), of which ${lost} are prepared according to the binlog`;
   const isSound = changes !== null && areToldApart([...prepared, ...changes.map(({ xid }) => xid)]);
   return isSound
     ? null
-    : `recovery rolled back ${xa} XA transaction(s) and mixes up those of several format ids: some may be committed or prepared elsewhere`;
+    : `recovery rolled back ${xa} XA transaction(s) and may have confused XIDs with different formatIDs: some may be committed or prepared on other members`;
 }
 
 /** How many the file leaves prepared that are not. Pure. */

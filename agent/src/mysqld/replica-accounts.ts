@@ -115,7 +115,7 @@ async function endConnections(
     }
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
-  throw new UnsafeServerError(`connections of ${names} do not end: they may still acknowledge`);
+  throw new UnsafeServerError(`cannot disconnect ${names}, which may still acknowledge commits`);
 }
 
 function listed(names: readonly string[]): string {

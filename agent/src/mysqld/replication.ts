@@ -102,7 +102,7 @@ export class Replication {
     purged: GtidSet;
     serverUuid: string;
   }> {
-    return await this.#use('read the content', async (session) => {
+    return await this.#use('read the GTID sets', async (session) => {
       const row = only(
         await session.rows(`SELECT @@server_uuid AS uuid, @@GLOBAL.super_read_only AS read_only, @@GLOBAL.gtid_purged AS purged,
           (SELECT RECEIVED_TRANSACTION_SET FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = '') AS retrieved,
@@ -129,7 +129,7 @@ export class Replication {
     },
   ): Promise<void> {
     await this.#inTurn(() =>
-      this.#use('follow', async (session) => {
+      this.#use('change the replication source', async (session) => {
         const before = await readChannel(session);
         const sameSource = isSameSource(before, source);
         const key = JSON.stringify([source.user, source.password]);
@@ -151,7 +151,7 @@ export class Replication {
 
   async aim(source: ReplicationSource, onDrop: OnDrop): Promise<void> {
     await this.#inTurn(() =>
-      this.#use('aim at the next source', async (session) => {
+      this.#use('prepare the next replication source', async (session) => {
         const before = await readChannel(session);
         const isIdle = before.receiver === 'OFF' && before.applier === 'ON';
         if (!isIdle || before.applierFailed || isSameSource(before, source)) return;
@@ -165,7 +165,7 @@ export class Replication {
   /** Applies what is received, so much later. */
   async apply(delaySeconds: number): Promise<void> {
     await this.#inTurn(() =>
-      this.#use('apply', async (session) => {
+      this.#use('apply the relay log', async (session) => {
         const now = await readChannel(session);
         if (now.delaySeconds !== delaySeconds) await this.#setDelay(session, delaySeconds);
         else if (now.applier !== 'ON') await session.execute('START REPLICA SQL_THREAD');
@@ -181,7 +181,7 @@ export class Replication {
 
   async forgetSource(): Promise<boolean> {
     return await this.#inTurn(() =>
-      this.#use('forget the former source', async (session) => {
+      this.#use('remove the replication source', async (session) => {
         const now = await readChannel(session);
         if (now.source === null) return true;
         const isIdle = now.receiver === 'OFF' && now.applier === 'OFF';
@@ -207,7 +207,7 @@ export class Replication {
   async applyUpTo(void_: GtidSet, deadlineMs: number): Promise<boolean> {
     const deadline = performance.now() + deadlineMs;
     const began = await this.#inTurn(() =>
-      this.#use('apply up to', async (session) => {
+      this.#use('apply the relay log up to a GTID', async (session) => {
         if ((await readChannel(session)).source === null) return false;
         await this.#endApplier(session);
         const until = isEmptyGtids(void_)
@@ -220,7 +220,7 @@ export class Replication {
     if (!began) return true;
     const ended = await waitFor(
       async () =>
-        await this.#use('apply up to', async (session) => {
+        await this.#use('apply the relay log up to a GTID', async (session) => {
           const now = await readChannel(session);
           if (now.applierFailed) return 'failed' as const;
           // None of the void ones may be in the relay log: then the applier waits for more, which nobody sends.
@@ -408,7 +408,7 @@ async function admitDrop(
     return EMPTY_GTIDS;
   if (onDrop === undefined)
     throw new UnsafeServerError(
-      'the applier does not run and the relay log holds transactions: a new source would drop them (I5)',
+      'cannot change the replication source: the applier is stopped, and unapplied transactions in the relay log would be lost',
     );
   const dropped = subtractGtids(now.retrieved, now.executed);
   await onDrop(dropped, 'next');
@@ -424,7 +424,7 @@ async function admitLostRelayLog(
   const lost = subtractGtids(retrieved, unionGtids(after.executed, after.retrieved, admitted));
   if (isEmptyGtids(lost)) return;
   if (onDrop === undefined)
-    throw new UnsafeServerError(`the relay log was dropped with ${lost.toString()} in it (I5)`);
+    throw new UnsafeServerError(`the relay log was purged with unapplied transactions: ${lost}`);
   await onDrop(lost, 'done');
 }
 

@@ -21,7 +21,7 @@ export async function checkRewound(
 
 /** As `xidOf` writes them. */
 export async function preparedXids(sql: MysqldSqlAdapter): Promise<readonly string[]> {
-  const rows = await sql.rows('prepared transactions', 'XA RECOVER CONVERT XID');
+  const rows = await sql.rows('list prepared XA transactions', 'XA RECOVER CONVERT XID');
   return rows.map((row) =>
     xidOf({
       formatId: Number(row['formatID']),

@@ -73,7 +73,8 @@ export async function lookAtTail(
       gtid !== null && containsGtids(void_, singleGtid(gtid));
     // Read again only when something is void, now that it is known what.
     const { tail } = isEmptyGtids(void_) ? first : await readTail(layout.data, isVoid);
-    if (tail === null) throw new Error(`the binlog in ${layout.data} is gone while it is read`);
+    if (tail === null)
+      throw new Error(`the binlog in ${layout.data} disappeared while it was being read`);
     return {
       unreadable: null,
       tail,
@@ -254,10 +255,10 @@ function parseRecord(content: unknown): RewindRecord {
   const fields = new Map(
     typeof content === 'object' && content !== null ? Object.entries(content) : [],
   );
-  if (fields.get('formatVersion') !== 1) throw new Error('it has another format than 1');
+  if (fields.get('formatVersion') !== 1) throw new Error('unsupported formatVersion');
   const state = fields.get('state');
   if (state !== 'intended' && state !== 'cut' && state !== 'failed')
-    throw new Error('it has no state');
+    throw new Error('invalid state');
   const before = fields.get('before') ?? null;
   return {
     state,
@@ -276,7 +277,7 @@ function parseRecord(content: unknown): RewindRecord {
 }
 
 function numberOf(value: unknown): number {
-  if (!Number.isSafeInteger(value)) throw new Error(`${String(value)} is not a whole number`);
+  if (!Number.isSafeInteger(value)) throw new Error(`${String(value)} is not an integer`);
   return Number(value);
 }
 

@@ -61,7 +61,7 @@ export class SemiSync {
    * @throws UnsafeServerError
    */
   async retireSource(): Promise<void> {
-    await this.#use('retire as source', async (session) => {
+    await this.#use('disable semi-sync on the former primary', async (session) => {
       const row = only(
         await session.rows(
           `SELECT @@GLOBAL.rpl_semi_sync_source_enabled AS enabled, @@GLOBAL.super_read_only AS super_read_only,
@@ -71,7 +71,10 @@ export class SemiSync {
       );
       if (!isOn(row['enabled'])) return;
       if (!isOn(row['super_read_only']) || Number(row['waiting']) > 0)
-        throw unsafe('semi-sync must stay on while a commit may wait for it', row);
+        throw unsafe(
+          'cannot disable semi-sync while a commit may be waiting for an acknowledgement',
+          row,
+        );
       await session.execute('SET GLOBAL rpl_semi_sync_source_enabled=OFF');
       await endDumps(session);
     });
@@ -81,7 +84,7 @@ export class SemiSync {
     readonly sourceActive: boolean;
     readonly unacknowledgedCommits: number;
   }> {
-    return await this.#use('see whether commits wait', async (session) => {
+    return await this.#use('read the semi-sync status', async (session) => {
       const rows = await session.rows(
         `SELECT VARIABLE_NAME AS name, VARIABLE_VALUE AS value FROM performance_schema.global_status
          WHERE VARIABLE_NAME IN ('Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_no_tx')`,
@@ -118,7 +121,7 @@ export class SemiSync {
 
   /** Ends the connections of all that replicate from here, and waits until their threads are gone. They come again within milliseconds, where they can. */
   async partFromReplicas(): Promise<void> {
-    const use = { what: 'part from replicas', deadlineMs: PART_MS };
+    const use = { what: 'disconnect replicas', deadlineMs: PART_MS };
     await this.#sessions.use(use, async (session) => {
       const ended = new Set<number>();
       for (let look = 0; look < GONE_LOOKS; look += 1) {
@@ -170,7 +173,7 @@ async function verify(session: Session, w: number): Promise<void> {
     Number(row['timeout']) === MAX_TIMEOUT_MS &&
     isOn(row['wait_no_replica']) &&
     text(row['wait_point']) === 'AFTER_SYNC';
-  if (!isSafe) throw unsafe(`semi-sync does not wait for ${w} as set`, row);
+  if (!isSafe) throw unsafe(`semi-sync is not configured to wait for ${w} replica(s)`, row);
 }
 
 function unsafe(what: string, row: RowDataPacket): UnsafeServerError {

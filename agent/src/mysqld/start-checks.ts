@@ -26,7 +26,7 @@ export async function newestRelayed(layout: MysqldLayout, log: Logger): Promise<
     return formatGtidSet(await readNewestRelayed(layout.data));
   } catch (error) {
     // mysqld starts with such files and drops what it cannot read, so the loss is unknown.
-    log.warn({ error: String(error) }, 'the relay logs cannot be read before the start');
+    log.warn({ error: String(error) }, 'cannot read the relay logs before starting mysqld');
     return null;
   }
 }
@@ -47,11 +47,17 @@ export async function reportRecovery(start: {
   const held = unionGtids(executed, retrieved);
   const gone = subtractGtids(parseGtidSet(began.relayed ?? ''), held);
   if (!isEmptyGtids(gone) || began.relayed === null) {
-    log.error({ gone: formatGtidSet(gone) }, 'mysqld dropped what its files held');
+    log.error(
+      { gone: formatGtidSet(gone) },
+      'mysqld may have discarded relay log transactions at startup',
+    );
     await found.onLoss(gone);
   }
   const unsound = await whyUnsound(sql, { ...began, logFile: layout.log, cut });
   if (unsound === null) return;
-  log.error({ why: unsound, ...began }, 'recovery may have undone what was committed');
+  log.error(
+    { why: unsound, ...began },
+    'crash recovery may have rolled back committed transactions',
+  );
   await found.onUnsound(unsound);
 }

@@ -87,7 +87,7 @@ export class Introductions {
     try {
       await new Promise<void>((resolve, reject) => {
         // The driver's own timeout ends with the TCP handshake.
-        const late = (): void => reject(new Error(`${host}:${port} does not answer a login`));
+        const late = (): void => reject(new Error(`login to ${host}:${port} timed out`));
         const timer = setTimeout(late, INTRODUCE_MS);
         connection.connect((error) => {
           clearTimeout(timer);

@@ -86,7 +86,7 @@ const INTRODUCE_AFTER_MS = 1_000;
 const REFUSAL_LINGER_MS = 1_000;
 const KEEP_ALIVE_MS = 15_000;
 const DRAIN_LOOK_MS = 10;
-const ENDS = 'this member ends, and its connections with it: connect again';
+const ENDS = 'this member is shutting down; reconnect';
 
 export function createProxy(options: ProxyOptions): TcpProxy {
   return new RoutedProxy(options);
@@ -135,7 +135,9 @@ class RoutedProxy implements TcpProxy {
       this.#server.listen({ host, port, backlog: 4_096 }, () => {
         this.#server.removeListener('error', reject);
         // Running out of file descriptors refuses clients; it must not end the agent, which mysqld depends on.
-        this.#server.on('error', (error) => this.#warn('proxy cannot accept', { error }));
+        this.#server.on('error', (error) =>
+          this.#warn('proxy cannot accept connections', { error }),
+        );
         this.#unsubscribe = this.#options.routes.subscribe((route) => this.#follow(route));
         const address = this.#server.address();
         resolve({ host, port: typeof address === 'object' && address ? address.port : port });
@@ -183,7 +185,7 @@ class RoutedProxy implements TcpProxy {
   #accept(client: Socket): void {
     this.#accepted += 1;
     if (this.#seekers.size >= this.#maxWaiting) {
-      const text = `too many connections wait for a server (${this.#maxWaiting}): ${this.#why()}`;
+      const text = `too many connections are waiting for a server (${this.#maxWaiting}): ${this.#why()}`;
       this.#refuse(client, initialErrorPacket(ER_CON_COUNT_ERROR, text), text);
       return;
     }
@@ -254,7 +256,7 @@ class RoutedProxy implements TcpProxy {
       onUnanswerable: () =>
         this.#dismiss(
           client,
-          'the primary changes, and this connection ends: what the last statement did is not known after a switchover',
+          'connection closed by a switchover: the result of the last statement is unknown',
           true,
         ),
     });
@@ -332,7 +334,10 @@ class RoutedProxy implements TcpProxy {
     if (cut > 0) {
       const { kind } = this.#options;
       const { epoch, open } = route;
-      this.#options.log.info({ kind, epoch, open, connections: cut }, 'proxy cut connections off');
+      this.#options.log.info(
+        { kind, epoch, open, connections: cut },
+        'proxy closed client connections to a server that lost its role',
+      );
     }
     if (this.#isStandbyWrite()) this.#refuseWaiting();
     for (const seeker of [...this.#seekers.keys()]) seeker.routeChanged();
@@ -356,7 +361,7 @@ class RoutedProxy implements TcpProxy {
   }
 
   #endAtBorder(client: Socket, why: string): void {
-    const text = `the primary changes, and this connection ends: ${why}`;
+    const text = `connection closed by a change of primary: ${why}`;
     this.#dismiss(client, text, client.readableLength > 0);
   }
 
@@ -390,7 +395,7 @@ class RoutedProxy implements TcpProxy {
       return `No member of this standby is readable: it is starting, or too far behind ${activeSite}`;
     const what = this.#options.kind === 'primary' ? 'primary' : 'replica or primary';
     if (open) return `no ${what} is reachable (epoch ${epoch})`;
-    const who = primary === null ? 'one is being elected' : `${primary.member} is not open yet`;
+    const who = primary === null ? 'one is being elected' : `${primary.member} is being promoted`;
     return `no ${what} is available (epoch ${epoch}): ${who}`;
   }
 

@@ -123,12 +123,13 @@ export async function signIn(
     if (payload[0] === 0x00) break;
     if (payload[0] === 0xfe) {
       const { plugin, nonce } = readSwitch(payload);
-      if (plugin !== CACHING_SHA2) throw new SessionDiffersError(`it wants ${plugin}`);
+      if (plugin !== CACHING_SHA2)
+        throw new SessionDiffersError(`the new primary requires ${plugin}`);
       talk.send(answerTo(nonce, password), sequence + 1);
     } else if (payload[1] === PASSWORD_WANTED) {
-      throw new PasswordWantedError('this account has not logged in there yet');
+      throw new PasswordWantedError('the new primary has not cached the password of this account');
     } else if (payload[1] !== ACCEPTED) {
-      throw new SessionDiffersError('it goes on with the login in an unknown way');
+      throw new SessionDiffersError('unexpected authentication packet from the new primary');
     }
   }
   const capabilities = (greeting.capabilities & session.login.capabilities) >>> 0;
@@ -137,15 +138,18 @@ export async function signIn(
   const answers = await talk.askAll(statements, capabilities);
   // Those of a new session are the account's default; SET ROLE is no change that the server tells, and outlives a reset.
   if (answers.at(-1)?.text !== session.manner)
-    throw new SessionDiffersError('it has other active roles, or other defaults');
+    throw new SessionDiffersError('the active roles or session defaults differ on the new primary');
 }
 
 /** The client was told another greeting, and goes by it. */
 function mustBeLike(greeting: Greeting, { greeting: told, login }: SessionRecord): void {
   const [now, before] = [greeting, told].map((it) => (it.capabilities & login.capabilities) >>> 0);
-  if (now !== before) throw new SessionDiffersError('it offers another protocol');
+  if (now !== before)
+    throw new SessionDiffersError('the new primary has different capability flags');
   if (series(greeting.version) !== series(told.version))
-    throw new SessionDiffersError(`it is a ${greeting.version}, and was a ${told.version}`);
+    throw new SessionDiffersError(
+      `the server version changed from ${told.version} to ${greeting.version}`,
+    );
 }
 
 function series(version: string): string {

@@ -51,7 +51,7 @@ export class Transfer {
         this.#seeker = null;
         void this.#signIn(backend, socket);
       },
-      gaveUp: (lastFailure) => this.#giveUp(lastFailure ?? 'no primary opened in time'),
+      gaveUp: (lastFailure) => this.#giveUp(lastFailure ?? 'timed out waiting for a primary'),
       left: () => {
         this.#isOver = true;
         left();
@@ -84,7 +84,7 @@ export class Transfer {
       const user = session.login.user.toString('utf8');
       const password = await accounts.passwordOf(user);
       if (password === null || !knows(session, password))
-        throw new SessionDiffersError('its password is not known here');
+        throw new SessionDiffersError('the proxy does not know the password of this account');
       await signIn(talk, session, password).catch(async (error: unknown) => {
         if (!(error instanceof PasswordWantedError)) throw error;
         await introductions.make(backend, { user, password });

@@ -52,7 +52,7 @@ export class RestoreKeeper {
       (record) => {
         this.#report = record;
       },
-      (error: unknown) => parts.log.error({ error }, 'cannot read the record of a restore'),
+      (error: unknown) => parts.log.error({ error }, 'cannot read the saved state of a restore'),
     );
   }
 

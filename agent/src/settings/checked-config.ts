@@ -56,7 +56,7 @@ export class CheckedConfig implements StartGuard {
   reject(config: Config, why: string): void {
     if (this.#rejected?.config === config) return;
     this.#rejected = { config, why };
-    this.#deps.log.warn({ why }, 'mysqld rejected the settings; the last good ones stay in use');
+    this.#deps.log.warn({ why }, 'mysqld rejected the new settings; keeping the last working ones');
   }
 
   /** mysqld runs with these settings. A full disk must not fail a server that runs. */

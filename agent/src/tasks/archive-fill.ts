@@ -25,7 +25,7 @@ export const archiveFill: BackgroundTask = {
       const hole = await holeOf(context, signal);
       if (hole === null) continue;
       if (hole.wanted === filled.wanted && clock.monotonicMs() - filled.atMs < REPEAT_MS) continue;
-      log.info({ gtids: hole.wanted }, 'filling a hole in the archive');
+      log.info({ gtids: hole.wanted }, 'filling a gap in the binlog archive');
       await startWorker('archiver', { ...input, start: hole } satisfies ArchiverInput, { signal })
         .done;
       filled = { wanted: hole.wanted, atMs: clock.monotonicMs() };

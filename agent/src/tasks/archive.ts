@@ -147,7 +147,7 @@ class ArchiveRun {
     setGauges(this.#context, report);
     if (report.problem?.reason === this.#reason) return;
     this.#reason = report.problem?.reason;
-    if (report.problem === undefined) log.info({}, 'the binlog archive works again');
+    if (report.problem === undefined) log.info({}, 'binlog archiving has resumed');
     else log.warn(report.problem, 'the binlog archive has a problem');
   }
 }

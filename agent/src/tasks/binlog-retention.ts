@@ -84,7 +84,11 @@ async function purge(
   if (files <= 0) return { ...plan, deprived: [] };
   counter(PURGED).inc({ needed: String(plan.deprived.length > 0) }, files);
   if (plan.deprived.length === 0) log.debug({ files, first }, 'binlog files were purged');
-  else log.warn({ files, neededBy: plan.deprived }, 'needed binlogs were purged to save the disk');
+  else
+    log.warn(
+      { files, neededBy: plan.deprived },
+      'the disk is nearly full; purged binlogs that were still needed',
+    );
   return plan;
 }
 

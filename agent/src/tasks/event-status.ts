@@ -30,7 +30,7 @@ export const eventStatus: BackgroundTask = {
 };
 
 function sourcesOf({ sql, config, peers }: TaskContext, signal: AbortSignal): EventSources {
-  const use = { what: 'event status', deadlineMs: STATEMENT_MS, signal };
+  const use = { what: 'synchronize the status of events', deadlineMs: STATEMENT_MS, signal };
   return {
     read: async (work) => await sql.use(use, work),
     write: async (work) =>

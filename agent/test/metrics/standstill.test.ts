@@ -25,7 +25,12 @@ test('a standstill is told with what the thread did meanwhile, and a late timer 
   times = { ranMs: 22, waitedMs: 905 };
   watch.look();
   watch.close();
-  const told = { stoodStillMs: 1_000, ranMs: 12, waitedMs: 900, message: 'this agent stood still' };
+  const told = {
+    stoodStillMs: 1_000,
+    ranMs: 12,
+    waitedMs: 900,
+    message: "the agent's event loop stalled",
+  };
   assert.deepEqual(lines, [told]);
 });
 

@@ -227,7 +227,7 @@ test('what the last statement did is not asked of another server: an error says 
   routes.set(announced(world));
   await until('it has left', () => old.sockets.size === 0);
   routes.set(moved(world));
-  await assert.rejects(client.query('SHOW WARNINGS'), /not known after a switchover/);
+  await assert.rejects(client.query('SHOW WARNINGS'), /last statement is unknown/);
   assert.ok(!next.said.includes('SHOW WARNINGS'));
 });
 
@@ -238,7 +238,7 @@ test('also when the client asks first whether the server lives', async (t) => {
   await until('it has left', () => old.sockets.size === 0);
   routes.set(moved(world));
   await client.ping();
-  await assert.rejects(client.query('SELECT FOUND_ROWS()'), /not known after a switchover/);
+  await assert.rejects(client.query('SELECT FOUND_ROWS()'), /last statement is unknown/);
 });
 
 test('while a prepared statement may still be closed the proxy says nothing, and the server answers for the client’s own last statement', async (t) => {
@@ -272,7 +272,7 @@ test('nor by a prepared statement', async (t) => {
   routes.set(announced(world));
   await until('it has left', () => old.sockets.size === 0);
   routes.set(moved(world));
-  await assert.rejects(client.prepare('SELECT ROW_COUNT()'), /not known after a switchover/);
+  await assert.rejects(client.prepare('SELECT ROW_COUNT()'), /last statement is unknown/);
   assert.ok(!next.said.includes('SELECT ROW_COUNT()'));
 });
 
@@ -317,7 +317,10 @@ test('a session whose active roles are not those of a new one does not move', as
   next.roles = '`reader`@`%`';
   routes.set(announced(world));
   await until('it has left', () => old.sockets.size === 0);
-  const answer = assert.rejects(ask(), { errno: 1053, message: /other active roles/ });
+  const answer = assert.rejects(ask(), {
+    errno: 1053,
+    message: /active roles or session defaults differ/,
+  });
   routes.set(moved(world));
   await answer;
   assert.deepEqual([next.accepted, proxy.counters().moved], [1, 0]);

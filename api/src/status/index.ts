@@ -8,5 +8,6 @@ export * from './reached.ts';
 export * from './rejected-settings.ts';
 export * from './restore.ts';
 export * from './sites.ts';
+export * from './steps.ts';
 export * from './view.ts';
 export * from './volume-size.ts';

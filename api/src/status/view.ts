@@ -127,6 +127,13 @@ export function replicationErrorOf(report: MemberReport): string | null {
   return applierErrorOf(report) ?? (isCutOff ? mysql.lastError : null);
 }
 
+const STATE_PHRASES: Partial<Record<MemberReport['state'], string>> = {
+  closed: 'is not accepting clients',
+  'catching-up': 'is catching up',
+  promoting: 'is being promoted',
+  failed: 'has failed',
+};
+
 /** `demo-1 is cloning: 40 % done; demo-2 does not answer` — for messages. */
 export function describeMembers(view: ClusterView, names: readonly string[]): string {
   return names
@@ -135,9 +142,8 @@ export function describeMembers(view: ClusterView, names: readonly string[]): st
       if (report === null) return `${name} does not answer`;
       const error = replicationErrorOf(report);
       if (error !== null) return `${name} has stopped replicating (${error})`;
-      return report.why === ''
-        ? `${name} is ${report.state}`
-        : `${name} is ${report.state}: ${report.why}`;
+      const state = `${name} ${STATE_PHRASES[report.state] ?? `is ${report.state}`}`;
+      return report.why === '' ? state : `${state}: ${report.why}`;
     })
     .map((text) => text.replace(/[.\s]+$/, ''))
     .join('; ');

@@ -1,5 +1,5 @@
 import type { FailoverRecord } from '@radondb/api';
-import { reachedIn } from '@radondb/api/status';
+import { describeStep, reachedIn } from '@radondb/api/status';
 import { type Html, html } from './html.ts';
 
 /** A stretch of a failover: from one thing that happened to the next. */
@@ -30,7 +30,7 @@ const COLOURS = 8;
 
 /** The bar and the legend of one change of primary. `scaleMs`: what the whole width stands for. */
 export function renderTimeline(record: FailoverRecord, scaleMs: number): Html {
-  const segments = segmentsOf(record);
+  const segments = segmentsOf(record).map((it) => ({ ...it, name: describeStep(it.name) }));
   const x = (ms: number): string => ((ms / scaleMs) * 1000).toFixed(1);
   const bars = segments.map(
     (it, index) => html`<rect class="s${index % COLOURS}" x="${x(it.fromMs)}" y="0" height="18"

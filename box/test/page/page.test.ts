@@ -133,3 +133,9 @@ test('the page shows a condition that reports a problem by being True', () => {
   assert.match(page, /TablesEmptied<\/b> shop\.log/);
   assert.doesNotMatch(page, /All members are up/);
 });
+
+test('the steps of a failover are shown in words', () => {
+  const page = renderClusters([VIEW]);
+  assert.match(page, /new primary applied its relay log <b>50 ms/);
+  assert.doesNotMatch(page, /drained/);
+});

@@ -15,14 +15,14 @@ export function progressOf(backup: Backup): string {
   const { progress } = backup.status ?? {};
   if (progress === undefined)
     return conditionOf(backup, 'Ready')?.message ?? 'Waiting for the controller.';
-  const { phase, bytesDone, bytesTotal, secondsLeft, message } = progress;
+  const { phase, bytesDone, bytesTotal, secondsLeft, message = '' } = progress;
   const total = bytesTotal === undefined ? '' : ` of ${formatBytes(bytesTotal)}`;
   const details = [
     ...(bytesDone === undefined ? [] : [`${formatBytes(bytesDone)}${total}`]),
     ...(secondsLeft === undefined ? [] : [`${timeOf(secondsLeft)} left`]),
-    ...(message === undefined ? [] : [message]),
   ];
-  return details.length === 0 ? phase : `${phase}: ${details.join(', ')}`;
+  const step = message.startsWith(phase) ? message : [phase, message].filter(Boolean).join(': ');
+  return details.length === 0 ? step : `${step}: ${details.join(', ')}`;
 }
 
 function timeOf(seconds: number): string {

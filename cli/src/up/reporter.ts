@@ -43,6 +43,14 @@ export function liveReporter(context: Context, layout: BoxLayout, footer: string
 }
 
 const PROGRESS_EVERY_MS = 2_000;
+const NORMAL_STATES = new Set([
+  'starting',
+  'closed',
+  'catching-up',
+  'following',
+  'promoting',
+  'primary',
+]);
 
 /** Plain lines for logs and pipes: each only when something changed. */
 export function plainReporter(context: Context, layout: BoxLayout): Reporter {
@@ -62,7 +70,7 @@ export function plainReporter(context: Context, layout: BoxLayout): Reporter {
       if (states.get(name) === key) continue;
       states.set(name, key);
       changed = true;
-      if (!wasReady) say(`${name}: ${state}${why === '' ? '' : `, ${why}`}`);
+      if (!wasReady) say(`${name}: ${stateText(state, why)}`);
     }
     return changed;
   };
@@ -97,6 +105,12 @@ export function plainReporter(context: Context, layout: BoxLayout): Reporter {
     note: say,
     end: () => {},
   };
+}
+
+/** In the states of a normal start, `why` already says what the member is doing. */
+function stateText(state: string, why: string): string {
+  if (why === '') return state;
+  return NORMAL_STATES.has(state) ? why : `${state}, ${why}`;
 }
 
 function isFailed(view: ClusterView, member: string): boolean {

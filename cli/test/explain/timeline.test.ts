@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { describeStep } from '@radondb/api/status';
 import { timelineLines } from '../../src/explain/timeline.ts';
 import { silentTerminal } from '../run-cli.ts';
 
@@ -17,6 +18,6 @@ test('a switchover is told from the moment when clients were told to leave, each
   for (const [i, name] of names.entries())
     assert.match(
       lines[3 + i] ?? '',
-      new RegExp(`^ +\\+${10 * (i + 1)} ms +10 ms .* ${name} +\\w+`),
+      new RegExp(`^ +\\+${10 * (i + 1)} ms +10 ms [ █]+${describeStep(name)}$`),
     );
 });

@@ -49,7 +49,7 @@ suite('a rebuild that is asked for by annotation', () => {
     [
       'names a member while another one is away',
       'a member=demo-1',
-      /would depend on demo-1, because demo-2 is failed: mysqld does not start: bring it back first/,
+      /would depend on demo-1, because demo-2 has failed: mysqld does not start: bring it back first/,
       (world: World) => void world.broken.add('demo-2'),
     ],
     [

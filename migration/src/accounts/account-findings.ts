@@ -11,18 +11,18 @@ const DECLARE =
 const TEXTS = {
   NativePasswords: [
     'These accounts use mysql_native_password, which the cluster does not support, so they cannot log in after the cutover',
-    `Set the same password again on the source, and the account comes along (on MySQL 5.7, use sha256_password):\nALTER USER 'user'@'host' IDENTIFIED WITH caching_sha2_password BY 'password';\nOtherwise: ${DECLARE}`,
+    `Set the same password again on the source, so that the account is migrated (on MySQL 5.7, use sha256_password):\nALTER USER 'user'@'host' IDENTIFIED WITH caching_sha2_password BY 'password';\nOtherwise: ${DECLARE}`,
   ],
   AuthenticationPlugins: [
     'These accounts use an authentication plugin that the cluster does not have, so they cannot log in after the cutover',
     DECLARE,
   ],
   AccountsReserved: [
-    'The names of these accounts are reserved in the cluster, so their passwords and grants do not come along',
+    'The names of these accounts are reserved in the cluster, so their passwords and grants are not migrated',
     'Move their clients to the application account or to another account before the cutover.',
   ],
   AccountHostNames: [
-    'These accounts name a host, but members do not resolve host names',
+    'These accounts have a host name, but members do not resolve host names',
     "Use an address pattern on the source:\nRENAME USER 'user'@'host' TO 'user'@'10.%';",
   ],
   PrivilegesRemoved: [
@@ -34,7 +34,7 @@ const TEXTS = {
     'Grant access to later schemas explicitly.',
   ],
   DefinersReserved: [
-    "These definers have the name of the cluster's application account and cannot come along, so their views, triggers and routines will fail",
+    "These definers have the name of the cluster's application account and cannot be migrated, so their views, triggers and routines will fail",
     "Give their objects another definer on the source. The same user with the host '%' exists in the cluster.",
   ],
   DefinersMissing: [

@@ -42,7 +42,8 @@ export function checkTables({ tables }: SourceSchema): SourceFinding[] {
       {
         severity: 'error',
         reason: 'EngineUnsupported',
-        cause: 'Only InnoDB tables can be copied while the source takes writes, and these are not',
+        cause:
+          'These tables do not use InnoDB, so they cannot be copied while the source accepts writes',
         fix: ['Convert each on the source:', ...conversions].join('\n'),
       },
     ),
@@ -65,7 +66,7 @@ export function checkTables({ tables }: SourceSchema): SourceFinding[] {
         severity: 'warning',
         reason: 'JsonCopiedAsText',
         cause:
-          'If a JSON document contains SQL dates, times or binary values, they arrive as strings with the same text',
+          'If a JSON document contains SQL dates, times or binary values, they are copied as strings with the same text',
         fix: 'This matters only to queries that use JSON_TYPE() on such values or compare them as dates.',
       },
     ),
@@ -75,7 +76,7 @@ export function checkTables({ tables }: SourceSchema): SourceFinding[] {
         severity: 'warning',
         reason: 'MembersUnreadable',
         cause:
-          'MySQL prints an emoji in an ENUM or SET as "?", so such a member arrives exactly only if a row uses it',
+          'MySQL prints an emoji in an ENUM or SET as "?", so such a member is copied exactly only if a row uses it',
         fix: 'If these columns have unused members with emoji, correct them with ALTER TABLE after the cutover.',
       },
     ),

@@ -25,7 +25,7 @@ const MIN_RETENTION_HOURS = 24;
 export function checkVersion(version: string, targetSeries: string): SourceFinding[] {
   const reason = 'VersionUnsupported';
   if (/mariadb|tidb|vitess/i.test(version) || seriesOf(version) < OLDEST_SERIES) {
-    const message = `The source runs ${version}. Only MySQL 5.7 and later can be followed.`;
+    const message = `The source runs ${version}. The cluster can replicate only from MySQL 5.7 and later.`;
     return [error(reason, message, 'Move the data with a dump and "radondb import".')];
   }
   if (seriesOf(version) <= seriesOf(targetSeries)) return [];
@@ -90,7 +90,9 @@ export function checkBinlog(facts: ServerFacts): SourceFinding[] {
   const findings: SourceFinding[] = [];
   if (value('log_bin') !== 'ON' || value('server_id') === '0') {
     const fix = `Set log_bin, binlog_format=ROW and a server_id other than 0 in my.cnf, and restart the source. ${MANAGED}`;
-    findings.push(error('BinlogOff', 'The source has no binary log that can be followed.', fix));
+    findings.push(
+      error('BinlogOff', 'Binary logging is disabled on the source, or its server_id is 0.', fix),
+    );
   }
   if (value('gtid_mode') !== 'ON') {
     const fix = gtidSteps(value('gtid_mode'), value('enforce_gtid_consistency'));
@@ -101,7 +103,7 @@ export function checkBinlog(facts: ServerFacts): SourceFinding[] {
     reason: 'BinlogNotRowFormat',
     fix: `Run this on the source, add it to my.cnf, and let the application reconnect:\nSET GLOBAL binlog_format = ROW;\n${MANAGED}`,
   } as const;
-  const why = 'Statements can have other results on the cluster';
+  const why = 'Statement-based replication can produce different rows on the cluster';
   if (value('binlog_format') !== 'ROW')
     findings.push({
       ...format,
@@ -111,7 +113,7 @@ export function checkBinlog(facts: ServerFacts): SourceFinding[] {
     findings.push(
       ...about(facts.statementSessions, {
         ...format,
-        cause: `${why}, and these sessions do not log rows`,
+        cause: `${why}, and these sessions do not use binlog_format=ROW`,
       }),
     );
   if (value('binlog_row_image') !== 'FULL' || value('binlog_row_value_options') !== '')
@@ -127,7 +129,8 @@ export function checkBinlog(facts: ServerFacts): SourceFinding[] {
     ...about(facts.binlogFilters, {
       severity: 'error',
       reason: 'BinlogFiltered',
-      cause: 'The source filters its binary log by database, so some changes would never arrive',
+      cause:
+        'The source filters its binary log by database, so some changes would never be replicated',
       fix: 'Remove binlog-do-db and binlog-ignore-db from my.cnf, and restart the source.',
     }),
   ];
@@ -190,7 +193,7 @@ export function checkActivity(facts: ServerFacts): SourceFinding[] {
   const isOwnSchema = facts.reservedTables.includes('epoch');
   const xa = warning(
     'XaPrepared',
-    'The source has prepared XA transactions. The copy waits for a moment in which there is none.',
+    'The source has prepared XA transactions. The copy cannot start while one exists.',
     'List them with XA RECOVER, and commit or roll back those that were abandoned.',
   );
   return [
@@ -204,13 +207,13 @@ export function checkActivity(facts: ServerFacts): SourceFinding[] {
     ...about(isOwnSchema ? [] : facts.reservedTables, {
       severity: 'error',
       reason: 'SchemaReserved',
-      cause: 'The schema radondb belongs to the operator, so its tables cannot come along',
+      cause: 'The schema radondb belongs to the operator, so its tables cannot be migrated',
       fix: 'Move them to another schema with RENAME TABLE, or drop them.',
     }),
     ...about(facts.loadableFunctions, {
       severity: 'warning',
       reason: 'LoadableFunctions',
-      cause: 'Loadable functions do not come along',
+      cause: 'Loadable functions are not migrated',
       fix: 'Check that the application does not call them.',
     }),
   ];

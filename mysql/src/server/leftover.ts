@@ -35,7 +35,9 @@ export async function killServersOf(
     // A zombie has no arguments any more: it holds no file.
     while (await isServerOf(pid, dataFolders)) {
       if (performance.now() > deadline)
-        throw new Error(`mysqld ${pid} of ${dataFolders.join(' or ')} does not die of SIGKILL`);
+        throw new Error(
+          `mysqld ${pid} of ${dataFolders.join(' or ')} is still running after SIGKILL`,
+        );
       await delay(POLL_MS);
     }
   }

@@ -5,10 +5,10 @@ const TAIL_LINES = 12;
 
 /** mysqld itself says that its files are not what it wrote. */
 export const DAMAGED =
-  'The data is damaged: do not delete anything, this member can be cloned anew.';
+  'The data directory is corrupt. Do not delete it: this member can be rebuilt from a clone.';
 
-const PORT_IN_USE = 'A port is in use: another server listens there.';
-const DATA_IN_USE = 'Another mysqld uses this data folder.';
+const PORT_IN_USE = 'A port is in use by another process.';
+const DATA_IN_USE = 'Another mysqld is using this data directory.';
 /** Hints that blame another process, not this server's settings or data. */
 export const IN_USE: ReadonlySet<string | null> = new Set([PORT_IN_USE, DATA_IN_USE]);
 
@@ -24,17 +24,17 @@ const HINTS: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /No space left on device|errno: 28|Disk is full/iu,
-    'The disk is full: make room or enlarge the volume.',
+    'The disk is full: free some space or expand the volume.',
   ],
   [
     /Permission denied|errno: 13|OS error: 13/iu,
-    'mysqld may not read or write its files: check their owner and mode.',
+    'mysqld cannot access its files: check their owner and permissions.',
   ],
   [/corrupt|checksum mismatch|Assertion failure/iu, DAMAGED],
   // A newer series has begun to upgrade the data, and the member was rolled back.
   [/Invalid MySQL server downgrade/u, DAMAGED],
-  [/unknown variable|unknown option/iu, 'my.cnf has a setting that this mysqld does not know.'],
-  [/Can't open shared library/iu, 'A plugin is missing: is the plugin folder right?'],
+  [/unknown variable|unknown option/iu, 'my.cnf has an option that this mysqld does not support.'],
+  [/Can't open shared library/iu, 'A plugin library is missing: check plugin_dir.'],
 ];
 
 /** Bytes of a log so far: where the next start's lines begin. */

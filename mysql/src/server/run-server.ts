@@ -42,11 +42,7 @@ export async function runServer(options: {
     child = await spawnMysqld(config, args, logFile);
   } catch (error) {
     const reason = messageOf(error);
-    throw new MysqldStartError(
-      `mysqld cannot be started: ${reason}`,
-      'Is the path of mysqld right?',
-      [],
-    );
+    throw new MysqldStartError(`cannot execute mysqld: ${reason}`, 'Check the path of mysqld.', []);
   }
   options.onSpawn?.(child);
   const deadline = performance.now() + deadlineMs;
@@ -56,10 +52,10 @@ export async function runServer(options: {
       signal.throwIfAborted();
       if (child.ended) {
         const exit = await child.exited;
-        throw await fail(`mysqld ended while starting (${exit.signal ?? `code ${exit.code}`})`);
+        throw await fail(`mysqld exited during startup (${exit.signal ?? `code ${exit.code}`})`);
       }
       if (performance.now() > deadline)
-        throw await fail(`mysqld did not answer within ${deadlineMs} ms`);
+        throw await fail(`mysqld did not accept connections within ${deadlineMs} ms`);
       const asked = performance.now();
       if (await answers(options.connect, patienceMs)) return child;
       if (performance.now() - asked >= patienceMs - EARLY_MS) {

@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { promisify } from 'node:util';
+import { describeStep } from '@radondb/api/status';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { type KubectlResult, kubectl as runKubectl } from '../../support/kube/kubectl.ts';
 import { installPlugin } from '../../support/kube/plugin.ts';
@@ -62,7 +63,7 @@ describe('operations on a cluster of npm start', { skip }, () => {
       return out.includes('switchover');
     });
     for (const step of ['revoked', 'elected', 'drained', 'barrier', 'opened'])
-      assert.match(out, new RegExp(`\\+[\\d.]+ ms .* ${step} `));
+      assert.match(out, new RegExp(`\\+[\\d.]+ ms .* ${describeStep(step)}`));
     const [last] = JSON.parse(await demo.ok('explain', 'demo', '-o', 'json'));
     assert.equal(last.kind, 'switchover');
     assert.equal(last.steps.at(-1).name, 'opened');
@@ -130,7 +131,7 @@ describe('operations on a cluster of npm start', { skip }, () => {
     const folder = join(demo.folder, 'report');
     const { stdout } = await run('grep', ['-rh', '', folder], { maxBuffer: 1e9 });
     assert.match(stdout, /ready for connections/);
-    assert.match(stdout, /"msg":"agent runs"/);
+    assert.match(stdout, /"msg":"agent started"/);
     assert.ok(!stdout.includes(password));
     assert.ok(!stdout.includes('PRIVATE KEY'));
   });

@@ -224,7 +224,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
       process.kill(local.mysqldPid, 'SIGKILL');
       await mustBeEqual();
       assert.equal(await demo.sql(`select count(*) from shop.t where v = 'round ${round}'`), '2');
-      if (agentLog(local.dataDir).includes('recovery may have undone')) return;
+      if (agentLog(local.dataDir).includes('recovery may have rolled back')) return;
     }
     assert.fail('five kills, and each time the log had been written');
   });
