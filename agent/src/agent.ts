@@ -31,11 +31,12 @@ import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { Link } from './links/link.ts';
 import { sampleBacklog } from './member/backlog-sampler.ts';
-import { holdsNow, type MemberContext, MemberMemory } from './member/context.ts';
+import { holdsNow, type MemberContext } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
 import { Member } from './member/member.ts';
 import { Membership } from './member/membership.ts';
+import { MemberMemory } from './member/memory.ts';
 import { leadMigration } from './member/migration/lead.ts';
 import { Monitor } from './member/monitor.ts';
 import { Observer } from './member/observer.ts';
@@ -194,7 +195,7 @@ export class Agent {
       // The former leader never answers, and waiting for the next renewal could cost the lease.
       if (type === 'leadership') context.lease.askNow();
     });
-    context.memory.hasData = await server.hasData();
+    context.memory.mysqld.hasData = await server.hasData();
     const handlers = createHandlers({
       context,
       settings,
@@ -278,7 +279,7 @@ export class Agent {
     const routing = { cluster, routes: this.#routes, member: config.member, identity, log };
     const silent = (): readonly string[] => {
       const { epoch, config } = cluster.state;
-      if (holdsNow(memory.serving, this.#context) !== epoch) return [];
+      if (holdsNow(memory.primary.serving, this.#context) !== epoch) return [];
       const names = this.#peerWatch.silent().map(({ name }) => name);
       return names.filter((name) => config.voters.includes(name));
     };

@@ -13,13 +13,14 @@ import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
 import type { AgentHandlers } from './http/agent-api.ts';
 import { checkBackup, offerDonor } from './member/backup-source.ts';
-import { holdsNow, type MemberContext } from './member/context.ts';
+import { type MemberContext, servingEpoch } from './member/context.ts';
 import { allowForceApply } from './member/force-apply.ts';
-import { type Member, SupersededError } from './member/member.ts';
+import type { Member } from './member/member.ts';
 import { isSameMembership } from './member/membership.ts';
 import type { Monitor } from './member/monitor.ts';
 import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
+import { SupersededError } from './member/superseded-error.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
@@ -129,9 +130,9 @@ async function applyAccounts(
   request: AccountsRequest,
   signal: AbortSignal,
 ): Promise<AccountsAnswer> {
-  const { cluster, config, memory } = context;
+  const { cluster, config } = context;
   const primary = currentPrimaryship(cluster.state)?.primary ?? null;
-  const isOpen = cluster.state.phase === 'open' && holdsNow(memory.serving, context) !== null;
+  const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
   if (primary !== config.member || !isOpen)
     throw new NotPrimaryError(primary === config.member ? null : primary);
   return await accounts.apply(request, signal);

@@ -36,7 +36,9 @@ describe('the binlog archive', { skip }, () => {
   });
   const context = () => ({
     server: primary.server,
-    memory: { serving: { epoch: 1, generation: primary.server.generation }, waitsFor: 1 },
+    memory: {
+      primary: { serving: { epoch: 1, generation: primary.server.generation }, waitsFor: 1 },
+    },
     cluster: { state: { epoch: 1 } },
     lease: { valid: true },
   });

@@ -1,6 +1,5 @@
 /** The cluster log as this agent has applied it: raft's state machine on one side, a watched value on the other. */
 
-import type { Finding } from '@radondb/api';
 import { type Capability, membersLacking } from '@radondb/api/agent-protocol';
 import type { Clock, Logger } from '@radondb/runtime';
 import {
@@ -228,6 +227,3 @@ function describe(entry: ClusterEntry): object {
 function withoutSecrets(change: SiteChange | undefined): object | undefined {
   return change?.kind === 'cut-over' ? { kind: change.kind, gtids: change.gtids } : change;
 }
-
-/** A condition that the agent reports until it no longer holds. */
-export type Findings = Map<string, Finding>;

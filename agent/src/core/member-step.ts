@@ -32,7 +32,7 @@ export interface MemberView {
   /** Epoch for which clients are let in now. */
   readonly serving: number | null;
   /** Epoch for which clients may still be in, or in already: mysqld was told to open, and has not proved since that they are out. */
-  readonly letIn: number | null;
+  readonly mayHaveClients: number | null;
   /** Epoch whose primary this member follows with the mysqld that runs now. */
   readonly following: number | null;
   /** It follows, and acknowledges though it may not, or does not though it may (I2, I12); or applies later or sooner than it should. */
@@ -85,7 +85,7 @@ export function nextMemberStep(view: MemberView): MemberStep {
   const { state } = view;
   if (state.epoch > view.promise && view.caughtUp) return { do: 'promise', epoch: state.epoch };
   // Not `serving`: a switchover or a fence that could not shut clients out has ended that, and they read on.
-  if (view.letIn !== null && !view.leaseValid) {
+  if (view.mayHaveClients !== null && !view.leaseValid) {
     return { do: 'fence', why: 'no raft leader has confirmed this epoch within the lease' };
   }
   if (!view.hasData) return withoutData(view);

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { countGtids, subtractGtids } from '@radondb/api';
 import type { Backlog } from '@radondb/api/agent-protocol';
 import { backlogOf, withSample } from '../core/backlog.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { type MemberContext, servingEpoch } from './context.ts';
 
 const INTERVAL_MS = { behind: 250, idle: 500 };
 /** An older measurement is not reported. */
@@ -18,8 +18,8 @@ export async function sampleBacklog(context: MemberContext, signal: AbortSignal)
       await sample(context).catch((error: unknown) =>
         log.debug({ error: String(error) }, 'cannot measure the backlog'),
       );
-    } else memory.backlog = null;
-    const isBehind = (memory.backlog?.history.samples.at(-1)?.waiting ?? 0) > 0;
+    } else memory.replica.backlog = null;
+    const isBehind = (memory.replica.backlog?.history.samples.at(-1)?.waiting ?? 0) > 0;
     await sleep(isBehind ? INTERVAL_MS.behind : INTERVAL_MS.idle, undefined, { signal });
   }
 }
@@ -27,29 +27,29 @@ export async function sampleBacklog(context: MemberContext, signal: AbortSignal)
 /** The `backlog` field of the health report and of the member report. */
 export function backlogField(context: MemberContext): { readonly backlog?: Backlog } {
   const { memory, server, clock } = context;
-  if (!isMeasured(context) || memory.backlog?.generation !== server.generation) return {};
-  const { history } = memory.backlog;
+  if (!isMeasured(context) || memory.replica.backlog?.generation !== server.generation) return {};
+  const { history } = memory.replica.backlog;
   const ageMs = clock.monotonicMs() - (history.samples.at(-1)?.atMs ?? 0);
   return ageMs > VALID_MS ? {} : { backlog: backlogOf(history) };
 }
 
 function isMeasured(context: MemberContext): boolean {
   const { server, memory, cluster, config } = context;
-  if (server.state !== 'up' || memory.held || memory.hung) return false;
+  if (server.state !== 'up' || memory.mysqld.isSuspended || memory.mysqld.hung) return false;
   const isVoter = cluster.state.config.voters.includes(config.member);
-  return isVoter && holdsNow(memory.serving, context) === null;
+  return isVoter && servingEpoch(context) === null;
 }
 
 async function sample({ server, memory, clock }: MemberContext): Promise<void> {
   const { generation } = server;
   const { executed, retrieved } = await server.sql.content();
   const history = withSample(
-    memory.backlog?.generation === generation ? memory.backlog.history : null,
+    memory.replica.backlog?.generation === generation ? memory.replica.backlog.history : null,
     {
       atMs: clock.monotonicMs(),
       applied: countGtids(executed),
       waiting: countGtids(subtractGtids(retrieved, executed)),
     },
   );
-  memory.backlog = { generation, history };
+  memory.replica.backlog = { generation, history };
 }

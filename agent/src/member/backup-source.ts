@@ -13,7 +13,7 @@ import { NotPrimaryError } from '@radondb/mysql/accounts';
 import { chooseDonor, settlement } from '../core/backup-source.ts';
 import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { ensureBackupAccount } from '../mysqld/backup-account.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { type MemberContext, servingEpoch } from './context.ts';
 import { readWatermark } from './watermark.ts';
 
 const FRESH_MS = 2_000;
@@ -60,13 +60,13 @@ export async function checkBackup(
 }
 
 function requirePrimary(context: MemberContext, clusterId: string): Primaryship {
-  const { cluster, config, memory } = context;
+  const { cluster, config } = context;
   if (clusterId !== config.clusterId) {
     const problem = `The cluster has left timeline ${clusterId} for ${config.clusterId}`;
     throw new BackupError('TimelineEnded', problem);
   }
   const primaryship = currentPrimaryship(cluster.state);
-  const isOpen = cluster.state.phase === 'open' && holdsNow(memory.serving, context) !== null;
+  const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
   if (primaryship?.primary === config.member && isOpen) return primaryship;
   throw new NotPrimaryError(
     primaryship?.primary === config.member ? null : (primaryship?.primary ?? null),

@@ -3,7 +3,7 @@
  * shuts has lost nothing; whoever has not in this time is cut off, as in a failover. No write's safety depends on it.
  */
 import type { ProxiedSessions } from '../ports.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { type MemberContext, servingEpoch } from './context.ts';
 import { type Stopwatch, stopwatch } from './stopwatch.ts';
 import { stopThrottling } from './throttle.ts';
 
@@ -20,7 +20,7 @@ export async function letClientsLeave(
 ): Promise<Stopwatch> {
   const { server, memory, clock, log } = context;
   const took = stopwatch(clock);
-  memory.handsOver = memory.serving;
+  memory.primary.switchoverAnnounced = memory.primary.serving;
   announce();
   // The commits under way have to finish before the hand-over.
   await stopThrottling(context);
@@ -49,6 +49,6 @@ export async function letClientsLeave(
 
 /** Whether proxies are to begin nothing new here. */
 export function isHandingOver(context: MemberContext): boolean {
-  const { serving, handsOver } = context.memory;
-  return handsOver !== null && handsOver === serving && holdsNow(serving, context) !== null;
+  const { serving, switchoverAnnounced } = context.memory.primary;
+  return switchoverAnnounced === serving && servingEpoch(context) !== null;
 }

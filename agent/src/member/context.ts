@@ -1,32 +1,25 @@
 /** What the steps of a member share: its ports, and the little that it remembers between two steps. */
 
 import { isIP } from 'node:net';
-import type { Finding, GtidSet } from '@radondb/api';
-import type { ForceApplyReport } from '@radondb/api/agent-protocol';
+import type { Finding } from '@radondb/api';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { HealthTable } from '../cluster/health-table.ts';
 import type { Lease } from '../cluster/lease.ts';
 import type { AgentConfig, AgentCredentials, PeerConfig } from '../config/agent-config.ts';
-import type { BacklogHistory } from '../core/backlog.ts';
 import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-log.ts';
-import type { SpaceVerdict } from '../core/disk-space.ts';
-import { type FlowState, NOT_THROTTLING } from '../core/flow-control.ts';
-import type { StoppedApplier } from '../core/repair.ts';
 import { isStandby } from '../core/site.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
-import { CommitDelay } from '../mysqld/commit-delay.ts';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { MysqldServer, MysqlObservation, Peers, ReplicationSource } from '../ports.ts';
+import type { MysqldServer, Peers, ReplicationSource } from '../ports.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
+import type { ForThisStart, MemberMemory } from './memory.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
-import { MigrationMemory } from './migration/memory.ts';
 import { ownAccount, ownSince } from './own-account.ts';
-import { SiteMemory } from './site/memory.ts';
 import { SupersededError } from './superseded-error.ts';
 
 export interface MemberContext {
@@ -47,120 +40,6 @@ export interface MemberContext {
   readonly series?: InstalledSeries;
 }
 
-/** Valid for one start of mysqld: `generation` says which. */
-export interface ForThisStart {
-  readonly epoch: number;
-  readonly generation: number;
-}
-
-export interface PreparedEpoch extends ForThisStart {
-  readonly barrier: string;
-  readonly steps: readonly TimedStep[];
-  /** Rpl_semi_sync_source_no_tx when semi-sync was switched on for this epoch. */
-  readonly unacknowledgedBefore: number;
-}
-
-export interface Following extends ForThisStart {
-  /** What its receiver was told. */
-  readonly acknowledging: boolean;
-  readonly host: string;
-  /** As which member of raft it logged in. */
-  readonly memberSince: number;
-  readonly delaySeconds: number;
-}
-
-/** What the primary had when it said so. */
-export interface ToldByPrimary {
-  readonly primary: string;
-  readonly executed: GtidSet;
-  /** Monotonic milliseconds. */
-  readonly atMs: number;
-}
-
-/** Lost with the agent, on purpose: after a restart everything is found out anew. */
-export class MemberMemory {
-  hasData = false;
-  /** A clone has left tables of other engines than InnoDB empty here. */
-  hasEmptiedTables = false;
-  prepared: PreparedEpoch | null = null;
-  serving: ForThisStart | null = null;
-  /** Clients may be in: from before mysqld was told to open until it has proved that they are out, or has ended. `serving` is only what was wanted (I7). */
-  letIn: ForThisStart | null = null;
-  /** The `serving` that a switchover is about to end: proxies begin nothing new there. */
-  handsOver: ForThisStart | null = null;
-  following: Following | null = null;
-  /** When this member had its server begin a binlog file; monotonic milliseconds. */
-  binlogBegun: { readonly generation: number; readonly atMs: number } | null = null;
-  /** Acknowledgements that this primary's commits wait for; more than the log says while voters change. */
-  waitsFor = 0;
-  /** Who may connect to this primary, each with the `Cluster.memberSince` that its account is for; null: raft had it not. */
-  admitted: ReadonlyMap<string, number | null> = new Map();
-  /** Clients may read here. */
-  readable: ForThisStart | null = null;
-  refused: { readonly epoch: number; readonly why: string } | null = null;
-  reseed: string | null = null;
-  /** ID of the rebuild that a person asked for, until it is done; a newer epoch forgets it. */
-  rebuild: string | null = null;
-  /** `reseed` was found in the files of a former primary that was not started since: its tail may be cut off instead. */
-  mayRewind = false;
-  /** A switchover shut clients out here and proved that no commit is in doubt: the server needs no SIGKILL (docs/design/failover.md, "Switchover"). */
-  handover: ForThisStart | null = null;
-  /** A statement that changes replication may still take effect: only a SIGKILL makes this member's promise true. */
-  uncertain = false;
-  errant: string | null = null;
-  stoppedApplier: StoppedApplier | null = null;
-  /** The user's permission to ignore row conflicts: until a later epoch opens, or `untilMs`. */
-  forceApply: {
-    readonly report: ForceApplyReport;
-    readonly afterEpoch: number;
-    readonly untilMs: number;
-  } | null = null;
-  observation: MysqlObservation | null = null;
-  /** Monotonic milliseconds of a moment whose whole content of the primary is here; null: none since the agent started. */
-  upToDateAtMs: number | null = null;
-  /** What is not here yet of what the primary had, oldest first. */
-  toldByPrimary: readonly ToldByPrimary[] = [];
-  /** Recent samples of the relay log backlog, for one start of mysqld. */
-  backlog: { readonly generation: number; readonly history: BacklogHistory } | null = null;
-  flow: FlowState = NOT_THROTTLING;
-  readonly commitDelay = new CommitDelay();
-  /** Of the disk with the data. */
-  space: SpaceVerdict = 'enough';
-  hung = false;
-  /** When the liveness check that found the hang was sent; monotonic milliseconds. */
-  hungSinceMs: number | null = null;
-  /** Its own agent keeps mysqld from running (I7): that it does not answer says nothing. */
-  held = false;
-  /** Its agent was asked to end. */
-  leaving = false;
-  /** That mysqld was killed, and nobody has been told yet. */
-  ending: ForThisStart | null = null;
-  startFailure: string | null = null;
-  /** Since when this replica's mysqld has not come up, or a clone was last tried for that; monotonic milliseconds. */
-  notStartedSinceMs: number | null = null;
-  /** The clone that is to be taken replaces data that may be good. */
-  triesClone = false;
-  cloneProgress: string | null = null;
-  clones = false;
-  /** Monotonic milliseconds of the end of the last clone. */
-  clonedAtMs = Number.NEGATIVE_INFINITY;
-  /** Monotonic milliseconds since when commits wait here and none is acknowledged; null: they go through. */
-  hangsSinceMs: number | null = null;
-  /** Commits of this member that were answered without an acknowledgement, as far as anybody noticed. */
-  unsafeCommits = 0;
-  /** The epoch whose primary has lost rows as well: then both go on as they are until a person decides. */
-  unsoundLikePrimary: number | null = null;
-  readonly site = new SiteMemory();
-  readonly migration = new MigrationMemory();
-  readonly findings = new Map<string, Finding>();
-}
-
-export interface TimedStep {
-  readonly name: string;
-  /** Unix milliseconds. */
-  readonly atMs: number;
-}
-
 export function holdsNow(marked: ForThisStart | null, context: MemberContext): number | null {
   const { server } = context;
   return marked !== null && server.state === 'up' && marked.generation === server.generation
@@ -168,17 +47,27 @@ export function holdsNow(marked: ForThisStart | null, context: MemberContext): n
     : null;
 }
 
+/** The epoch in which this member accepts writes now. */
+export function servingEpoch(context: MemberContext): number | null {
+  return holdsNow(context.memory.primary.serving, context);
+}
+
+/** Whether the cluster log names this member as the primary or the lead, open or not. */
+export function isElected({ cluster, config }: MemberContext): boolean {
+  return currentPrimaryship(cluster.state)?.primary === config.member;
+}
+
 /** Whether the log names this member as the lead of a standby. */
-export function isLead({ cluster, config }: MemberContext): boolean {
-  return isStandby(cluster.state) && currentPrimaryship(cluster.state)?.primary === config.member;
+export function isLead(context: MemberContext): boolean {
+  return isStandby(context.cluster.state) && isElected(context);
 }
 
 /** Whether it is the lead of an open epoch, and the other members can replicate from it. */
 export function isLeading(context: MemberContext): boolean {
-  const { cluster, memory } = context;
-  const { phase, epoch } = cluster.state;
-  const isPrepared = holdsNow(memory.prepared, context) === epoch;
-  return isLead(context) && phase === 'open' && isPrepared && memory.refused?.epoch !== epoch;
+  const { phase, epoch } = context.cluster.state;
+  const { prepared, refused } = context.memory.primary;
+  const isPrepared = holdsNow(prepared, context) === epoch && refused?.epoch !== epoch;
+  return isLead(context) && phase === 'open' && isPrepared;
 }
 
 /** Clients of a primary are out only when this has resolved: until then it needs its lease (I7). */
@@ -187,7 +76,7 @@ export async function shutOut(
   deadlineMs: number,
 ): Promise<void> {
   await server.sql.shut(deadlineMs);
-  memory.letIn = null;
+  memory.primary.mayHaveClients = null;
 }
 
 export function peerNamed(context: Pick<MemberContext, 'config'>, name: string): PeerConfig {
@@ -219,9 +108,9 @@ export function isSentAstray(context: MemberContext): boolean {
   const { book, cluster, config, memory } = context;
   const primary = currentPrimaryship(cluster.state)?.primary;
   const peer = config.peers.find((p) => p.name === primary);
-  if (book === undefined || peer === undefined || memory.following === null) return false;
+  if (book === undefined || peer === undefined || memory.replica.following === null) return false;
   if (primary === config.member) return false;
-  const [then, now] = [memory.following.host, book.of(peer.host)];
+  const [then, now] = [memory.replica.following.host, book.of(peer.host)];
   return isIP(then) !== 0 && isIP(now) !== 0 && then !== now;
 }
 
@@ -234,7 +123,7 @@ export function mayAcknowledge(context: MemberContext): boolean {
 /** Whether its receiver and applier run as the cluster log says now. */
 export function followsWrongly(context: MemberContext): boolean {
   const { memory, cluster, config } = context;
-  const { following } = memory;
+  const { following } = memory.replica;
   if (following === null) return false;
   return (
     following.acknowledging !== mayAcknowledge(context) ||
@@ -291,7 +180,7 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
   if (file.record.stoppedAndSynced || !file.record.hadData)
     await file.update({ stoppedAndSynced: false, hadData: true });
   const emptied = await readEmptiedTables(mysqldLayout(context.config.directory).data);
-  memory.hasEmptiedTables = emptied.length > 0;
+  memory.mysqld.hasEmptiedTables = emptied.length > 0;
   await server.start(signal, {
     onLoss: async () => {
       const amnesiaSinceEpoch = Math.max(file.record.promise, file.record.amnesiaSinceEpoch ?? 0);
@@ -301,7 +190,6 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
   });
   await dropSourceChannel(context);
   await noteSyncing(context, wasOnDisk);
-  memory.startFailure = null;
-  memory.notStartedSinceMs = null;
+  memory.mysqld.forgetStartFailure();
   settle(context, 'MysqldStarts');
 }

@@ -21,7 +21,14 @@ import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
-import { holdsNow, isLead, isLeading, type MemberContext } from './context.ts';
+import {
+  holdsNow,
+  isElected,
+  isLead,
+  isLeading,
+  type MemberContext,
+  servingEpoch,
+} from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
 import { forceApplyOf } from './force-apply.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
@@ -37,21 +44,21 @@ export function describeHealth(
   sequence: number,
 ): MemberHealth {
   const { config, cluster, memory, file } = context;
-  const seen = memory.observation;
+  const seen = memory.mysqld.observation;
   const unable = whyNoCandidate(context);
   const leads = isLeading(context);
-  const serving = leads ? cluster.state.epoch : holdsNow(memory.serving, context);
+  const serving = leads ? cluster.state.epoch : servingEpoch(context);
   return {
     member: config.member,
     epoch: cluster.state.epoch,
     // Clients that hang are not served: the leader must not read it as well-being.
-    serving: memory.hung || isEnding(context) ? null : serving,
+    serving: memory.mysqld.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
-    ...(memory.clones ? { clones: true } : {}),
+    ...(memory.rebuild.isCloning ? { clones: true } : {}),
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { hangs: true } : {}),
-    ...(memory.hung && memory.hungSinceMs !== null
-      ? { hungForMs: Math.round(context.clock.monotonicMs() - memory.hungSinceMs) }
+    ...(memory.mysqld.hung && memory.mysqld.hungSinceMs !== null
+      ? { hungForMs: Math.round(context.clock.monotonicMs() - memory.mysqld.hungSinceMs) }
       : {}),
     ...backlogField(context),
     ...seriesField(context),
@@ -75,7 +82,7 @@ export function describeHealth(
 /** Clients may read here, and find what is not older than they were promised. */
 export function isReadable(context: MemberContext): boolean {
   const { config, cluster, memory } = context;
-  if (holdsNow(memory.readable, context) === null || memory.hung) return false;
+  if (holdsNow(memory.replica.readable, context) === null || memory.mysqld.hung) return false;
   return delayOf(cluster.state, config.member) > 0 || isFreshEnough(context);
 }
 
@@ -85,14 +92,13 @@ export function isDraining({ config }: MemberContext): boolean {
 }
 
 const isEnding = (context: MemberContext): boolean =>
-  holdsNow(context.memory.ending, context) !== null;
+  holdsNow(context.memory.primary.exiting, context) !== null;
 
 function mysqldState(context: MemberContext): MemberHealth['mysqld'] {
   const { server, memory, file, cluster } = context;
   if (server.state === 'starting') return 'starting';
-  if (server.state === 'up' && !isEnding(context)) return memory.hung ? 'hung' : 'up';
-  const mine = currentPrimaryship(cluster.state)?.primary === context.config.member;
-  return mine && file.record.inService === cluster.state.epoch ? 'exited' : 'down';
+  if (server.state === 'up' && !isEnding(context)) return memory.mysqld.hung ? 'hung' : 'up';
+  return isElected(context) && file.record.inService === cluster.state.epoch ? 'exited' : 'down';
 }
 
 export interface ReportExtras {
@@ -113,7 +119,7 @@ export function describeMember(
   const { state } = cluster;
   const current = currentPrimaryship(state);
   const at = (a: { host: string; port: number }): string => `${a.host}:${a.port}`;
-  const serving = holdsNow(memory.serving, context);
+  const serving = servingEpoch(context);
   const shouldServe = current?.primary === config.member && !isLead(context);
   return {
     member: config.member,
@@ -126,13 +132,13 @@ export function describeMember(
     role: current?.primary === config.member ? 'primary' : 'replica',
     voter: state.config.voters.includes(config.member),
     state: serving !== null ? 'primary' : member.state === 'primary' ? 'fenced' : member.state,
-    why: memory.hung
+    why: memory.mysqld.hung
       ? `its mysqld does not answer: ${member.why}`
-      : memory.cloneProgress !== null && member.state === 'cloning'
-        ? `${member.why}: ${memory.cloneProgress}`
+      : memory.rebuild.progress !== null && member.state === 'cloning'
+        ? `${member.why}: ${memory.rebuild.progress}`
         : member.why,
     amnesiac: file.record.amnesiaSinceEpoch !== null && !isReader(state, config.member),
-    disk: { hasData: memory.hasData, lastPrimaryEpoch: file.record.lastPrimaryEpoch },
+    disk: { hasData: memory.mysqld.hasData, lastPrimaryEpoch: file.record.lastPrimaryEpoch },
     fenced: isFencedByHand(context) || (shouldServe && serving === null),
     fencedByHand: isFencedByHand(context),
     promise: file.record.promise,
@@ -147,10 +153,10 @@ export function describeMember(
     log: { ...logReport(state), raftMembers: extras.raft.members.map((m) => m.context ?? '') },
     mysql:
       // What was seen of one that answers no more would pass for well-being.
-      memory.observation === null || server.state !== 'up' || memory.hung
+      memory.mysqld.observation === null || server.state !== 'up' || memory.mysqld.hung
         ? null
-        : mysqlReport(memory.observation, lagOf(context)),
-    errant: memory.errant,
+        : mysqlReport(memory.mysqld.observation, lagOf(context)),
+    errant: memory.rebuild.errant,
     ...applierReport(context),
     ...siteField(context),
     ...migrationField(context),
@@ -166,7 +172,7 @@ export function describeMember(
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { commitsHang: true } : {}),
     ...backlogField(context),
-    ...(memory.flow.isActive ? { throttleDelayMs: memory.flow.delayMs } : {}),
+    ...(memory.primary.flow.isActive ? { throttleDelayMs: memory.primary.flow.delayMs } : {}),
     findings: [...memory.findings.values(), ...unsoundness(context), ...migrationFindings(context)],
     failovers: withWholeOutages(state.failovers).slice(-20),
     capabilities: CAPABILITIES,
@@ -178,8 +184,8 @@ export function describeMember(
 function applierReport(
   context: MemberContext,
 ): Pick<MemberReport, 'applierStopped' | 'forceApply'> {
-  const { stoppedApplier, serving } = context.memory;
-  const isStopped = stoppedApplier !== null && holdsNow(serving, context) === null;
+  const { stoppedApplier } = context.memory.replica;
+  const isStopped = stoppedApplier !== null && servingEpoch(context) === null;
   const forceApply = forceApplyOf(context);
   return {
     ...(isStopped && { applierStopped: stoppedApplier.error }),
@@ -190,8 +196,8 @@ function applierReport(
 const HANGS_MS = 10_000;
 
 function isHanging({ memory, clock }: MemberContext): boolean {
-  const { hangsSinceMs } = memory;
-  return hangsSinceMs !== null && clock.monotonicMs() - hangsSinceMs > HANGS_MS;
+  const { blockedSinceMs } = memory.primary;
+  return blockedSinceMs !== null && clock.monotonicMs() - blockedSinceMs > HANGS_MS;
 }
 
 function unsoundness({ file, config, cluster }: MemberContext): readonly Finding[] {
@@ -228,7 +234,7 @@ function logReport(state: ClusterState): MemberReport['log'] {
 }
 
 function rebuildReport({ file, memory }: MemberContext): RebuildReport | null {
-  if (memory.rebuild !== null) return { id: memory.rebuild, state: 'asked' };
+  if (memory.rebuild.requestId !== null) return { id: memory.rebuild.requestId, state: 'asked' };
   const { rebuilt } = file.record;
   return rebuilt === undefined ? null : { id: rebuilt, state: 'done' };
 }

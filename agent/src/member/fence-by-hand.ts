@@ -2,9 +2,8 @@
  * A person takes a replica out of service: clients are kept out and nobody elects it, until they let it go. It goes on following and
  * acknowledging, so no acknowledged write depends on it (I1 to I5 know nothing of it); what it costs is a candidate.
  */
-import { currentPrimaryship } from '../core/cluster-log.ts';
 import type { MemberStep } from '../core/member-step.ts';
-import type { MemberContext } from './context.ts';
+import { isElected, type MemberContext } from './context.ts';
 
 const SHUT_DEADLINE_MS = 5_000;
 export const FENCED_BY_HAND = 'fenced by hand: radondb unfence allows clients again';
@@ -19,7 +18,7 @@ export class FenceRefusedError extends Error {
 /** The caller holds the member's turn. On disk first: whatever ends the agent, it stays fenced. @throws FenceRefusedError */
 export async function fenceByHand(context: MemberContext, fenced: boolean): Promise<void> {
   const { config, file, memory, server, log } = context;
-  if (fenced && isPrimary(context)) {
+  if (fenced && isElected(context)) {
     throw new FenceRefusedError(
       `${config.member} is the primary: switch over to another member first`,
     );
@@ -27,7 +26,7 @@ export async function fenceByHand(context: MemberContext, fenced: boolean): Prom
   if (isFencedByHand(context) !== fenced) {
     await file.update({ fencedByHand: fenced });
     log.warn({ fenced }, 'fenced by hand');
-    memory.readable = null;
+    memory.replica.readable = null;
   }
   // Once more when it is asked for again: the last time may have ended halfway.
   if (fenced && server.state === 'up') await server.sql.shut(SHUT_DEADLINE_MS);
@@ -35,11 +34,7 @@ export async function fenceByHand(context: MemberContext, fenced: boolean): Prom
 
 /** Whoever is elected all the same, having answered before it was fenced, serves: the cluster takes writes first of all. */
 export function isFencedByHand(context: MemberContext): boolean {
-  return context.file.record.fencedByHand === true && !isPrimary(context);
-}
-
-function isPrimary({ cluster, config }: MemberContext): boolean {
-  return currentPrimaryship(cluster.state)?.primary === config.member;
+  return context.file.record.fencedByHand === true && !isElected(context);
 }
 
 /** Everything that a replica does but the last: clients are not let in. */

@@ -9,6 +9,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { delayOf, type Primaryship } from '../core/cluster-log.ts';
 import { type FollowPlan, isWholeAgain, lostIn, planFollow } from '../core/content.ts';
 import { isStandby, mayRewind } from '../core/site.ts';
@@ -24,7 +25,6 @@ import {
 import { ownSince } from './own-account.ts';
 import { whyNotSound } from './rebuild.ts';
 import { mustBePrepared } from './reseed.ts';
-import { isRewindFailed } from './rewind.ts';
 import { upstreamSource } from './site/lead.ts';
 
 const RECEIVER_DEADLINE_MS = 2_500;
@@ -53,11 +53,11 @@ export async function followPrimary(
     await mustBeNewest(context, primaryship.epoch, signal);
     ({ plan, superReadOnly } = await planNow(context, primaryship));
   }
-  if (plan.kind === 'reseed') return mustReseed(context, plan);
-  memory.errant = null;
+  if (plan.kind === 'reseed') return noteErrant(context, plan.void_);
+  memory.rebuild.errant = null;
   if (plan.kind === 'trim') {
     const after = await trimRelayLog(context, { plan, primaryship }, signal);
-    if (after.kind === 'reseed') return mustReseed(context, after);
+    if (after.kind === 'reseed') return noteErrant(context, after.void_);
   }
   signal.throwIfAborted();
   if (file.record.promise !== primaryship.epoch) return;
@@ -69,13 +69,13 @@ export async function followPrimary(
   const isLead = primaryship.primary === context.config.member;
   // The binlogs of the active site need not reach back to its first transaction.
   if (isLead && source !== null && isEmptyGtids((await server.sql.content()).executed)) {
-    memory.reseed = 'it has no data yet';
+    memory.rebuild.reason = 'it has no data yet';
     return;
   }
   const memberSince = ownSince(context);
   // To turn away may cost what it has not applied, and before `open` that may be on the elected and on this disk alone.
   const isStuck = async (): Promise<boolean> =>
-    (memory.observation ?? (await server.sql.observe(STATUS_MS))).applierError !== null;
+    (memory.mysqld.observation ?? (await server.sql.observe(STATUS_MS))).applierError !== null;
   if (state.phase !== 'open' && (await isStuck())) await mustBePrepared(context, primaryship);
   if (source === null) await server.sql.startApplier();
   else
@@ -88,7 +88,7 @@ export async function followPrimary(
     inService: null,
     configVersion: Math.max(version, file.record.configVersion),
   });
-  memory.following = {
+  memory.replica.following = {
     epoch: primaryship.epoch,
     generation: server.generation,
     acknowledging,
@@ -109,7 +109,7 @@ async function comesUp(
   await context.series?.refresh();
   const unreadable = context.series?.whyUnreadable ?? null;
   if (unreadable !== null) {
-    memory.reseed = unreadable;
+    memory.rebuild.reason = unreadable;
     settle(context, 'MysqldStarts');
     return false;
   }
@@ -119,23 +119,25 @@ async function comesUp(
     const disk = await server.scan();
     const plan = planFollow({ kept: disk.binlog, relayed: disk.relayLog }, primaryship);
     if (plan.kind === 'reseed') {
-      mustReseed(context, plan);
+      noteErrant(context, plan.void_);
       // Only a primary's tail can be rolled back, and only before any start: what a replica has applied is committed.
-      memory.mayRewind = mayRewind(context.cluster.state, file.record.inService);
+      memory.rebuild.mayRewind = mayRewind(context.cluster.state, file.record.inService);
       return false;
     }
     await startServer(context, signal);
     return true;
   } catch (error) {
-    if (isDamaged(error)) return damaged(context, error.message);
-    if (isStartFailure(error) && (await mayTryClone(context, primaryship))) {
-      memory.reseed = `its mysqld has not started for ${GIVE_UP_MS / 60_000} minutes (${firstLine(error.message)})`;
-      log.warn({ error: error.message }, 'mysqld does not start on these data: a clone is tried');
+    const message = messageOf(error);
+    if (isDamaged(error)) return damaged(context, message);
+    if (codeOf(error) === 'MYSQLD_START' && (await mayTryClone(context, primaryship))) {
+      memory.rebuild.reason = `its mysqld has not started for ${GIVE_UP_MS / 60_000} minutes (${firstLine(message)})`;
+      log.warn({ error: message }, 'mysqld does not start on these data: a clone is tried');
       return false;
     }
-    if (!isRewindFailed(error)) throw error;
-    memory.reseed = `its rewind is not exact: ${error.message}`;
-    log.warn({ error: error.message }, 'the rewind is not exact: this member must be cloned');
+    // The start on a truncated binlog did not undo exactly what was removed. mysqld is down.
+    if (codeOf(error) !== 'REWIND_FAILED') throw error;
+    memory.rebuild.reason = `its rewind is not exact: ${message}`;
+    log.warn({ error: message }, 'the rewind is not exact: this member must be cloned');
     return false;
   }
 }
@@ -157,16 +159,12 @@ export async function aimAtTarget(context: MemberContext): Promise<void> {
   const { state } = cluster;
   const planned = state.phase === 'revoked' ? state.revoke?.planned : null;
   const isThird = planned != null && ![planned.to, planned.from].includes(config.member);
-  const isReady = server.state === 'up' && !memory.uncertain;
+  const isReady = server.state === 'up' && !memory.replica.receiverUncertain;
   if (!isThird || !isReady || file.record.promise !== state.epoch) return;
   await server.sql.aim(sourceOf(context, { primary: planned.to }), async () => {
     const { promise, amnesiaSinceEpoch } = file.record;
     await file.update({ amnesiaSinceEpoch: Math.max(promise, amnesiaSinceEpoch ?? 0) });
   });
-}
-
-function isStartFailure(error: unknown): error is Error {
-  return error instanceof Error && 'code' in error && error.code === 'MYSQLD_START';
 }
 
 /** A missing file, or a recovery that never ends: nobody else would ever help. Unless the primary has lost rows that these data may have. */
@@ -175,12 +173,12 @@ async function mayTryClone(
   { primary }: Primaryship,
 ): Promise<boolean> {
   const nowMs = clock.monotonicMs();
-  memory.notStartedSinceMs ??= nowMs;
-  if (nowMs - memory.notStartedSinceMs < GIVE_UP_MS) return false;
+  memory.mysqld.notStartedSinceMs ??= nowMs;
+  if (nowMs - memory.mysqld.notStartedSinceMs < GIVE_UP_MS) return false;
   const donor = await peers.status(primary, { timeoutMs: STATUS_MS }).catch(() => null);
   if (donor === null || whyNotSound(donor) !== null) return false;
-  memory.notStartedSinceMs = nowMs;
-  memory.triesClone = true;
+  memory.mysqld.notStartedSinceMs = nowMs;
+  memory.rebuild.isTrial = true;
   return true;
 }
 
@@ -191,15 +189,14 @@ function firstLine(message: string): string {
 /** mysqld says so itself, or its logs cannot be read: the next try would only say it again. The old files are kept until the clone serves. */
 function damaged(context: MemberContext, message: string): false {
   const { memory, log } = context;
-  memory.reseed = `its data is damaged (${firstLine(message)})`;
+  memory.rebuild.reason = `its data is damaged (${firstLine(message)})`;
   log.warn({ error: message }, 'damaged data: this member must be cloned');
   return false;
 }
 
-function isDamaged(error: unknown): error is Error {
-  if (!(error instanceof Error)) return false;
-  if ('damaged' in error && error.damaged === true) return true;
-  return 'code' in error && UNREADABLE.has(error.code);
+function isDamaged(error: unknown): boolean {
+  const isMarked = error instanceof Error && 'damaged' in error && error.damaged === true;
+  return isMarked || UNREADABLE.has(codeOf(error));
 }
 
 async function point(
@@ -221,7 +218,7 @@ async function point(
     await server.sql.follow(source, options);
   } catch (error) {
     // It may still take effect after this; a promise must then not believe that the receiver is stopped.
-    memory.uncertain = true;
+    memory.replica.receiverUncertain = true;
     throw error;
   }
 }
@@ -287,11 +284,9 @@ async function trimRelayLog(
   return applied;
 }
 
-function mustReseed(context: MemberContext, plan: Extract<FollowPlan, { kind: 'reseed' }>): void {
-  const { memory, log } = context;
-  memory.errant = formatGtidSet(plan.void_);
-  memory.reseed = `holds ${memory.errant}, which the cluster does not have`;
-  log.warn({ void: memory.errant }, 'errant: this member must be cloned');
+export function noteErrant({ memory, log }: MemberContext, gtids: GtidSet): void {
+  memory.rebuild.noteErrant(formatGtidSet(gtids));
+  log.warn({ void: memory.rebuild.errant }, 'errant: this member must be cloned');
 }
 
 /**
@@ -360,6 +355,6 @@ export async function openForReads(
   if (!isDelayed && !containsGtids(executed, parseGtidSet(primaryship.base))) return false;
   if (cluster.state.phase !== 'open' || cluster.state.epoch !== primaryship.epoch) return false;
   await server.sql.letReadersIn();
-  memory.readable = { epoch: primaryship.epoch, generation: server.generation };
+  memory.replica.readable = { epoch: primaryship.epoch, generation: server.generation };
   return true;
 }

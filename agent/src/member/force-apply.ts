@@ -21,14 +21,14 @@ export function allowForceApply(context: MemberContext, { id }: ForceApplyReques
   if (forceApplyOf(context)?.id === id) return;
   if (!cluster.caughtUp || cluster.state.phase === 'open')
     throw new SupersededError(`${config.member} is not taking part in an election`);
-  const error = memory.stoppedApplier?.error;
+  const error = memory.replica.stoppedApplier?.error;
   if (error === undefined)
     throw new SupersededError(`the applier of ${config.member} has not stopped`);
   if (kindOfApplierError(error) !== 'row')
     throw new SupersededError(
       `the applier of ${config.member} has stopped at an error that is not a row conflict (${error})`,
     );
-  memory.forceApply = {
+  memory.replica.forceApply = {
     report: { id, state: 'allowed', detail: '' },
     afterEpoch: lastOpened(cluster.state)?.epoch ?? 0,
     untilMs: clock.monotonicMs() + ALLOWED_MS,
@@ -37,8 +37,8 @@ export function allowForceApply(context: MemberContext, { id }: ForceApplyReques
 }
 
 export function forceApplyOf({ memory, cluster, clock }: MemberContext): ForceApplyReport | null {
-  if (memory.forceApply === null) return null;
-  const { report, afterEpoch, untilMs } = memory.forceApply;
+  if (memory.replica.forceApply === null) return null;
+  const { report, afterEpoch, untilMs } = memory.replica.forceApply;
   const hasOpened = (lastOpened(cluster.state)?.epoch ?? 0) > afterEpoch;
   return report.state === 'allowed' && (hasOpened || clock.monotonicMs() > untilMs) ? null : report;
 }
@@ -56,10 +56,11 @@ export async function withForceApply(
   signal: AbortSignal,
 ): Promise<void> {
   const { server, memory, cluster, log } = context;
-  const permission = memory.forceApply;
+  const permission = memory.replica.forceApply;
   if (permission === null || !mayForceApply(context)) return await work.drain();
+  const { id } = permission.report;
   const set = (state: ForceApplyReport['state'], detail: string): void => {
-    memory.forceApply = { ...permission, report: { id: permission.report.id, state, detail } };
+    memory.replica.forceApply = { ...permission, report: { id, state, detail } };
   };
   const gtids = formatGtidSet(work.unapplied);
   set('applying', `it is applying ${gtids}`);
@@ -76,13 +77,13 @@ export async function withForceApply(
     ]);
     await work.drain();
     // The next observation would say so too, but the leader reads this member's health before.
-    memory.stoppedApplier = null;
+    memory.replica.stoppedApplier = null;
     set(
       'applied',
       `it applied ${gtids} with row conflicts ignored; the relay log is saved in ${folder}`,
     );
   } catch (error) {
-    if (signal.aborted) memory.forceApply = null;
+    if (signal.aborted) memory.replica.forceApply = null;
     else set('failed', messageOf(error));
     throw error;
   } finally {

@@ -1,6 +1,5 @@
 /** What a member does before its pod ends: it switches over and stays while commits need it. */
-import { currentPrimaryship } from '../core/cluster-log.ts';
-import type { MemberContext } from './context.ts';
+import { isElected, type MemberContext } from './context.ts';
 import { stayWhileNeeded } from './leave.ts';
 import type { Member } from './member.ts';
 
@@ -11,9 +10,7 @@ const STAY_MS = 30_000;
 export async function prepareToLeave(context: MemberContext, member: Member): Promise<void> {
   const { cluster, config, log } = context;
   const handOver = async (): Promise<void> => {
-    const isPrimary =
-      cluster.state.phase === 'open' &&
-      currentPrimaryship(cluster.state)?.primary === config.member;
+    const isPrimary = cluster.state.phase === 'open' && isElected(context);
     if (!isPrimary || config.peers.every(({ name }) => name === config.member)) return;
     try {
       const signal = AbortSignal.timeout(SWITCHOVER_MS);

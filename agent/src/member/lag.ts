@@ -1,7 +1,8 @@
 /** How old what a replica shows may be. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { holdsNow, isLead, type MemberContext, type ToldByPrimary } from './context.ts';
+import { isLead, type MemberContext, servingEpoch } from './context.ts';
+import type { ToldByPrimary } from './memory.ts';
 
 /** An applier that stopped for good (an error) serves ever older data; one that is restarted is back long before. */
 const APPLIER_MAY_REST_MS = 10_000;
@@ -16,25 +17,25 @@ const MOST_TOLD = 32;
 export function noteReplicating(context: MemberContext): void {
   const { memory, clock } = context;
   const nowMs = clock.monotonicMs();
-  const seen = memory.observation;
+  const seen = memory.mysqld.observation;
   const latest = toldNow(context, nowMs);
   const primary = currentPrimaryship(context.cluster.state)?.primary;
-  const told = memory.toldByPrimary.filter((mark) => mark.primary === primary);
+  const told = memory.replica.toldByPrimary.filter((mark) => mark.primary === primary);
   // The lag of a standby behind the active site is measured by the link.
-  const isPrimary = holdsNow(memory.serving, context) !== null || isLead(context);
+  const isPrimary = servingEpoch(context) !== null || isLead(context);
   if (isPrimary || (latest === null && told.length === 0 && replicates(context))) {
-    memory.toldByPrimary = [];
-    memory.upToDateAtMs = nowMs;
+    memory.replica.toldByPrimary = [];
+    memory.replica.upToDateAtMs = nowMs;
     return;
   }
   const here = told.findLastIndex(
     ({ executed }) => seen !== null && containsGtids(seen.executed, executed),
   );
-  if (here >= 0) memory.upToDateAtMs = told[here]?.atMs ?? nowMs;
+  if (here >= 0) memory.replica.upToDateAtMs = told[here]?.atMs ?? nowMs;
   const ahead = told.slice(here + 1);
   // Hours behind every other one will do, again and again.
   const kept = ahead.length < MOST_TOLD ? ahead : ahead.filter((_, i) => i % 2 === 0);
-  memory.toldByPrimary = latest === null ? kept : [...kept, latest];
+  memory.replica.toldByPrimary = latest === null ? kept : [...kept, latest];
 }
 
 /** Null: nobody serves, or has said so lately. */
@@ -49,8 +50,8 @@ function toldNow({ health, cluster }: MemberContext, nowMs: number): ToldByPrima
 /** Milliseconds; null where nobody is followed, and where it was not up to date since the agent started. */
 export function lagOf(context: MemberContext): number | null {
   const { memory } = context;
-  const seen = memory.observation;
-  if (seen === null || seen.source === null || holdsNow(memory.serving, context) !== null)
+  const seen = memory.mysqld.observation;
+  if (seen === null || seen.source === null || servingEpoch(context) !== null)
     return seen?.lagMs ?? null;
   const restsMs = restsForMs(context);
   if (restsMs === null) return null;
@@ -62,16 +63,18 @@ export function lagOf(context: MemberContext): number | null {
 export function isFreshEnough(context: MemberContext): boolean {
   const { memory, config } = context;
   const restsMs = restsForMs(context) ?? Number.POSITIVE_INFINITY;
-  const hasStopped = memory.observation?.applierRunning === false && restsMs > APPLIER_MAY_REST_MS;
+  const hasStopped =
+    memory.mysqld.observation?.applierRunning === false && restsMs > APPLIER_MAY_REST_MS;
   const lagMs = lagOf(context) ?? (restsMs === Number.POSITIVE_INFINITY ? restsMs : 0);
   return !hasStopped && lagMs <= (config.maxLagMs ?? Number.POSITIVE_INFINITY);
 }
 
 function replicates({ memory }: MemberContext): boolean {
-  return memory.observation?.receiver === 'ON' && memory.observation.applierRunning;
+  return memory.mysqld.observation?.receiver === 'ON' && memory.mysqld.observation.applierRunning;
 }
 
 /** Since it was up to date; null: not since the agent started. */
 function restsForMs({ memory, clock }: MemberContext): number | null {
-  return memory.upToDateAtMs === null ? null : clock.monotonicMs() - memory.upToDateAtMs;
+  const { upToDateAtMs } = memory.replica;
+  return upToDateAtMs === null ? null : clock.monotonicMs() - upToDateAtMs;
 }

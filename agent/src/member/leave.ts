@@ -59,7 +59,8 @@ export async function stayWhileNeeded(
 async function whyNeeded(context: MemberContext, signal: AbortSignal): Promise<string | null> {
   const { cluster, config, memory } = context;
   // It can acknowledge nothing, and its next start may be what everybody waits for.
-  const isOfNoUse = memory.findings.has('MysqldStarts') || memory.hung || memory.clones;
+  const isOfNoUse =
+    memory.findings.has('MysqldStarts') || memory.mysqld.hung || memory.rebuild.isCloning;
   if (isOfNoUse || cluster.state.phase === 'none' || isStandby(cluster.state)) return null;
   const primary = currentPrimaryship(cluster.state)?.primary;
   if (cluster.state.phase !== 'open' || primary === undefined) return 'no primary is available';

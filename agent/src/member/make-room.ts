@@ -4,7 +4,7 @@ import type { Primaryship } from '../core/cluster-log.ts';
 import { type MemberContext, mustBeNewest, report, settle } from './context.ts';
 import { mustNotDependOnUs } from './rebuild.ts';
 
-const FINDING = 'RoomForClone';
+export const ROOM_FINDING = 'RoomForClone';
 
 /** From here on this disk answers for nothing that it ever acknowledged (I8). */
 export async function answerForNothing(
@@ -25,13 +25,9 @@ export function hasNoRoom(error: unknown): boolean {
   return error instanceof Error && 'hasNoRoom' in error && error.hasNoRoom === true;
 }
 
-export function thereIsRoom(context: MemberContext): void {
-  settle(context, FINDING);
-}
-
 /** The last clone did not fit. */
 export function lacksRoom({ memory }: MemberContext): boolean {
-  return memory.findings.has(FINDING);
+  return memory.findings.has(ROOM_FINDING);
 }
 
 /**
@@ -45,8 +41,9 @@ export async function makeRoom(
   signal: AbortSignal,
 ): Promise<void> {
   const { server, cluster, config, memory, file, log } = context;
+  const { rebuild } = memory;
   const isUsable =
-    memory.rebuild !== null || memory.triesClone || (file.record.unsound ?? null) !== null;
+    rebuild.requestId !== null || rebuild.isTrial || (file.record.unsound ?? null) !== null;
   try {
     if (isUsable) throw new Error('it can still be used');
     if (!old.isSaved) throw new Error('the transactions that only it holds could not be saved');
@@ -54,22 +51,14 @@ export async function makeRoom(
     await mustNotDependOnUs(context, old.primaryship.primary, signal);
   } catch (why) {
     signal.throwIfAborted();
-    if (isUsable) {
-      memory.rebuild = null;
-      memory.reseed = null;
-      memory.triesClone = false;
-    }
-    const message = `there is no space for a clone beside the old data of ${config.member}, which is kept: ${describe(why)}. Increase the size of its volume`;
-    report(context, { type: FINDING, status: 'False', reason: 'NoRoomForClone', message });
+    if (isUsable) rebuild.cancel();
+    const message = `there is no space for a clone beside the old data of ${config.member}, which is kept: ${messageOf(why)}. Increase the size of its volume`;
+    report(context, { type: ROOM_FINDING, status: 'False', reason: 'NoRoomForClone', message });
     throw new Error(message);
   }
   await answerForNothing(context, old.primaryship, signal);
   log.warn({}, 'a clone does not fit beside the old data: they are removed first');
   await server.removeData();
-  memory.hasData = false;
-  thereIsRoom(context);
-}
-
-function describe(error: unknown): string {
-  return messageOf(error);
+  memory.mysqld.hasData = false;
+  settle(context, ROOM_FINDING);
 }

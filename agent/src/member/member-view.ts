@@ -8,6 +8,7 @@ import { ownSince } from './own-account.ts';
 
 export function memberView(context: MemberContext): MemberView {
   const { config, cluster, file, server, memory, lease } = context;
+  const { primary, replica, rebuild } = memory;
   const { record } = file;
   return {
     self: config.member,
@@ -15,21 +16,21 @@ export function memberView(context: MemberContext): MemberView {
     caughtUp: cluster.caughtUp,
     promise: record.promise,
     server: server.state,
-    hasData: memory.hasData,
+    hasData: memory.mysqld.hasData,
     mayInitialise: mayInitialise(context),
     inService: record.inService,
-    prepared: holdsNow(memory.prepared, context),
-    serving: holdsNow(memory.serving, context),
-    letIn: holdsNow(memory.letIn, context),
-    following: isSentAstray(context) ? null : holdsNow(memory.following, context),
+    prepared: holdsNow(primary.prepared, context),
+    serving: holdsNow(primary.serving, context),
+    mayHaveClients: holdsNow(primary.mayHaveClients, context),
+    following: isSentAstray(context) ? null : holdsNow(replica.following, context),
     followsWrongly: followsWrongly(context),
-    readable: holdsNow(memory.readable, context) === cluster.state.epoch,
+    readable: holdsNow(replica.readable, context) === cluster.state.epoch,
     amnesiaSinceEpoch: record.amnesiaSinceEpoch,
-    refused: memory.refused?.epoch ?? null,
+    refused: primary.refused?.epoch ?? null,
     leaseValid: lease.valid,
-    reseed: memory.reseed ?? (record.outdated === true ? 'the cluster was restored' : null),
-    unsound: memory.unsoundLikePrimary === cluster.state.epoch ? null : (record.unsound ?? null),
-    mayRewind: memory.mayRewind,
+    reseed: rebuild.reason ?? (record.outdated === true ? 'the cluster was restored' : null),
+    unsound: rebuild.deferredInEpoch === cluster.state.epoch ? null : (record.unsound ?? null),
+    mayRewind: rebuild.mayRewind,
     phaseForMs: cluster.phaseForMs,
   };
 }

@@ -14,7 +14,7 @@ import { currentPrimaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isStandby } from '../core/site.ts';
 import { letClientsLeave } from './clients-leave.ts';
-import { holdsNow, type MemberContext, report, startServer } from './context.ts';
+import { type MemberContext, report, servingEpoch, startServer } from './context.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';
 import { aimAtTarget, becomeWhole, followPrimary, openForReads } from './follow.ts';
 import { judgedByLog, memberView } from './member-view.ts';
@@ -36,8 +36,6 @@ const IDLE_MS = 250;
 /** Milliseconds for a switchover away from a full disk. */
 const REFUGE_MS = 10_000;
 const RETRY_MS = { baseMs: 50, maxMs: 5_000 };
-
-export { SupersededError } from './superseded-error.ts';
 
 export class Member {
   readonly #context: MemberContext;
@@ -95,7 +93,8 @@ export class Member {
     const answer = await this.#turn.take(async () => {
       this.#mustBeRevoked(epoch);
       // Uncertain: it is on the disk, and its receiver was not proven stopped.
-      if (file.record.promise < epoch || memory.uncertain) await makePromise(this.#context, epoch);
+      if (file.record.promise < epoch || memory.replica.receiverUncertain)
+        await makePromise(this.#context, epoch);
       if (file.record.promise > epoch)
         throw new SupersededError(`promised epoch ${file.record.promise}`);
       this.#mustBeRevoked(epoch);
@@ -134,7 +133,7 @@ export class Member {
         return await work(took);
       })
       .finally(() => {
-        this.#context.memory.handsOver = null;
+        this.#context.memory.primary.switchoverAnnounced = null;
         this.#onChange();
         this.wake();
       });
@@ -186,8 +185,8 @@ export class Member {
 
   /** Writes a transaction now, for a voter that wants to be whole again (I8). */
   async mark(epoch: number): Promise<string> {
-    const { server, config, memory } = this.#context;
-    if (holdsNow(memory.serving, this.#context) !== epoch)
+    const { server, config } = this.#context;
+    if (servingEpoch(this.#context) !== epoch)
       throw new SupersededError(`not the open primary of epoch ${epoch}`);
     return formatGtidSet(await server.sql.barrier(epoch, config.times.barrierDeadlineMs));
   }
@@ -206,8 +205,8 @@ export class Member {
     await this.#turn.take(async () => {
       // A primary without a lease may be held.
       server.letGoOn();
-      const { serving } = memory;
-      memory.serving = null;
+      const { serving } = memory.primary;
+      memory.primary.serving = null;
       this.#onChange();
       const mayBeInDoubt = file.record.inService !== null && !(await quietPrimary(this.#context));
       // One that was down already died in some other way: nothing says that its relay log is on the disk (I8).
@@ -216,12 +215,12 @@ export class Member {
       else if (clusterGoesOn) {
         // A hand-over that failed just now has closed it already.
         const { epoch } = this.#context.cluster.state;
-        memory.ending = serving ?? { epoch, generation: server.generation };
+        memory.primary.exiting = serving ?? { epoch, generation: server.generation };
         this.#onChange();
       }
       // It answers nobody while it ends: that is no sign of anything, and no reader is to be sent there.
-      memory.held = true;
-      memory.readable = null;
+      memory.mysqld.isSuspended = true;
+      memory.replica.readable = null;
       this.#say('down', 'its agent is stopping');
       this.#onChange();
       const how = wasUp ? await server.stop(20_000) : 'killed';
@@ -246,7 +245,7 @@ export class Member {
       try {
         await file.update(judged);
       } catch (error) {
-        log.error({ error: describe(error) }, 'what the log says of this disk is not written yet');
+        log.error({ error: messageOf(error) }, 'what the log says of this disk is not written yet');
         return RETRY_MS.maxMs;
       }
     }
@@ -268,8 +267,8 @@ export class Member {
     } catch (error) {
       if (abort.signal.aborted) return 0;
       this.#failures += 1;
-      log.warn({ step: step.do, error: describe(error), attempt: this.#failures }, 'step failed');
-      const failure = { step: step.do, code: codeOf(error), message: describe(error) };
+      log.warn({ step: step.do, error: messageOf(error), attempt: this.#failures }, 'step failed');
+      const failure = { step: step.do, code: codeOf(error), message: messageOf(error) };
       this.#repeated = afterFailure(this.#repeated, failure);
       this.#stepFailed(step, error);
       this.#say(this.#state, this.#why);
@@ -311,13 +310,13 @@ export class Member {
       case 'initialise':
         this.#say('starting', 'initializing the data directory');
         await server.initialise(signal);
-        memory.hasData = await server.hasData();
+        memory.mysqld.hasData = await server.hasData();
         return await file.update({ hadData: true, stoppedAndSynced: true });
       case 'start':
         this.#say('starting', 'starting mysqld');
         return await startServer(context, signal);
       case 'refuse':
-        memory.refused = { epoch: step.epoch, why: step.why };
+        memory.primary.refused = { epoch: step.epoch, why: step.why };
         return;
       case 'promote':
         this.#say('promoting', `being promoted for epoch ${step.primaryship.epoch}`);
@@ -349,10 +348,10 @@ export class Member {
   #stepFailed(step: MemberStep, error: unknown): void {
     const { memory, cluster } = this.#context;
     if (step.do === 'promote') {
-      memory.refused = { epoch: step.primaryship.epoch, why: describe(error) };
-      memory.prepared = null;
+      memory.primary.refused = { epoch: step.primaryship.epoch, why: messageOf(error) };
+      memory.primary.prepared = null;
       // A former primary is started by nothing else: a rollout must hear that only another configuration helps it.
-      if (codeOf(error) === 'MYSQLD_START') this.#doesNotStart(describe(error));
+      if (codeOf(error) === 'MYSQLD_START') this.#doesNotStart(messageOf(error));
       return;
     }
     if (step.do === 'promise') {
@@ -361,21 +360,21 @@ export class Member {
         type: 'Available',
         status: 'False',
         reason: 'CannotPromise',
-        message: `${this.#context.config.member} cannot promise epoch ${step.epoch}: ${describe(error)}`,
+        message: `${this.#context.config.member} cannot promise epoch ${step.epoch}: ${messageOf(error)}`,
       });
     }
     if (codeOf(error) === 'MYSQLD_START' || step.do === 'start' || step.do === 'initialise') {
-      memory.startFailure = describe(error);
-      this.#say('failed', memory.startFailure);
-      this.#doesNotStart(memory.startFailure);
+      memory.mysqld.startFailure = messageOf(error);
+      this.#say('failed', memory.mysqld.startFailure);
+      this.#doesNotStart(memory.mysqld.startFailure);
     }
-    if (step.do === 'reseed') this.#say('failed', `clone failed: ${describe(error)}`);
-    if (step.do === 'reseed' && memory.triesClone) {
+    if (step.do === 'reseed') this.#say('failed', `clone failed: ${messageOf(error)}`);
+    if (step.do === 'reseed' && memory.rebuild.isTrial) {
       // What keeps mysqld from starting may lie outside its data.
-      memory.reseed = null;
-      memory.triesClone = false;
+      memory.rebuild.reason = null;
+      memory.rebuild.isTrial = false;
     }
-    if (cluster.state.epoch === 0) this.#why = describe(error);
+    if (cluster.state.epoch === 0) this.#why = messageOf(error);
   }
 
   /** A revoke must not wait for a clone, a drain or a barrier of an epoch that is over. */
@@ -398,14 +397,10 @@ export class Member {
     this.#onChange();
   }
 
-  #exited(exit: {
-    readonly code: number | null;
-    readonly signal: string | null;
-    readonly generation: number;
-  }): void {
+  #exited(exit: { readonly code: number | null; readonly signal: string | null }): void {
     const { log, cluster, memory } = this.#context;
     const current = currentPrimaryship(cluster.state);
-    memory.observation = null;
+    memory.mysqld.observation = null;
     log.info({ code: exit.code, signal: exit.signal, primary: current?.primary }, 'mysqld exited');
     this.wake();
     this.#onChange();
@@ -439,8 +434,4 @@ async function quietPrimary(context: MemberContext): Promise<boolean> {
   } catch {
     return false;
   }
-}
-
-function describe(error: unknown): string {
-  return messageOf(error);
 }

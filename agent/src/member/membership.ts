@@ -24,7 +24,14 @@ import {
 import { isStandby } from '../core/site.ts';
 import type { VoterChange } from '../core/voter-change.ts';
 import type { RaftNode } from '../ports.ts';
-import { holdsNow, isLeading, type MemberContext, peerNamed, report, settle } from './context.ts';
+import {
+  isLeading,
+  type MemberContext,
+  peerNamed,
+  report,
+  servingEpoch,
+  settle,
+} from './context.ts';
 import type { Member } from './member.ts';
 import { areReceiving } from './others-first.ts';
 import { admitMembers, replacedMembers } from './replica-account.ts';
@@ -136,10 +143,10 @@ export class Membership {
       members.length === voters.length + readers.length &&
       this.#refused.size === 0;
     if (!asWanted || !serves) return asWanted;
-    const { admitted } = memory;
+    const { admitted } = memory.primary;
     const everybody = [...voters, ...readers];
     return (
-      memory.waitsFor === w &&
+      memory.primary.waitsFor === w &&
       file.record.configVersion >= version &&
       !this.#isUnderWay() &&
       !this.#isStuck() &&
@@ -156,15 +163,14 @@ export class Membership {
   }
 
   #serves(): boolean {
-    const { cluster, memory } = this.#context;
-    const { state } = cluster;
+    const { state } = this.#context.cluster;
     if (isStandby(state)) return isLeading(this.#context);
-    return state.phase === 'open' && holdsNow(memory.serving, this.#context) === state.epoch;
+    return state.phase === 'open' && servingEpoch(this.#context) === state.epoch;
   }
 
   #isStuck(): boolean {
     const { memory, clock } = this.#context;
-    const waits = (memory.observation?.semiSync.waitSessions ?? 0) > 0;
+    const waits = (memory.mysqld.observation?.semiSync.waitSessions ?? 0) > 0;
     this.#waitingSinceMs = waits ? (this.#waitingSinceMs ?? clock.monotonicMs()) : null;
     return this.#waitingSinceMs !== null && clock.monotonicMs() - this.#waitingSinceMs > STUCK_MS;
   }
@@ -201,9 +207,9 @@ export class Membership {
       leads: this.#raft.status().role === 'leader',
       raft,
       members: new Map(members),
-      waitsFor: memory.waitsFor,
+      waitsFor: memory.primary.waitsFor,
       actedOn: file.record.configVersion,
-      admitted: new Set(memory.admitted.keys()),
+      admitted: new Set(memory.primary.admitted.keys()),
       replaced: replacedMembers(this.#context),
       stuck: this.#isStuck(),
     };
@@ -223,6 +229,7 @@ export class Membership {
     signal: AbortSignal,
   ): Promise<void> {
     const context = this.#context;
+    const { admitted } = context.memory.primary;
     switch (step.do) {
       case 'raft-learner':
         this.#tell('Joining', `${step.member} is receiving the cluster log`);
@@ -236,7 +243,7 @@ export class Membership {
       case 'adopt':
         return await this.#adopt(step.w);
       case 'admit':
-        return await admitMembers(context, [...context.memory.admitted.keys(), step.member]);
+        return await admitMembers(context, [...admitted.keys(), step.member]);
       case 'dismiss':
         return await admitMembers(context, this.#admittedWithout(step.member));
       case 'nudge':
@@ -301,31 +308,31 @@ export class Membership {
     await this.#waitFor(w);
     const readers = readersOf(cluster.state).map(({ name }) => name);
     const known = [...wantedVoters(cluster.state), ...readers];
-    const kept = [...memory.admitted.keys()].filter((name) => known.includes(name));
+    const kept = [...memory.primary.admitted.keys()].filter((name) => known.includes(name));
     await admitMembers(this.#context, [...kept, ...voters]);
     await file.update({ configVersion: Math.max(version, file.record.configVersion) });
     if (this.#begun !== null && this.#begun.version <= version) this.#begun = null;
   }
 
-  /** The observer ends a primary that does not wait as `memory.waitsFor` says: it is never the larger of the two. */
+  /** The observer ends a primary that does not wait as `memory.primary.waitsFor` says: it is never the larger of the two. */
   async #waitFor(w: number): Promise<void> {
     const { server, memory, cluster } = this.#context;
-    if (w < memory.waitsFor || isStandby(cluster.state)) memory.waitsFor = w;
+    if (w < memory.primary.waitsFor || isStandby(cluster.state)) memory.primary.waitsFor = w;
     if (isStandby(cluster.state)) return;
     await server.sql.setWaitCount(w);
-    if (memory.waitsFor === 0 && w > 0) {
+    if (memory.primary.waitsFor === 0 && w > 0) {
       // Commits that were under way count as unacknowledged when they end, and they end before this one does: without it a primary was ended for them.
       await server.sql.barrier(cluster.state.epoch, BARRIER_MS);
       const { semiSync } = await server.sql.observe();
       const before = semiSync.unacknowledgedCommits;
-      if (memory.prepared !== null)
-        memory.prepared = { ...memory.prepared, unacknowledgedBefore: before };
+      if (memory.primary.prepared !== null)
+        memory.primary.prepared = { ...memory.primary.prepared, unacknowledgedBefore: before };
     }
-    memory.waitsFor = w;
+    memory.primary.waitsFor = w;
   }
 
   #admittedWithout(gone: string): readonly string[] {
-    return [...this.#context.memory.admitted.keys()].filter((name) => name !== gone);
+    return [...this.#context.memory.primary.admitted.keys()].filter((name) => name !== gone);
   }
 
   /** The six steps, as far as this change needs them. */
@@ -337,7 +344,7 @@ export class Membership {
     this.#begun = { epoch, version: plan.version };
     if (joiner !== null) this.#tell('Joining', `${joiner} is becoming a voter`);
     still();
-    if (plan.waitBefore > memory.waitsFor) await this.#waitFor(plan.waitBefore);
+    if (plan.waitBefore > memory.primary.waitsFor) await this.#waitFor(plan.waitBefore);
     if (plan.silence !== null) {
       still();
       await this.#mustReceive(plan, signal);

@@ -46,7 +46,7 @@ export class Monitor implements MetricsAppDeps {
     this.#parts = parts;
     this.#startedAtMs = parts.context.clock.unixMs();
     const { config, log, server, memory } = parts.context;
-    const sql = () => (server.state === 'up' && !memory.hung ? server.sql : null);
+    const sql = () => (server.state === 'up' && !memory.mysqld.hung ? server.sql : null);
     this.#serverMetrics = new ServerMetrics({ config, log, sql });
     this.#updateSiteMetrics = createSiteMetrics(parts.metrics.registry);
     this.#updateMigrationMetrics = createMigrationMetrics(parts.metrics.registry);
@@ -57,10 +57,11 @@ export class Monitor implements MetricsAppDeps {
 
   async report(): Promise<MemberReport> {
     const { context, member, raft, routes, settings } = this.#parts;
-    const { server, memory, config } = context;
-    if (server.state === 'up' && !memory.hung) {
+    const { server, config } = context;
+    const { mysqld } = context.memory;
+    if (server.state === 'up' && !mysqld.hung) {
       // Callers compare GTID sets, so read them again. A slow server is reported as last seen.
-      memory.observation = await server.sql.observe(500).catch(() => memory.observation);
+      mysqld.observation = await server.sql.observe(500).catch(() => mysqld.observation);
     }
     const link = this.#parts.link?.();
     const own = describeMember(context, member, {
@@ -95,7 +96,7 @@ export class Monitor implements MetricsAppDeps {
   health(): ReturnType<MetricsAppDeps['health']> {
     const { context, member } = this.#parts;
     const { memory, server, cluster } = context;
-    const ready = (memory.serving !== null && !memory.hung) || isReadable(context);
+    const ready = (memory.primary.serving !== null && !memory.mysqld.hung) || isReadable(context);
     return {
       live: true,
       ready: ready && !isDraining(context) && server.state === 'up' && cluster.caughtUp,
@@ -116,8 +117,8 @@ export class Monitor implements MetricsAppDeps {
       fsyncMs: { p50: p50Ms, p99: p99Ms },
       leaseRemainingMs: lease.valid ? lease.remainingMs : null,
       mysqldRestarts: Math.max(0, server.generation - 1),
-      acknowledgedCommits: memory.observation?.semiSync.acknowledgedCommits ?? null,
-      unsafeCommits: memory.unsafeCommits,
+      acknowledgedCommits: memory.mysqld.observation?.semiSync.acknowledgedCommits ?? null,
+      unsafeCommits: memory.primary.unsafeCommits,
       tasks: this.#parts.tasks(),
       ...(proxies && {
         proxies: { primary: proxies.primary.counters(), replicas: proxies.replicas.counters() },

@@ -13,9 +13,11 @@ import { beyond, skippedIn } from '../core/content.ts';
 import { isMigrating, upstreamOf } from '../core/site.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
-import { holdsNow, isLead, type MemberContext, report, settle } from './context.ts';
+import { holdsNow, isLead, type MemberContext, report, servingEpoch, settle } from './context.ts';
+import { noteErrant } from './follow.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
+import { pause } from './pause.ts';
 import { replaceUnsound } from './rebuild.ts';
 import { isLinkUp } from './site/peer.ts';
 import { ApplierWatch } from './stopped-applier.ts';
@@ -62,15 +64,7 @@ export class Observer {
     while (!signal.aborted) {
       this.#guard();
       if (this.#context.server.state === 'up') await this.#round();
-      await new Promise<void>((resolve) => {
-        const done = (): void => {
-          clearTimeout(timer);
-          signal.removeEventListener('abort', done);
-          resolve();
-        };
-        const timer = setTimeout(done, INTERVAL_MS);
-        signal.addEventListener('abort', done, { once: true });
-      });
+      await pause(INTERVAL_MS, signal);
     }
   }
 
@@ -91,22 +85,22 @@ export class Observer {
     const { server, memory, config, file } = this.#context;
     const { generation } = server;
     // What it was to wait for when it was asked: by the time it has answered that may be more.
-    const { waitsFor } = memory;
-    const { serving, readable } = memory;
+    const { waitsFor, serving } = memory.primary;
+    const { readable } = memory.replica;
     try {
       const seen = await server.sql.observe(config.times.hungAfterMs);
       if (server.generation !== generation || server.state !== 'up') return;
-      this.#noteHanging(memory.observation, seen);
-      memory.observation = seen;
+      this.#noteHanging(memory.mysqld.observation, seen);
+      memory.mysqld.observation = seen;
       noteReplicating(this.#context);
       this.#applier.note(seen);
       // Somebody has changed it at run time.
       if (file.record.syncsRelayLog === true && !seen.syncsRelayLog)
         await file.update({ syncsRelayLog: false });
       // Opened since, what was seen says nothing.
-      const isSame = memory.serving === serving && memory.readable === readable;
+      const isSame = memory.primary.serving === serving && memory.replica.readable === readable;
       if (isSame && this.#isOpen() && seen.offline) this.#openAgain();
-      if (isSame) this.#judge(Math.min(waitsFor, memory.waitsFor));
+      if (isSame) this.#judge(Math.min(waitsFor, memory.primary.waitsFor));
       this.#rounds += 1;
       if (this.#rounds % RARELY !== 1) return;
       await this.#lookForBypass();
@@ -120,21 +114,20 @@ export class Observer {
 
   /** To writers or readers. */
   #isOpen(): boolean {
-    const { serving, readable } = this.#context.memory;
-    return holdsNow(serving, this.#context) !== null || holdsNow(readable, this.#context) !== null;
+    const { readable } = this.#context.memory.replica;
+    return servingEpoch(this.#context) !== null || holdsNow(readable, this.#context) !== null;
   }
 
   /** A statement that was given up may take effect after the one that undid it, and shut clients out for good; or a person has. */
   #openAgain(): void {
     const { memory, log } = this.#context;
     log.warn({}, 'clients are shut out although this member is open: it is opened again');
-    memory.serving = null;
-    memory.readable = null;
+    memory.stopServing();
     this.#onChange();
   }
 
   #judge(waitsFor: number): void {
-    const serving = holdsNow(this.#context.memory.serving, this.#context);
+    const serving = servingEpoch(this.#context);
     const { state } = this.#context.cluster;
     if (serving !== null) {
       this.#judgePrimary(serving, waitsFor);
@@ -142,7 +135,8 @@ export class Observer {
     } else if (isLead(this.#context) && (upstreamOf(state) === null || isMigrating(state)))
       // The channel to a migration's source is watched in migration/lead.ts.
       settle(this.#context, 'ReplicationHealthy');
-    else if (holdsNow(this.#context.memory.following, this.#context) !== null) this.#judgeReplica();
+    else if (holdsNow(this.#context.memory.replica.following, this.#context) !== null)
+      this.#judgeReplica();
   }
 
   /**
@@ -167,9 +161,10 @@ export class Observer {
   /** Fact 7: commits that nobody acknowledged, or semi-sync off, mean that I1 does not hold: this primary must not go on. */
   #judgePrimary(epoch: number, waitsFor: number): void {
     const { memory, server, log } = this.#context;
-    const semiSync = memory.observation?.semiSync;
+    const semiSync = memory.mysqld.observation?.semiSync;
     if (semiSync === undefined) return;
-    const unacknowledgedBefore = memory.prepared?.unacknowledgedBefore ?? 0;
+    const unacknowledgedBefore = memory.primary.prepared?.unacknowledgedBefore ?? 0;
+    const unacknowledged = semiSync.unacknowledgedCommits - unacknowledgedBefore;
     const safe =
       waitsFor === 0 ||
       (semiSync.sourceActive &&
@@ -177,11 +172,11 @@ export class Observer {
         semiSync.waitForReplicaCount >= waitsFor &&
         semiSync.waitNoReplica &&
         semiSync.timeoutMs >= FOR_EVER_MS &&
-        semiSync.unacknowledgedCommits <= unacknowledgedBefore);
+        unacknowledged <= 0);
     if (!safe) {
       log.error({ epoch, semiSync }, 'semi-sync is not in force on the primary: it is ended');
       // The server's own counter ends with it.
-      memory.unsafeCommits += Math.max(1, semiSync.unacknowledgedCommits - unacknowledgedBefore);
+      memory.primary.unsafeCommits += Math.max(1, unacknowledged);
       report(this.#context, {
         type: 'CommitsAcknowledged',
         status: 'False',
@@ -192,7 +187,7 @@ export class Observer {
       return;
     }
     if (semiSync.sourceClients < waitsFor) this.#makeWay(waitsFor);
-    const unsafe = memory.observation?.unsafeSettings ?? [];
+    const unsafe = memory.mysqld.observation?.unsafeSettings ?? [];
     if (unsafe.length === 0) {
       settle(this.#context, 'ConfigApplied');
       return;
@@ -227,7 +222,7 @@ export class Observer {
 
   #judgeReplica(): void {
     const { memory, cluster, config } = this.#context;
-    const seen = memory.observation;
+    const seen = memory.mysqld.observation;
     const current = currentPrimaryship(cluster.state);
     if (seen === null || current === null) return;
     this.#receiverOffRounds =
@@ -241,17 +236,18 @@ export class Observer {
       });
     } else settle(this.#context, 'ReplicationHealthy');
     // Somebody has switched it on by hand: it holds from the receiver's next connection (I2).
-    if (seen.semiSync.replicaEnabled && memory.following?.acknowledging === false) {
-      memory.following = null;
+    if (seen.semiSync.replicaEnabled && memory.replica.following?.acknowledging === false) {
+      memory.replica.following = null;
       this.#onChange();
       return;
     }
     // Or off: then a receiver that connects again by itself acknowledges nothing, and one day commits wait for it. What was seen may be of before it followed.
-    const isSilenced = !seen.semiSync.replicaEnabled && memory.following?.acknowledging === true;
+    const isSilenced =
+      !seen.semiSync.replicaEnabled && memory.replica.following?.acknowledging === true;
     this.#silencedRounds = isSilenced ? this.#silencedRounds + 1 : 0;
     if (this.#silencedRounds > 1) {
       this.#silencedRounds = 0;
-      memory.following = null;
+      memory.replica.following = null;
       this.#onChange();
       return;
     }
@@ -263,14 +259,14 @@ export class Observer {
     if (this.#receiverOffRounds < 2) return;
     this.#receiverOffRounds = 0;
     if (lacksPrepared(seen.applierError)) {
-      memory.reseed = `a prepared XA transaction of the primary's is missing here (${seen.applierError})`;
+      memory.rebuild.reason = `a prepared XA transaction of the primary's is missing here (${seen.applierError})`;
     } else if (lacksEngine(seen.applierError)) {
-      memory.reseed = `the primary has a table that this member may not create (${seen.applierError})`;
+      memory.rebuild.reason = `the primary has a table that this member may not create (${seen.applierError})`;
     } else if (cannotCatchUp(seen.receiverError)) {
-      memory.reseed = `the primary no longer has the binlogs that this member needs (${seen.receiverError})`;
+      memory.rebuild.reason = `the primary no longer has the binlogs that this member needs (${seen.receiverError})`;
       memory.site.lacksBinlogs = true;
     }
-    memory.following = null;
+    memory.replica.following = null;
     this.#onChange();
   }
 
@@ -278,17 +274,17 @@ export class Observer {
   #replaceUnsound(): void {
     const { file, memory, clock, log } = this.#context;
     const { unsound } = file.record;
-    const isWanted = typeof unsound === 'string' && memory.reseed === null;
+    const isWanted = typeof unsound === 'string' && memory.rebuild.reason === null;
     const everyMs = lacksRoom(this.#context)
       ? REPLACE_WITHOUT_ROOM_MS
       : unsound?.startsWith(LOST_BY_CLONE)
         ? REPLACE_CLONE_MS
         : REPLACE_EVERY_MS;
-    const lastMs = Math.max(this.#replacedAtMs, memory.clonedAtMs);
+    const lastMs = Math.max(this.#replacedAtMs, memory.rebuild.clonedAtMs);
     if (!isWanted || clock.monotonicMs() < lastMs + everyMs) return;
     this.#replacedAtMs = clock.monotonicMs();
     if (isLead(this.#context)) {
-      if (isLinkUp(this.#context)) memory.reseed = unsound;
+      if (isLinkUp(this.#context)) memory.rebuild.reason = unsound;
       this.#onChange();
       return;
     }
@@ -301,31 +297,29 @@ export class Observer {
   #noteHanging(before: MysqlObservation | null, seen: MysqlObservation): void {
     const { memory, clock } = this.#context;
     const stands = before !== null && equalGtids(before.executed, seen.executed);
-    const hangs =
-      holdsNow(memory.serving, this.#context) !== null && seen.semiSync.waitSessions > 0;
-    memory.hangsSinceMs = hangs && stands ? (memory.hangsSinceMs ?? clock.monotonicMs()) : null;
+    const hangs = servingEpoch(this.#context) !== null && seen.semiSync.waitSessions > 0;
+    memory.primary.blockedSinceMs =
+      hangs && stands ? (memory.primary.blockedSinceMs ?? clock.monotonicMs()) : null;
   }
 
   /** Somebody wrote here past super_read_only: the history of this epoch does not have it, and never will (I4). */
   #lookForErrant(current: Primaryship): void {
-    const { memory, cluster, log } = this.#context;
-    const seen = memory.observation;
-    const isOfThisEpoch = holdsNow(memory.following, this.#context) === current.epoch;
+    const { memory, cluster } = this.#context;
+    const seen = memory.mysqld.observation;
+    const isOfThisEpoch = holdsNow(memory.replica.following, this.#context) === current.epoch;
     if (seen === null || !isOfThisEpoch || cluster.state.epoch !== current.epoch) return;
-    if (memory.reseed !== null) return;
+    if (memory.rebuild.reason !== null) return;
     const never = beyond(seen.executed, current);
     if (isEmptyGtids(never)) return;
-    memory.errant = formatGtidSet(never);
-    memory.reseed = `holds ${memory.errant}, which the cluster does not have`;
-    log.warn({ void: memory.errant }, 'errant: this member must be cloned');
+    noteErrant(this.#context, never);
     this.#onChange();
   }
 
   /** Its source will never send them: only a clone brings them. Whoever is elected meanwhile must have them (core/choose.ts). */
   #lookForSkipped(current: Primaryship): void {
     const { memory, file, log } = this.#context;
-    const seen = memory.observation;
-    const isOfThisEpoch = holdsNow(memory.following, this.#context) === current.epoch;
+    const seen = memory.mysqld.observation;
+    const isOfThisEpoch = holdsNow(memory.replica.following, this.#context) === current.epoch;
     if (seen === null || !isOfThisEpoch || typeof file.record.unsound === 'string') return;
     const told = isLead(this.#context)
       ? (memory.site.lastExecuted?.gtids ?? '')
@@ -348,7 +342,7 @@ export class Observer {
     const { server, memory, file, log, cluster, config } = this.#context;
     const isWhole =
       file.record.amnesiaSinceEpoch === null || isReader(cluster.state, config.member);
-    const serves = holdsNow(memory.readable, this.#context) !== null && isWhole;
+    const serves = holdsNow(memory.replica.readable, this.#context) !== null && isWhole;
     if (!serves || this.#cleanedGeneration === server.generation) return;
     this.#cleanedGeneration = server.generation;
     server.dropPrevious().catch((error: unknown) => {

@@ -28,10 +28,10 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
   const took = stopwatch(context.clock);
   await fence(context);
   took.done('fenced');
-  const handedOver = holdsNow(memory.handover, context) !== null;
+  const handedOver = holdsNow(memory.primary.quiesced, context) !== null;
   // Side by side, since both wait for a disk. The promise may be on it first: it only forbids. Until the receiver is proven stopped it is not one
   // to answer with, also if this fails in between.
-  memory.uncertain = true;
+  memory.replica.receiverUncertain = true;
   const durable = file.update(
     handedOver ? { promise: epoch, inService: null } : { promise: epoch },
   );
@@ -49,21 +49,7 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
   await dropSourceChannel(context);
   took.done('receiverStopped');
   await Promise.all([durable, early]);
-  memory.following = null;
-  memory.uncertain = false;
-  memory.prepared = null;
-  memory.handover = null;
-  memory.refused = null;
-  // What kept mysqld from starting may have passed, and a former primary is started again only when it is elected (I9).
-  memory.startFailure = null;
-  memory.notStartedSinceMs = null;
-  memory.triesClone = false;
-  // What was void for the last elected may be what counts now, if that one wrote nothing (I4): judged anew when it follows.
-  memory.reseed = null;
-  memory.rebuild = null;
-  memory.mayRewind = false;
-  memory.errant = null;
-  memory.site.lacksBinlogs = false;
+  memory.enterEpoch();
   settle(context, 'Available');
   took.done('durable');
   log.info({ epoch, tookMs: took.tookMs }, 'promised');
@@ -72,11 +58,11 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
 /** A primary that did not hand over is SIGKILLed, even when it looks clean: its prepared tail is in no GTID set (X1). */
 async function fence(context: MemberContext): Promise<void> {
   const { server, file, memory } = context;
-  memory.serving = null;
-  memory.readable = null;
-  const handedOver = holdsNow(memory.handover, context) !== null;
+  memory.stopServing();
+  const handedOver = holdsNow(memory.primary.quiesced, context) !== null;
   if (server.state === 'down') return;
-  if (memory.uncertain || (file.record.inService !== null && !handedOver)) await server.kill();
+  if (memory.replica.receiverUncertain || (file.record.inService !== null && !handedOver))
+    await server.kill();
 }
 
 /**
@@ -123,7 +109,7 @@ export async function answerPromise(
   const memberSince = ownSince(context);
   // Another disk may have stood for this member since, and that was not looked at yet.
   const isJudged = memberSince === (file.record.memberSince ?? 0);
-  const hasAll = file.record.amnesiaSinceEpoch === null && (memory.hasData || neverOpened);
+  const hasAll = file.record.amnesiaSinceEpoch === null && (memory.mysqld.hasData || neverOpened);
   const whole = hasAll && isJudged;
   return {
     member: config.member,
@@ -136,7 +122,7 @@ export async function answerPromise(
     whole,
     clonedSince: file.record.clonedSince,
     // A disk that was emptied speaks for nothing (I8).
-    lastPrimaryEpoch: memory.hasData ? file.record.lastPrimaryEpoch : null,
+    lastPrimaryEpoch: memory.mysqld.hasData ? file.record.lastPrimaryEpoch : null,
     source: held.source,
     candidate: unable === null,
     reason: unable,
@@ -148,9 +134,9 @@ export async function answerPromise(
 
 /** As primary it would take no writes, lack some, or end at once: not out of the question, others may have less. */
 function isLastResort({ memory, file }: MemberContext): boolean {
-  const isImpaired =
-    Boolean(file.record.unsound) || memory.stoppedApplier !== null || memory.hasEmptiedTables;
-  return memory.space === 'none' || memory.leaving || isImpaired;
+  const { hasEmptiedTables, space } = memory.mysqld;
+  const isImpaired = Boolean(file.record.unsound) || memory.replica.stoppedApplier !== null;
+  return space === 'none' || memory.leaving || isImpaired || hasEmptiedTables;
 }
 
 interface HeldContent {
@@ -165,21 +151,17 @@ async function readContent(context: MemberContext): Promise<HeldContent> {
   const { server, memory, log } = context;
   if (server.state === 'up') {
     try {
-      return await readLive(context);
+      const { executed, retrieved, purged, serverUuid: uuid } = await server.sql.content();
+      return { content: unionGtids(executed, retrieved), executed, purged, uuid, source: 'live' };
     } catch (error) {
       // It would hang at every question, and this voter would be missing for ever; the files say the same.
       log.warn({ error: String(error) }, 'mysqld does not tell its content: it is killed');
       await server.kill();
     }
   }
-  if (!memory.hasData) {
-    return {
-      content: EMPTY_GTIDS,
-      executed: EMPTY_GTIDS,
-      purged: EMPTY_GTIDS,
-      uuid: '',
-      source: 'files',
-    };
+  if (!memory.mysqld.hasData) {
+    const none = EMPTY_GTIDS;
+    return { content: none, executed: none, purged: none, uuid: '', source: 'files' };
   }
   const disk = await server.scan();
   return {
@@ -191,28 +173,17 @@ async function readContent(context: MemberContext): Promise<HeldContent> {
   };
 }
 
-async function readLive(context: MemberContext): Promise<HeldContent> {
-  const live = await context.server.sql.content();
-  return {
-    content: unionGtids(live.executed, live.retrieved),
-    executed: live.executed,
-    purged: live.purged,
-    uuid: live.serverUuid,
-    source: 'live',
-  };
-}
-
 export function whyNoCandidate(context: MemberContext): string | null {
   const { memory, cluster } = context;
   if (isFencedByHand(context)) return FENCED_BY_HAND;
   // A lead can clone the active site.
   if (!isStandby(cluster.state) || !(cluster.state.site?.writer ?? cluster.state.site?.offered)) {
-    if (!memory.hasData) return 'no data on this disk';
-    if (memory.reseed !== null) return memory.reseed;
+    if (!memory.mysqld.hasData) return 'no data on this disk';
+    if (memory.rebuild.reason !== null) return memory.rebuild.reason;
   }
-  const unstartable = context.series?.whyUnreadable ?? memory.startFailure;
+  const unstartable = context.series?.whyUnreadable ?? memory.mysqld.startFailure;
   if (unstartable !== null) return unstartable;
-  if (memory.refused !== null && memory.refused.epoch === cluster.state.epoch)
-    return memory.refused.why;
+  if (memory.primary.refused !== null && memory.primary.refused.epoch === cluster.state.epoch)
+    return memory.primary.refused.why;
   return whyCannotApply(context);
 }

@@ -12,13 +12,14 @@ import {
 import { everyOne } from '@radondb/runtime';
 import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
-import { type MemberContext, settle, shutOut, startServer, type TimedStep } from './context.ts';
+import { type MemberContext, settle, shutOut, startServer } from './context.ts';
 import { withForceApply } from './force-apply.ts';
 import { importChangedAccounts } from './migration/import-accounts.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
 import { admitMembers } from './replica-account.ts';
 import { seriesField } from './series.ts';
 import { cancelRepair } from './stopped-applier.ts';
+import type { TimedStep } from './stopwatch.ts';
 import { stopThrottling } from './throttle.ts';
 
 /** This member cannot open the epoch it was elected for: another one must follow. */
@@ -88,7 +89,7 @@ export async function prepareEpoch(
     server.sql.configureSource(cluster.state.config.w).then(() => done('semiSync')),
     beginBinlog(context).then(() => done('binlogBegun')),
   ]);
-  memory.waitsFor = cluster.state.config.w;
+  memory.primary.waitsFor = cluster.state.config.w;
   mustStillBe(context, epoch, signal);
   // The counter is the server's, which may have been primary before in this life of it: only its growth counts (fact 7). Nobody writes yet.
   const before = server.sql.waits();
@@ -113,7 +114,7 @@ export async function prepareEpoch(
     throw new EpochRefusedError('its barrier was not acknowledged: semi-sync is not active (I1)');
   }
   done('barrier');
-  memory.prepared = {
+  memory.primary.prepared = {
     epoch,
     generation: server.generation,
     barrier: formatGtidSet(barrier),
@@ -158,11 +159,11 @@ const BEGUN_MS = 3_000;
 export async function beginBinlog(context: MemberContext): Promise<void> {
   const { server, memory, clock, log } = context;
   const nowMs = clock.monotonicMs();
-  const { binlogBegun } = memory;
+  const { binlogBegun } = memory.primary;
   if (binlogBegun?.generation === server.generation && nowMs - binlogBegun.atMs < BEGUN_MS) return;
   try {
     await server.sql.beginBinlog();
-    memory.binlogBegun = { generation: server.generation, atMs: nowMs };
+    memory.primary.binlogBegun = { generation: server.generation, atMs: nowMs };
   } catch (error) {
     log.warn({ error: String(error) }, 'no new binlog file');
   }
@@ -210,7 +211,7 @@ function mustStillBe(context: MemberContext, epoch: number, signal: AbortSignal)
 /** Proposes `open`; repeated until the log has it or another epoch. */
 export async function proposeOpen(context: MemberContext, signal: AbortSignal): Promise<void> {
   const { memory, cluster, clock } = context;
-  const { prepared } = memory;
+  const { prepared } = memory.primary;
   if (prepared === null) return;
   const entry = {
     kind: 'open' as const,
@@ -228,11 +229,11 @@ export async function letClientsIn(context: MemberContext, epoch: number): Promi
   const { server, file, cluster, lease, memory } = context;
   const { state } = cluster;
   const mine = state.phase === 'open' && state.epoch === epoch && file.record.promise === epoch;
-  if (!mine || !lease.valid || memory.prepared?.generation !== server.generation) return;
+  if (!mine || !lease.valid || memory.primary.prepared?.generation !== server.generation) return;
   // Before the answer: it may be lost, and the statement not.
-  memory.letIn = { epoch, generation: server.generation };
+  memory.primary.mayHaveClients = { epoch, generation: server.generation };
   await server.sql.open();
-  memory.serving = { epoch, generation: server.generation };
+  memory.primary.serving = { epoch, generation: server.generation };
   settle(context, 'Available');
 }
 
@@ -256,12 +257,12 @@ export async function fencePrimary(
   if (await isConfirmedWhileHeld(context, HELD_MS.first, signal)) return;
   // The promise of another epoch kills it.
   if (signal.aborted) return;
-  memory.serving = null;
+  memory.primary.serving = null;
   // Proxies hold their clients back from now on: sent here they would be refused, again and again. They hear of it before anybody is.
   onChange();
-  memory.held = true;
+  memory.mysqld.isSuspended = true;
   await new Promise((resolve) => setTimeout(resolve, TOLD_WITHIN_MS));
-  memory.held = false;
+  memory.mysqld.isSuspended = false;
   if (signal.aborted) return;
   server.letGoOn();
   // Then it opens again, and nobody was cut off.
@@ -290,7 +291,7 @@ async function isConfirmedWhileHeld(
   signal: AbortSignal,
 ): Promise<boolean> {
   const untilMs = clock.monotonicMs() + forMs;
-  memory.held = true;
+  memory.mysqld.isSuspended = true;
   server.hold();
   lease.askNow();
   try {
@@ -303,6 +304,6 @@ async function isConfirmedWhileHeld(
     }
     return false;
   } finally {
-    memory.held = false;
+    memory.mysqld.isSuspended = false;
   }
 }

@@ -4,8 +4,8 @@
  */
 
 import { aborted } from '@radondb/runtime';
-import { currentPrimaryship } from '../core/cluster-log.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { holdsNow, isElected, type MemberContext, servingEpoch } from './context.ts';
+import { pause } from './pause.ts';
 
 const ANSWER_EVERY_MS = 250;
 const WRITE_EVERY_MS = 500;
@@ -59,11 +59,10 @@ export class Pulse {
   /** Whoever is to elect another primary hears of it at once; this member's own promise waits until the process is gone. */
   #look(): void {
     const { memory, server, log } = this.#context;
-    const { serving } = memory;
-    if (serving === null || memory.ending === serving || holdsNow(serving, this.#context) === null)
-      return;
+    const { serving, exiting } = memory.primary;
+    if (serving === null || exiting === serving || servingEpoch(this.#context) === null) return;
     if (!server.isEnding()) return;
-    memory.ending = serving;
+    memory.primary.exiting = serving;
     log.info({ epoch: serving.epoch }, 'mysqld was killed');
     this.#onChange();
   }
@@ -72,7 +71,8 @@ export class Pulse {
   async #endClosing(): Promise<void> {
     const { memory, server, log } = this.#context;
     // Clients may still be in when it serves no longer: it is being fenced, or hands over.
-    if (holdsNow(memory.letIn, this.#context) === null || !(await server.isClosing())) return;
+    const epoch = holdsNow(memory.primary.mayHaveClients, this.#context);
+    if (epoch === null || !(await server.isClosing())) return;
     log.warn({}, 'somebody has asked mysqld to end: it is killed');
     await server.kill();
   }
@@ -85,7 +85,7 @@ export class Pulse {
     if (answer === 'late') {
       const isStopped = await server.isStopped();
       // By this agent, just now.
-      if (memory.held) return null;
+      if (memory.mysqld.isSuspended) return null;
       // It runs and has not come to it yet: two processors may have twenty to do.
       if (!isStopped) answer = await this.#asked('answer', 2 * hungAfterMs);
     }
@@ -97,8 +97,7 @@ export class Pulse {
   #restartSilent(isSilent: boolean): void {
     const { server, clock, log, cluster, config } = this.#context;
     // The others replace a primary, and know how long it may prepare itself.
-    const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
-    if (!isSilent || isPrimary) {
+    if (!isSilent || isElected(this.#context)) {
       this.#silentSinceMs = null;
       return;
     }
@@ -125,7 +124,7 @@ export class Pulse {
     deadlineMs: number,
   ): Promise<'done' | 'late' | 'broken' | null> {
     const heard = await this.#askedOnce(what, deadlineMs);
-    const serves = holdsNow(this.#context.memory.serving, this.#context) !== null;
+    const serves = servingEpoch(this.#context) !== null;
     if (heard !== 'broken' || serves) return heard;
     await new Promise((resolve) => setTimeout(resolve, BROKEN_AGAIN_MS));
     return await this.#askedOnce(what, deadlineMs);
@@ -143,7 +142,7 @@ export class Pulse {
       return server.generation === generation && server.state === 'up' ? 'done' : null;
     } catch (error) {
       if (server.generation !== generation || server.state !== 'up') return null;
-      if (this.#context.memory.held) return null;
+      if (this.#context.memory.mysqld.isSuspended) return null;
       log.warn({ error: String(error) }, 'mysqld does not answer');
       return clock.monotonicMs() - beganAtMs < deadlineMs - EARLY_MS ? 'broken' : 'late';
     }
@@ -153,9 +152,9 @@ export class Pulse {
     const { memory } = this.#context;
     note();
     const hung = this.#unanswered || this.#stalled;
-    if (memory.hung === hung) return;
-    memory.hung = hung;
-    memory.hungSinceMs = hung ? askedAtMs : null;
+    if (memory.mysqld.hung === hung) return;
+    memory.mysqld.hung = hung;
+    memory.mysqld.hungSinceMs = hung ? askedAtMs : null;
     this.#onChange();
   }
 
@@ -166,15 +165,7 @@ export class Pulse {
         this.#silentSinceMs = null;
         this.#heard(() => (this.#unanswered = this.#stalled = false));
       }
-      await new Promise<void>((resolve) => {
-        const done = (): void => {
-          clearTimeout(timer);
-          signal.removeEventListener('abort', done);
-          resolve();
-        };
-        const timer = setTimeout(done, ms);
-        signal.addEventListener('abort', done, { once: true });
-      });
+      await pause(ms, signal);
     }
   }
 }

@@ -29,10 +29,10 @@ export async function askForRebuild(
   signal: AbortSignal,
 ): Promise<void> {
   const { file, memory, log } = context;
-  if (file.record.rebuilt === id || memory.rebuild === id) return;
+  if (file.record.rebuilt === id || memory.rebuild.requestId === id) return;
   const donor = await mayBeReplaced(context, signal);
-  memory.rebuild = id;
-  memory.reseed = 'a rebuild was requested';
+  memory.rebuild.requestId = id;
+  memory.rebuild.reason = 'a rebuild was requested';
   log.info({ id, donor }, 'a rebuild was requested');
 }
 
@@ -44,13 +44,13 @@ export async function replaceUnsound(context: MemberContext, signal: AbortSignal
   const { file, memory, log, peers } = context;
   const { epoch, primary } = whereFrom(context);
   if (whyNotSound(await peers.status(primary, { timeoutMs: STATUS_MS })) !== null) {
-    memory.unsoundLikePrimary = epoch;
+    memory.rebuild.deferredInEpoch = epoch;
     throw new SupersededError('the primary has lost rows too, which this copy may have');
   }
   const donor = await mayBeReplaced(context, signal);
   const why = file.record.unsound ?? null;
-  if (why === null || memory.reseed !== null) return;
-  memory.reseed = why;
+  if (why === null || memory.rebuild.reason !== null) return;
+  memory.rebuild.reason = why;
   log.info({ why, donor }, 'its data are not sound: it takes a clone');
 }
 

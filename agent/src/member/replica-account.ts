@@ -20,17 +20,17 @@ export async function admitMembers(context: MemberContext, names: Iterable<strin
     await server.sql.admitReplicas(accounts, { isReadOnly });
   } catch (error) {
     // super_read_only may have stayed off, and following sets it again.
-    if (isReadOnly) memory.following = null;
+    if (isReadOnly) memory.replica.following = null;
     throw error;
   }
-  memory.admitted = new Map(admitted.map(({ name, since }) => [name, since]));
+  memory.primary.admitted = new Map(admitted.map(({ name, since }) => [name, since]));
 }
 
 /** Admitted members that raft has removed or taken in anew since. */
 export function replacedMembers({ config, cluster, memory }: MemberContext): readonly string[] {
   return config.peers
     .filter(({ name, raftId }) => {
-      const admittedSince = memory.admitted.get(name);
+      const admittedSince = memory.primary.admitted.get(name);
       return admittedSince !== undefined && admittedSince !== cluster.memberSince(raftId);
     })
     .map(({ name }) => name);

@@ -1,11 +1,12 @@
 /** A member that cannot go on with its data takes a clone of the primary's; what it had is saved first. */
 
 import { formatGtidSet, isEmptyGtids, unionGtids } from '@radondb/api';
+import { codeOf } from '@radondb/runtime';
 import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
 import { isMigrating } from '../core/site.ts';
 import { type MemberContext, report, settle } from './context.ts';
-import { answerForNothing, hasNoRoom, makeRoom, thereIsRoom } from './make-room.ts';
+import { answerForNothing, hasNoRoom, makeRoom, ROOM_FINDING } from './make-room.ts';
 import { copyFromSource } from './migration/copy.ts';
 import { whyCannotClone } from './series.ts';
 import { applyArchive, upstreamSource } from './site/lead.ts';
@@ -25,15 +26,15 @@ export async function reseed(
   const { lacksBinlogs } = memory.site;
   memory.site.lacksBinlogs = false;
   if (lacksBinlogs && (await applyArchive(context, signal))) {
-    memory.reseed = null;
+    memory.rebuild.reason = null;
     return;
   }
   // Before mysqld ends, or the raft leader would take that for the loss of the lead.
-  memory.clones = true;
+  memory.rebuild.isCloning = true;
   const copied = isMigrating(context.cluster.state)
     ? copyFromSource(context, signal)
     : clone(context, reason, signal);
-  await copied.finally(() => (memory.clones = false));
+  await copied.finally(() => (memory.rebuild.isCloning = false));
 }
 
 async function clone(
@@ -47,12 +48,12 @@ async function clone(
   const donor = isForeign ? `site ${cluster.state.site?.peer}` : primaryship.primary;
   if (cluster.state.phase !== 'open') await mustBePrepared(context, primaryship);
   await server.kill();
-  memory.readable = null;
+  memory.replica.readable = null;
   const obstacle = whyCannotClone(context, primaryship.primary);
   if (obstacle !== null) throw new Error(obstacle);
   // After a restore, the undo copy has what this member held.
   const isSaved =
-    !memory.hasData ||
+    !memory.mysqld.hasData ||
     file.record.outdated === true ||
     (await keepEvidence(context, reason, signal));
   log.info({ donor, why }, 'cloning');
@@ -64,7 +65,7 @@ async function clone(
   });
   const source = await upstreamSource(context, primaryship);
   if (source === null) throw new Error(`this pod has no link to ${donor}`);
-  memory.clones = true;
+  memory.rebuild.isCloning = true;
   const cloning = server.clone(source, {
     signal,
     ...(isForeign && { isForeign }),
@@ -75,7 +76,7 @@ async function clone(
       if (unsound !== null) await file.update({ unsound });
     },
     onProgress: ({ bytesDone, bytesTotal }) => {
-      memory.cloneProgress = `${mib(bytesDone)} of ${mib(bytesTotal)} MiB`;
+      memory.rebuild.progress = `${mib(bytesDone)} of ${mib(bytesTotal)} MiB`;
     },
   });
   let unsound: string | null;
@@ -83,33 +84,28 @@ async function clone(
     unsound = await cloning;
   } catch (error) {
     if (!hasNoRoom(error)) throw error;
-    if (memory.hasData) return await makeRoom(context, { primaryship, isSaved }, signal);
+    if (memory.mysqld.hasData) return await makeRoom(context, { primaryship, isSaved }, signal);
     // What an interrupted removal has left.
     await server.removeData();
     throw error;
   } finally {
-    memory.clones = false;
+    memory.rebuild.isCloning = false;
   }
-  memory.clonedAtMs = context.clock.monotonicMs();
-  memory.hasData = await server.hasData();
+  memory.rebuild.clonedAtMs = context.clock.monotonicMs();
+  memory.mysqld.hasData = await server.hasData();
   await context.series?.refresh();
   // Only now: a clone that was interrupted leaves the old files, and their mysqld must still stay down (I9).
-  const rebuilt = memory.rebuild;
+  const rebuilt = memory.rebuild.requestId;
   await file.update({
     ...{ hadData: true, inService: null, stoppedAndSynced: true, unsound },
     ...(rebuilt === null ? {} : { rebuilt }),
     ...(file.record.outdated === true && { outdated: false }),
   });
-  memory.rebuild = null;
-  memory.reseed = null;
-  memory.mayRewind = false;
-  memory.errant = null;
-  memory.cloneProgress = null;
-  memory.startFailure = null;
-  memory.notStartedSinceMs = null;
-  memory.triesClone = false;
+  memory.rebuild.reset();
+  memory.rebuild.progress = null;
+  memory.mysqld.forgetStartFailure();
   settle(context, 'Redundant');
-  thereIsRoom(context);
+  settle(context, ROOM_FINDING);
   log.info({ donor }, 'cloned');
 }
 
@@ -159,7 +155,7 @@ async function keepEvidence(
     signal.throwIfAborted();
     // Unreadable files are no reason to stay down: the old folder is kept until the clone serves, if there is room for both.
     log.warn({ error: String(error) }, 'the old files could not be read for evidence');
-    return !(error instanceof Error && 'code' in error && error.code === 'ENOSPC');
+    return codeOf(error) !== 'ENOSPC';
   }
 }
 

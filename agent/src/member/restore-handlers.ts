@@ -54,9 +54,9 @@ async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<v
  */
 async function drain(context: MemberContext, monitor: Monitor, signal: AbortSignal): Promise<void> {
   const { server, memory, log } = context;
-  const { serving } = memory;
+  const { serving } = memory.primary;
   const isServing = (): boolean =>
-    holdsNow(serving, context) !== null && memory.serving === serving;
+    holdsNow(serving, context) !== null && memory.primary.serving === serving;
   if (!isServing()) throw new SupersededError('it is not the open primary');
   if (await server.sql.denyWrites(DENY_MS, signal)) {
     // Only a new epoch may make a server writable again, so this one is ended.

@@ -15,7 +15,7 @@ export async function rewind(
   const { epoch } = primaryship;
   signal.throwIfAborted();
   // One try: what is refused once is refused for ever, and a clone always helps.
-  memory.mayRewind = false;
+  memory.rebuild.mayRewind = false;
   try {
     const outcome = await server.rewind({
       beyond: (content) => beyond(content, primaryship),
@@ -27,21 +27,16 @@ export async function rewind(
         { epoch, void: formatGtidSet(outcome.void_), evidence: outcome.evidence },
         'what never happened was saved and cut off the binlog; the next start rolls it back',
       );
-      memory.reseed = null;
-      memory.errant = null;
+      memory.rebuild.reason = null;
+      memory.rebuild.errant = null;
       return;
     }
     const rule = outcome.kind === 'refuse' ? outcome.rule : 'nothing-to-cut';
     const because = outcome.kind === 'refuse' ? outcome.why : 'nothing in its binlog is void';
     log.warn({ epoch, rule, why: because }, 'no rewind: this member must be cloned');
-    memory.reseed = `${why}; it cannot be rewound (${rule}: ${because})`;
+    memory.rebuild.reason = `${why}; it cannot be rewound (${rule}: ${because})`;
   } catch (error) {
     log.warn({ epoch, error: String(error) }, 'the rewind failed: this member must be cloned');
-    memory.reseed = `${why}; its rewind failed (${String(error)})`;
+    memory.rebuild.reason = `${why}; its rewind failed (${String(error)})`;
   }
-}
-
-/** The start on a cut binlog did not undo exactly what was cut off. mysqld is down. */
-export function isRewindFailed(error: unknown): error is Error {
-  return error instanceof Error && 'code' in error && error.code === 'REWIND_FAILED';
 }

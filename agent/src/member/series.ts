@@ -19,12 +19,12 @@ export function seriesReport(context: MemberContext): {
 } {
   const { series, cluster, memory, config, health } = context;
   const primary = currentPrimaryship(cluster.state)?.primary ?? config.member;
-  const needsClone = cluster.caughtUp && (memory.reseed !== null || !memory.hasData);
-  const isStuck = memory.stoppedApplier !== null && cluster.state.phase !== 'open';
+  const needsClone = cluster.caughtUp && (memory.rebuild.reason !== null || !memory.mysqld.hasData);
+  const isStuck = memory.replica.stoppedApplier !== null && cluster.state.phase !== 'open';
   const needsSeries = neededSeries({
     program: series?.program,
     data: series?.data,
-    donor: needsClone && !memory.mayRewind ? health?.of(primary)?.health.series : undefined,
+    donor: needsClone && !memory.rebuild.mayRewind ? health?.of(primary)?.health.series : undefined,
     unapplied: isStuck ? cluster.state.series : undefined,
     unelectedMs: ['none', 'revoked'].includes(cluster.state.phase) ? cluster.phaseForMs : 0,
   });
@@ -66,7 +66,8 @@ export function upgradeChecksOf(context: MemberContext): UpgradeChecks {
   const { clock, server, memory, config, credentials } = context;
   return new UpgradeChecks({
     clock,
-    series: () => (server.state === 'up' ? seriesOf(memory.observation?.version) : undefined),
+    series: () =>
+      server.state === 'up' ? seriesOf(memory.mysqld.observation?.version) : undefined,
     withSession: async (work) => {
       const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
       const use = { what: 'upgrade check', deadlineMs: CHECK_MS };

@@ -18,10 +18,10 @@ export async function fallSilent(context: MemberContext, word: Silence): Promise
     throw new SupersededError(`epoch ${word.epoch} is over here, or its voters have changed`);
   await file.update({ silence: word });
   if (server.state === 'down') return;
-  if (memory.uncertain || memory.following === null)
+  if (memory.replica.receiverUncertain || memory.replica.following === null)
     throw new SupersededError('its receiver is being turned: it cannot say that it is silent');
   await server.sql.follow(sourceOf(context, current), { acknowledge: false });
-  memory.following = { ...memory.following, acknowledging: false };
+  memory.replica.following = { ...memory.replica.following, acknowledging: false };
   for (let look = 0; look < LOOKS; look += 1) {
     const { semiSync } = await server.sql.observe();
     if (!semiSync.replicaEnabled && !semiSync.replicaActive) return;

@@ -3,7 +3,8 @@
 import type { DiskSpace } from '@radondb/runtime/files';
 import { wantedVoters } from '../core/cluster-log.ts';
 import { describeSpace, judgeSpace, type SpaceVerdict } from '../core/disk-space.ts';
-import { type ForThisStart, holdsNow, type MemberContext, report, settle } from './context.ts';
+import { holdsNow, type MemberContext, report, servingEpoch, settle } from './context.ts';
+import type { ForThisStart } from './memory.ts';
 
 const TYPE = 'DiskSpace';
 const REASON = { low: 'DiskNearlyFull', none: 'DiskFull' } as const;
@@ -34,7 +35,7 @@ export class SpaceGuard {
     const space = await this.#space();
     const before = this.#verdict;
     this.#verdict = judgeSpace(space, before);
-    this.#context.memory.space = this.#verdict;
+    this.#context.memory.mysqld.space = this.#verdict;
     if (this.#verdict === 'enough') settle(this.#context, TYPE);
     else {
       report(this.#context, {
@@ -109,8 +110,8 @@ export class SpaceGuard {
 
   /** The epoch that this member is open for now: it was opened, nothing newer was begun, the lease holds. */
   #serving(): number | null {
-    const { memory, cluster, lease } = this.#context;
-    const epoch = holdsNow(memory.serving, this.#context);
+    const { cluster, lease } = this.#context;
+    const epoch = servingEpoch(this.#context);
     const { state } = cluster;
     return epoch !== null && state.epoch === epoch && state.phase === 'open' && lease.valid
       ? epoch
@@ -120,7 +121,7 @@ export class SpaceGuard {
   #mustStop(): boolean {
     if (this.#verdict !== 'none' || this.#serving() === null) return false;
     // A switchover that is given up lets writes go on.
-    return !this.#isStopped() || this.#context.memory.observation?.superReadOnly === false;
+    return !this.#isStopped() || this.#context.memory.mysqld.observation?.superReadOnly === false;
   }
 
   #mayGoOn(): boolean {

@@ -34,14 +34,14 @@ export class ApplierWatch {
   note(seen: MysqlObservation): void {
     const { memory, clock } = this.#context;
     // A full disk stops an applier too, and a clone would not fit: that time does not count.
-    const before = memory.space === 'enough' ? memory.stoppedApplier : null;
-    memory.stoppedApplier = trackApplier(before, seen, clock.monotonicMs());
+    const before = memory.mysqld.space === 'enough' ? memory.replica.stoppedApplier : null;
+    memory.replica.stoppedApplier = trackApplier(before, seen, clock.monotonicMs());
   }
 
   /** Called while this member follows a primary. */
   repairWhenDue(): void {
     const { memory, clock, file, log } = this.#context;
-    const stopped = memory.stoppedApplier;
+    const stopped = memory.replica.stoppedApplier;
     if (stopped === null || kindOfApplierError(stopped.error) === 'lock') return;
     if (typeof file.record.unsound === 'string') return;
     const nowMs = clock.monotonicMs();
@@ -68,7 +68,8 @@ export class ApplierWatch {
     const others = names.map((name, index) => otherReplicaOf(name, reports[index] ?? null));
     const self = { name: config.member, isVoter: voting.voters.includes(config.member) };
     if (rebuiltBefore(self, others) !== null) return;
-    if (cluster.state.epoch !== epoch || memory.stoppedApplier?.sinceMs !== stopped.sinceMs) return;
+    if (cluster.state.epoch !== epoch || memory.replica.stoppedApplier?.sinceMs !== stopped.sinceMs)
+      return;
     this.#rebuilds = { count: count + 1, lastAtMs: clock.monotonicMs() };
     const unsound = `${MARK} has stopped with error ${Number.parseInt(stopped.error, 10)}`;
     await file.update({ unsound });
@@ -78,7 +79,7 @@ export class ApplierWatch {
 
 /** Why this member cannot be promoted; null when its applier runs, or may run when it is retried. */
 export function whyCannotApply(context: MemberContext): string | null {
-  const error = context.memory.stoppedApplier?.error;
+  const error = context.memory.replica.stoppedApplier?.error;
   if (error === undefined || !isPermanent(error) || mayForceApply(context)) return null;
   return `its replication applier has stopped (${error})`;
 }

@@ -1,6 +1,11 @@
 /** How long each part of a step took, for the log and for `radondb explain`. */
 import type { Clock } from '@radondb/runtime';
-import type { TimedStep } from './context.ts';
+
+export interface TimedStep {
+  readonly name: string;
+  /** Unix milliseconds. */
+  readonly atMs: number;
+}
 
 export interface Stopwatch {
   /** Unix milliseconds. */

@@ -15,7 +15,7 @@ import {
 import { rankOf } from '@radondb/api/agent-protocol';
 import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { holdsNow, type MemberContext, shutOut } from './context.ts';
+import { isElected, type MemberContext, servingEpoch, shutOut } from './context.ts';
 import { beginBinlog } from './promote.ts';
 import { seriesObjections } from './series.ts';
 import type { Stopwatch } from './stopwatch.ts';
@@ -49,14 +49,8 @@ export async function planSwitchover(
   request: SwitchoverRequest,
 ): Promise<string> {
   const { cluster, config, peers, server } = context;
-  const current = currentPrimaryship(cluster.state);
-  if (
-    cluster.state.phase !== 'open' ||
-    current?.primary !== config.member ||
-    holdsNow(context.memory.serving, context) === null
-  ) {
+  if (cluster.state.phase !== 'open' || !isElected(context) || servingEpoch(context) === null)
     throw new SwitchoverRefusedError('this member is not the open primary');
-  }
   const { voters } = cluster.state.config;
   if (request.to !== null && !voters.includes(request.to)) {
     throw new SwitchoverRefusedError(
@@ -158,7 +152,7 @@ export async function handOver(
   const { server, cluster, clock, memory, config } = context;
   const { epoch } = cluster.state;
   // Planned outside the member's turn: another epoch may have come meanwhile, and this member follows its primary.
-  if (holdsNow(memory.serving, context) !== epoch)
+  if (servingEpoch(context) !== epoch)
     throw new SwitchoverRefusedError('this member is no longer the primary');
   const shutAtMs = clock.monotonicMs();
   try {
@@ -167,7 +161,7 @@ export async function handOver(
     took.done('targetHasAll');
     context.log.info({ to, epoch, tookMs: took.tookMs }, 'hands over');
     mustStillBe(context, epoch);
-    memory.handover = { epoch, generation: server.generation };
+    memory.primary.quiesced = { epoch, generation: server.generation };
     const entry = {
       kind: 'revoke' as const,
       epoch: epoch + 1,
@@ -190,7 +184,7 @@ export async function stopWrites(context: MemberContext, took: Stopwatch): Promi
   const { cluster, clock, memory } = context;
   const { epoch } = cluster.state;
   const untilMs = clock.monotonicMs() + QUIET_DEADLINE_MS;
-  memory.serving = null;
+  memory.primary.serving = null;
   await shutOut(context, QUIET_DEADLINE_MS);
   took.done('shut');
   // super_read_only waits for the commits that are under way, and so does this: side by side, and both have ended before anything is taken back.
@@ -294,7 +288,7 @@ export async function waitUntilApplied(
 export async function revert(context: MemberContext, epoch: number): Promise<void> {
   const { server, cluster, file, memory, log } = context;
   if (file.record.promise !== epoch || cluster.state.epoch !== epoch) return;
-  memory.handover = null;
+  memory.primary.quiesced = null;
   log.warn({ epoch }, 'switchover taken back: this member serves on');
   await server.sql.allowWrites();
 }

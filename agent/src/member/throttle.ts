@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api';
 import type { Backlog } from '@radondb/api/agent-protocol';
 import { NOT_THROTTLING, nextFlowState } from '../core/flow-control.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { type MemberContext, servingEpoch } from './context.ts';
 
 const INTERVAL_MS = 250;
 /** A voter is no candidate if its last report is older. */
@@ -18,20 +18,20 @@ export async function controlFlow(context: MemberContext, signal: AbortSignal): 
   try {
     while (!signal.aborted) {
       const nowMs = clock.monotonicMs();
-      const wasActive = memory.flow.isActive;
+      const wasActive = memory.primary.flow.isActive;
       const targetMs = mayThrottle(context) ? config.flowControl?.maxCatchUpMs : undefined;
-      const executed = memory.observation?.executed ?? EMPTY_GTIDS;
+      const executed = memory.mysqld.observation?.executed ?? EMPTY_GTIDS;
       committed = targetMs === undefined ? [] : [...committed, executed].slice(-RECEIVE_STEPS);
-      memory.flow =
+      memory.primary.flow =
         targetMs === undefined
           ? NOT_THROTTLING
-          : nextFlowState(memory.flow, {
+          : nextFlowState(memory.primary.flow, {
               candidates: candidatesOf(context, committed[0] ?? EMPTY_GTIDS),
               targetMs,
               elapsedMs: nowMs - steppedAtMs,
             });
       steppedAtMs = nowMs;
-      if (memory.flow.isActive !== wasActive)
+      if (memory.primary.flow.isActive !== wasActive)
         log.info({}, wasActive ? 'flow control stopped throttling' : 'flow control is throttling');
       await applyDelay(context);
       await sleep(INTERVAL_MS, undefined, { signal });
@@ -43,20 +43,19 @@ export async function controlFlow(context: MemberContext, signal: AbortSignal): 
 
 /** Restores the configured delay now. A failure only costs time, and the next step tries again. */
 export async function stopThrottling(context: MemberContext): Promise<void> {
-  context.memory.flow = NOT_THROTTLING;
+  context.memory.primary.flow = NOT_THROTTLING;
   await applyDelay(context);
 }
 
 async function applyDelay({ memory, server, log }: MemberContext): Promise<void> {
-  if (memory.held) return;
-  await memory.commitDelay
-    .set(server, memory.flow.delayMs, memory.observation?.groupCommit)
+  if (memory.mysqld.isSuspended) return;
+  await memory.primary.commitDelay
+    .set(server, memory.primary.flow.delayMs, memory.mysqld.observation?.groupCommit)
     .catch((error: unknown) => log.warn({ error: String(error) }, 'cannot set the commit delay'));
 }
 
 function mayThrottle(context: MemberContext): boolean {
-  const { serving, handsOver } = context.memory;
-  return holdsNow(serving, context) !== null && handsOver === null;
+  return servingEpoch(context) !== null && context.memory.primary.switchoverAnnounced === null;
 }
 
 /** A replica that receives nothing has no backlog either, and must not pass for the best one. */

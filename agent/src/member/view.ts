@@ -1,7 +1,7 @@
 /** The read-only view of a member that background tasks get. */
 
 import type { MemberView } from '../tasks/task.ts';
-import { holdsNow, type MemberContext } from './context.ts';
+import { holdsNow, type MemberContext, servingEpoch } from './context.ts';
 import { heardSite } from './site/peer.ts';
 import { readWatermark } from './watermark.ts';
 
@@ -9,8 +9,8 @@ export function viewOf(context: MemberContext, isStopping: () => boolean): Membe
   const { cluster, memory, server, health, clock } = context;
   return {
     role: () => {
-      const serving = holdsNow(memory.serving, context);
-      const epoch = serving ?? holdsNow(memory.following, context);
+      const serving = servingEpoch(context);
+      const epoch = serving ?? holdsNow(memory.replica.following, context);
       if (epoch === null || isStopping()) return null;
       const name = serving === null ? 'replica' : 'primary';
       return { name, epoch, generation: server.generation };
@@ -20,7 +20,7 @@ export function viewOf(context: MemberContext, isStopping: () => boolean): Membe
       const heard = health?.of(member) ?? null;
       return heard && { health: heard.health, ageMs: clock.monotonicMs() - heard.heardAtMs };
     },
-    observation: () => memory.observation,
+    observation: () => memory.mysqld.observation,
     mysqldPid: () => server.pid,
     peerSite: () => heardSite(context),
     watermark: () => readWatermark(context),

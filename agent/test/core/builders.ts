@@ -121,7 +121,7 @@ export function aMemberView(change: Partial<MemberView> = {}): MemberView {
     inService: null,
     prepared: null,
     serving: null,
-    letIn: null,
+    mayHaveClients: null,
     following: state.epoch,
     followsWrongly: false,
     refused: null,

@@ -61,7 +61,7 @@ suite('promises', () => {
     assert.equal(next({ state: revoked, promise: 1 }), 'promise');
     assert.equal(next({ state: revoked, promise: 1, hasData: false }), 'promise');
     assert.equal(
-      next({ state: revoked, promise: 1, self: 'A', letIn: 1, leaseValid: false }),
+      next({ state: revoked, promise: 1, self: 'A', mayHaveClients: 1, leaseValid: false }),
       'promise',
     );
     assert.equal(
@@ -89,8 +89,12 @@ suite('the primary', () => {
   });
 
   test('without a lease it is closed, and opens again when it has one (I7)', () => {
-    assert.equal(next({ ...primary, serving: 1, letIn: 1, leaseValid: false }), 'fence');
-    assert.equal(next({ ...primary, letIn: 1, leaseValid: false }), 'fence', 'not proven shut');
+    assert.equal(next({ ...primary, serving: 1, mayHaveClients: 1, leaseValid: false }), 'fence');
+    assert.equal(
+      next({ ...primary, mayHaveClients: 1, leaseValid: false }),
+      'fence',
+      'not proven shut',
+    );
     assert.equal(next({ ...primary, leaseValid: false }), 'rest fenced');
     assert.equal(next(primary), 'let-clients-in');
   });
@@ -190,7 +194,7 @@ suite('properties of the next step', () => {
     inService: epoch,
     prepared: epoch,
     serving: epoch,
-    letIn: epoch,
+    mayHaveClients: epoch,
     following: epoch,
     followsWrongly: fc.boolean(),
     refused: epoch,
@@ -228,7 +232,7 @@ suite('properties of the next step', () => {
           assert.equal(v.state.phase, 'elected');
         if (step.do === 'initialise') assert.ok(!v.hasData && v.caughtUp);
         if (v.caughtUp && v.state.epoch > v.promise) assert.equal(step.do, 'promise');
-        else if (v.letIn !== null && !v.leaseValid) assert.equal(step.do, 'fence');
+        else if (v.mayHaveClients !== null && !v.leaseValid) assert.equal(step.do, 'fence');
       }),
       { numRuns: 3_000 },
     );

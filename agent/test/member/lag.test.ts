@@ -35,7 +35,7 @@ suite('the lag of a replica', () => {
       nowMs += 500;
       const seen = await server.sql.observe();
       const source = { host: 'a', port: 1 };
-      context.memory.observation = {
+      context.memory.mysqld.observation = {
         ...{ ...seen, source, receiver: 'ON', applierRunning: true, lagMs: 0 },
         executed: gtids(executed),
       };

@@ -41,7 +41,7 @@ suite('a member that is asked to end', () => {
     const { context, left, staying } = await asked(t, { A: primary });
     await new Promise((resolve) => setTimeout(resolve, 300));
     assert.deepEqual(left, [], 'C is away');
-    context.memory.hung = true;
+    context.memory.mysqld.hung = true;
     await staying;
   });
 

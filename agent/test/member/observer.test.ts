@@ -80,7 +80,7 @@ suite('the observer', () => {
     const sound = { findings: [], state: 'following', why: '', amnesiac: false };
     reports.set('C', { ...sound, mysql: acknowledges } as never);
     server.donor = gtids('1:1-10');
-    context.memory.clonedAtMs = CLOCK.monotonicMs();
+    context.memory.rebuild.clonedAtMs = CLOCK.monotonicMs();
     let aheadMs = 0;
     observe(t, harness, () => aheadMs);
     aheadMs = 590_000;
@@ -212,9 +212,9 @@ suite('the observer', () => {
       const seen = await look(deadlineMs);
       looks += 1;
       if (looks > 1) return seen;
-      const { serving } = context.memory;
+      const { serving } = context.memory.primary;
       // Opened since it was asked.
-      context.memory.serving = serving && { ...serving };
+      context.memory.primary.serving = serving && { ...serving };
       return { ...seen, semiSync: { ...seen.semiSync, sourceEnabled: false, sourceActive: false } };
     };
     await eventually('looked again', () => looks > 2);
@@ -225,9 +225,9 @@ suite('the observer', () => {
     const harness = await aPrimary(t);
     const { memory } = harness.context;
     harness.server.waiting = 1;
-    await eventually('seen', () => memory.hangsSinceMs !== null);
+    await eventually('seen', () => memory.primary.blockedSinceMs !== null);
     assert.equal(harness.health().hangs, undefined, 'not for long yet');
-    memory.hangsSinceMs = performance.now() - 11_000;
+    memory.primary.blockedSinceMs = performance.now() - 11_000;
     assert.equal(harness.health().hangs, true);
     harness.server.executed = gtids('1:1-9 2:1-50');
     await eventually('they go through', () => harness.health().hangs === undefined);

@@ -118,9 +118,9 @@ suite('the elected', () => {
     reports.set('B', holds('1:1-8'));
     raft.commit(elect(2, 'A', '1:1-9'));
     await eventually('asks again and again', () => looks > 3);
-    assert.equal(context.memory.refused, null);
+    assert.equal(context.memory.primary.refused, null);
     reports.set('B', holds('1:1-9'));
-    await eventually('refuses', () => context.memory.refused?.epoch === 2);
+    await eventually('refuses', () => context.memory.primary.refused?.epoch === 2);
   });
 
   test('refuses once when its recovery undid more than it should, says so, and serves when nobody else can', async (t) => {
@@ -131,8 +131,8 @@ suite('the elected', () => {
     await ask(2);
     server.unsound = 'XA transactions are missing';
     raft.commit(elect(2, 'A', '1:1-9'));
-    await eventually('refuses', () => context.memory.refused?.epoch === 2);
-    assert.match(context.memory.refused?.why ?? '', /XA transactions are missing/u);
+    await eventually('refuses', () => context.memory.primary.refused?.epoch === 2);
+    assert.match(context.memory.primary.refused?.why ?? '', /XA transactions are missing/u);
     assert.equal(server.said('allowWrites'), 0);
     raft.commit(revoke(3));
     assert.ok((await ask(3)).priority < 0);
@@ -297,7 +297,7 @@ suite('a primary without a lease (I7)', () => {
     let shut = Number.POSITIVE_INFINITY;
     const { raft, server } = await anOpenPrimary(t, {
       onChange: ({ memory }) => {
-        if (memory.serving === null && shut !== Number.POSITIVE_INFINITY)
+        if (memory.primary.serving === null && shut !== Number.POSITIVE_INFINITY)
           told.push(server.said('shut') === shut);
       },
     });
@@ -326,10 +326,13 @@ suite('a primary without a lease (I7)', () => {
     server.make('shut', 'fails');
     raft.reachable = false;
     await eventually('held again', () => server.said('hold') === 2);
-    assert.equal(context.memory.held, true);
+    assert.equal(context.memory.mysqld.isSuspended, true);
     raft.reachable = true;
     await rests('primary');
-    assert.deepEqual([server.stopped, server.offline, context.memory.held], [false, false, false]);
+    assert.deepEqual(
+      [server.stopped, server.offline, context.memory.mysqld.isSuspended],
+      [false, false, false],
+    );
     assert.equal(server.said('kill'), 0);
   });
 
@@ -444,7 +447,7 @@ suite('a primary without a lease (I7)', () => {
 
   test('a primary that hangs does not report that it serves', async (t) => {
     const { context, health } = await anOpenPrimary(t);
-    context.memory.hung = true;
+    context.memory.mysqld.hung = true;
     assert.deepEqual([health().serving, health().mysqld], [null, 'hung']);
   });
 });
@@ -505,7 +508,7 @@ suite('an agent that stops', () => {
   test('sends readers elsewhere before its mysqld ends', async (t) => {
     const { member, server, context, rests } = await aMember(t);
     await rests('following');
-    context.memory.observation = await server.sql.observe();
+    context.memory.mysqld.observation = await server.sql.observe();
     assert.ok(isReadable(context));
     const { stop } = server;
     server.stop = async () => {

@@ -92,7 +92,7 @@ suite('the pulse', () => {
       asked += 1;
       wasHung ||= hangs(harness);
       if (asked === 1) {
-        harness.context.memory.serving = null;
+        harness.context.memory.primary.serving = null;
         throw new Error('PROTOCOL_CONNECTION_LOST');
       }
       return undefined;
@@ -115,7 +115,7 @@ suite('the pulse', () => {
     const { server, context } = harness;
     let looks = 0;
     server.isStopped = async () => {
-      context.memory.held = true;
+      context.memory.mysqld.isSuspended = true;
       looks += 1;
       return true;
     };
@@ -123,7 +123,7 @@ suite('the pulse', () => {
     let wasHung = false;
     await eventually('late again', () => {
       wasHung ||= hangs(harness);
-      if (context.memory.held) context.memory.held = false;
+      if (context.memory.mysqld.isSuspended) context.memory.mysqld.isSuspended = false;
       return looks > 2;
     });
     assert.equal(wasHung, false);

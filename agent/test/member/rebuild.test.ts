@@ -106,7 +106,7 @@ suite('a rebuild that a person asks for', () => {
     await member.rebuild(ask, never);
     const { memory } = context;
     await eventually('says so', () => memory.findings.has('RoomForClone'));
-    await eventually('goes on', () => memory.reseed === null && server.state === 'up');
+    await eventually('goes on', () => memory.rebuild.reason === null && server.state === 'up');
     await rests('following');
     assert.match(memory.findings.get('RoomForClone')?.message ?? '', /Increase the size/u);
     assert.deepEqual([server.said('removeData'), file.record.rebuilt ?? null], [0, null]);
@@ -120,9 +120,9 @@ suite('a rebuild that a person asks for', () => {
     server.make('clone', 'hangs');
     await member.rebuild(ask, never);
     await eventually('clones', () => server.said('clone') > 0);
-    assert.equal(context.memory.rebuild, 'r1');
+    assert.equal(context.memory.rebuild.requestId, 'r1');
     raft.commit(...UNDER_C);
-    await eventually('forgotten', () => context.memory.rebuild === null);
+    await eventually('forgotten', () => context.memory.rebuild.requestId === null);
     await rests('following');
     assert.equal(server.said('swap'), 0);
   });
@@ -148,7 +148,7 @@ suite('a rebuild that a person asks for', () => {
         return true;
       });
       assert.equal(server.said('clone'), 0);
-      assert.equal(context.memory.reseed, null);
+      assert.equal(context.memory.rebuild.reason, null);
     });
   }
 
@@ -212,6 +212,6 @@ suite('a clone that does not fit beside data of no use', () => {
     });
     server.make('clone', () => server.said('removeData') === 0 && noRoom());
     await rests('following');
-    assert.ok(context.memory.hasData);
+    assert.ok(context.memory.mysqld.hasData);
   });
 });

@@ -58,7 +58,7 @@ suite('a full disk', () => {
     const look = guarded(harness);
     await look(90);
     harness.server.readOnly = false;
-    harness.context.memory.observation = await harness.server.sql.observe();
+    harness.context.memory.mysqld.observation = await harness.server.sql.observe();
     await look(90);
     assert.equal(harness.server.readOnly, true);
   });
@@ -71,7 +71,7 @@ suite('a full disk', () => {
     const isRevoked = (): boolean => harness.raft.proposed.some((e) => e.kind === 'revoke');
     await look(90);
     assert.equal(isRevoked(), false, 'the others may be about to say that they are full too');
-    harness.context.memory.observation = await harness.server.sql.observe();
+    harness.context.memory.mysqld.observation = await harness.server.sql.observe();
     const looking = look(90, 3_000);
     await eventually('handed over', isRevoked);
     const revoked = harness.raft.proposed.find((e) => e.kind === 'revoke');
@@ -94,7 +94,7 @@ suite('a full disk', () => {
     looks.push(guarded(manual));
     for (const [i, { context, server }] of [harness, manual].entries()) {
       await looks[i]?.(90);
-      context.memory.observation = await server.sql.observe();
+      context.memory.mysqld.observation = await server.sql.observe();
       await looks[i]?.(90, 3_000);
     }
     for (const { raft } of [harness, manual])

@@ -22,7 +22,10 @@ async function aThrottledPrimary(t, healthOfA) {
   await harness.rests('primary');
   const groupCommit = { delayUs: CONFIGURED_US, noDelayCount: 0 };
   const observe = () => {
-    context.memory.observation = { ...server.observation(), groupCommit: { ...groupCommit } };
+    context.memory.mysqld.observation = {
+      ...server.observation(),
+      groupCommit: { ...groupCommit },
+    };
   };
   observe();
   server.sql.setGlobals = async ([delay]) => {

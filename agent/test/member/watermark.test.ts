@@ -13,9 +13,11 @@ function read(meanwhile, waitsFor = 1) {
   const context = {
     server: { state: 'up', generation: 1, sql: { content, waits: async () => waits } },
     memory: {
-      serving: { epoch: 3, generation: 1 },
-      waitsFor,
-      prepared: { unacknowledgedBefore: 2 },
+      primary: {
+        serving: { epoch: 3, generation: 1 },
+        waitsFor,
+        prepared: { unacknowledgedBefore: 2 },
+      },
     },
     cluster: { state: { epoch: 3 } },
     lease: { valid: true },
@@ -32,7 +34,7 @@ for (const [what, meanwhile] of Object.entries({
   'semi-sync is switched off': ({ waits }) => (waits.sourceActive = false),
   'a commit is released unacknowledged': ({ waits }) => (waits.unacknowledgedCommits += 1),
   'mysqld restarts': ({ server }) => (server.generation += 1),
-  'the member is fenced': ({ memory }) => (memory.serving = null),
+  'the member is fenced': ({ memory }) => (memory.primary.serving = null),
   'the epoch is revoked': ({ cluster }) => (cluster.state.epoch += 1),
   'the lease ends': ({ lease }) => (lease.valid = false),
 })) {

@@ -46,7 +46,7 @@ async function lookAt(t, source) {
     cluster,
     config: { member: 'a' },
     file: { record: { promise: 1 } },
-    memory: { migration, prepared: { epoch: 1, generation: 1 }, refused: null },
+    memory: { migration, primary: { prepared: { epoch: 1, generation: 1 }, refused: null } },
     server: {
       state: 'up',
       generation: 1,

@@ -31,17 +31,17 @@ const NO_GTID: MigrationProblem = {
 export async function copyFromSource(context: MemberContext, signal: AbortSignal): Promise<void> {
   const { server, file, memory } = context;
   await server.kill();
-  memory.readable = null;
+  memory.replica.readable = null;
   try {
     await keepCopying(context, signal);
   } finally {
-    memory.cloneProgress = null;
+    memory.rebuild.progress = null;
     memory.migration.reset();
   }
-  memory.hasData = await server.hasData();
+  memory.mysqld.hasData = await server.hasData();
   await file.update({ hadData: true, stoppedAndSynced: true, unsound: null });
-  memory.reseed = null;
-  memory.startFailure = null;
+  memory.rebuild.reason = null;
+  memory.mysqld.startFailure = null;
 }
 
 async function keepCopying(context: MemberContext, signal: AbortSignal): Promise<void> {
@@ -104,7 +104,7 @@ async function copy(
   const onMessage = (progress: CopyProgress): void => {
     memory.migration.activity.progress = progressOf(progress);
     memory.migration.activity.waitingFor = progress.waitingFor;
-    memory.cloneProgress = `${Math.floor(progress.percent)}% copied`;
+    memory.rebuild.progress = `${Math.floor(progress.percent)}% copied`;
   };
   const limit = maxBytesPerSecond && { maxBytesPerSecond };
   const input: MigrationInput = { kind: 'copy', source, target: targetLogin(context), ...limit };

@@ -65,7 +65,8 @@ export async function cutOver(
       return (await proposeChange(context, entry, noticedAtMs)) ? null : 'the lead has changed';
     } catch (error) {
       // The entry may still be committed, and would make whatever is received from now on void.
-      memory.refused = { epoch, why: `the cutover has an unknown outcome: ${messageOf(error)}` };
+      const unknown = `the cutover has an unknown outcome: ${messageOf(error)}`;
+      memory.primary.refused = { epoch, why: unknown };
       return null;
     }
   });

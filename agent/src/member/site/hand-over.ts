@@ -1,7 +1,7 @@
 /** The planned switch, on the primary of the active site (docs/design/sites.md). */
 import { formatGtidSet } from '@radondb/api';
 import { isSameWriter, writerOf } from '../../core/site-status.ts';
-import { holdsNow, type MemberContext } from '../context.ts';
+import { type MemberContext, servingEpoch } from '../context.ts';
 import type { Stopwatch } from '../stopwatch.ts';
 import { revert, SwitchoverRefusedError, stopWrites } from '../switchover.ts';
 import { proposeChange } from './change.ts';
@@ -43,7 +43,7 @@ export async function handSiteOver(
 ): Promise<void> {
   const { server, cluster, memory, log } = context;
   const { epoch } = cluster.state;
-  if (holdsNow(memory.serving, context) !== epoch)
+  if (servingEpoch(context) !== epoch)
     throw new SwitchoverRefusedError('this member is no longer the primary');
   let gtids: string | null;
   try {
@@ -59,8 +59,8 @@ export async function handSiteOver(
   log.info({ term, epoch, tookMs: took.tookMs }, 'handing over to the other site');
   // D5: the entry declares `gtids` final, and it may be committed long after a timeout. So this
   // epoch never opens again, whatever becomes of the proposal.
-  memory.prepared = null;
-  memory.handover = { epoch, generation: server.generation };
+  memory.primary.prepared = null;
+  memory.primary.quiesced = { epoch, generation: server.generation };
   const change = { kind: 'hand-over', token: { term, to, gtids } } as const;
   const cause = `switch to site ${cluster.state.site?.peer} in term ${term}`;
   await proposeChange(context, { epoch, change, cause }, took.beganAtMs);

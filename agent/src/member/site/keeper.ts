@@ -8,12 +8,21 @@ import type { SiteIdentity } from '../../core/site.ts';
 import { SITE_FINDINGS, siteFinding, switching } from '../../core/site-findings.ts';
 import { foundingSite, nextSiteStep, type SiteStep, type SiteView } from '../../core/site-step.ts';
 import type { HeardSite, SiteHost, SiteLink, TunnelEnd, WriterId } from '../../site-ports.ts';
-import { holdsNow, isLead, isLeading, type MemberContext, report, settle } from '../context.ts';
+import {
+  holdsNow,
+  isLead,
+  isLeading,
+  type MemberContext,
+  report,
+  servingEpoch,
+  settle,
+} from '../context.ts';
 import type { Member } from '../member.ts';
+import { pause } from '../pause.ts';
 import { proposeChange } from './change.ts';
 import { handSiteOver, type SiteHandOver, whyNotNow } from './hand-over.ts';
 import { applyArchive, stopReceiving } from './lead.ts';
-import { answerPeer, askPeer, hear, heardSite, isLinkUp, pause } from './peer.ts';
+import { answerPeer, askPeer, hear, heardSite, isLinkUp } from './peer.ts';
 import { TunnelEnds } from './tunnel-end.ts';
 
 const POLL_MS = 500;
@@ -155,7 +164,7 @@ export class SiteKeeper implements SiteHost {
     const { state, wanted } = view;
     if (nextSiteStep(view).do !== 'hand-over') return siteFinding(view);
     // Only the primary knows why it has not handed over yet.
-    if (holdsNow(this.#context.memory.serving, this.#context) !== state.epoch) return null;
+    if (servingEpoch(this.#context) !== state.epoch) return null;
     const why = this.#obstacle ?? 'the switch is about to begin';
     return switching('WaitingForStandby', `Switching to site ${wanted.active}: ${why}.`);
   }
@@ -192,7 +201,7 @@ export class SiteKeeper implements SiteHost {
     const context = this.#context;
     const { cluster, memory, clock } = context;
     if (this.#retry.term !== to.term) this.#retry = { term: to.term, delayMs: 0, atMs: 0 };
-    const serves = holdsNow(memory.serving, context) === cluster.state.epoch;
+    const serves = servingEpoch(context) === cluster.state.epoch;
     if (!serves || memory.leaving || clock.monotonicMs() < this.#retry.atMs) return;
     this.#obstacle = await whyNotNow(context, to, signal);
     if (this.#obstacle !== null) return await pause(POLL_MS, signal);
@@ -238,7 +247,8 @@ export class SiteKeeper implements SiteHost {
     if (password === null || password === this.#password) return;
     if (this.#password !== null)
       await this.#member.inTurn(async () => {
-        if (isLead(context) && context.memory.following !== null) await stopReceiving(context);
+        if (isLead(context) && context.memory.replica.following !== null)
+          await stopReceiving(context);
       });
     this.#password = password;
   }
@@ -277,7 +287,7 @@ export class SiteKeeper implements SiteHost {
     const gtids = site?.diverged ?? null;
     if (gtids === null || memory.site.evidence?.gtids === gtids) return;
     // A readable member has executed the base, in which the divergence was found.
-    if (holdsNow(memory.readable, this.#context) !== epoch) return;
+    if (holdsNow(memory.replica.readable, this.#context) !== epoch) return;
     const content = intersectGtids(parseGtidSet(gtids), (await server.sql.content()).executed);
     if (isEmptyGtids(content)) return;
     const reason = `site ${site?.peer} does not have these transactions`;

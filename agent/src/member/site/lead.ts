@@ -38,14 +38,14 @@ export async function prepareLead(
   const { generation } = server;
   await admitMembers(context, cluster.state.config.voters);
   if (file.record.founds) await file.update({ founds: null });
-  memory.waitsFor = cluster.state.config.w;
-  memory.prepared = { epoch, generation, barrier: '', steps: [], unacknowledgedBefore: 0 };
+  memory.primary.waitsFor = cluster.state.config.w;
+  memory.primary.prepared = { epoch, generation, barrier: '', steps: [], unacknowledgedBefore: 0 };
   return true;
 }
 
 /** In the member's turn. Its next step follows the other site again. @returns what it holds */
 export async function stopReceiving({ server, memory }: MemberContext): Promise<string> {
-  memory.following = null;
+  memory.replica.following = null;
   memory.site.link?.closeTunnel();
   if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
     throw new Error('the receiver does not stop');

@@ -1,5 +1,4 @@
 /** The control requests between the two sites: asking, and answering. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { formatGtidSet, parseGtidSet } from '@radondb/api';
 import type { SiteAnswer, SiteRequest, SiteStatus } from '@radondb/api/agent-protocol';
 import { currentPrimaryship, quorumOf } from '../../core/cluster-log.ts';
@@ -91,9 +90,4 @@ export async function majorityExecutes(
     });
     void Promise.all(all).then(() => resolve(false));
   });
-}
-
-/** Like `setTimeout`, but it resolves when the signal aborts. */
-export async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  await sleep(ms, undefined, { signal }).catch(() => undefined);
 }

@@ -31,7 +31,8 @@ export class TunnelEnds {
     if (primary === undefined || !this.#isCurrent(writer)) return refusal;
     if (primary !== config.member) return { kind: 'forward', member: primary };
     // A mysqld that was restarted has committed its unacknowledged tail (fact 4).
-    const isPrepared = (): boolean => holdsNow(memory.prepared, this.#context) === writer.epoch;
+    const isPrepared = (): boolean =>
+      holdsNow(memory.primary.prepared, this.#context) === writer.epoch;
     if (!isPrepared()) return refusal;
     await this.#ensureAccount(writer.epoch);
     if (!this.#isCurrent(writer) || !isPrepared()) return refusal;
@@ -39,8 +40,8 @@ export class TunnelEnds {
     return {
       kind: 'gate',
       signal: this.#open.ended.signal,
-      waitsFor: () => memory.waitsFor,
-      unacknowledgedBefore: () => memory.prepared?.unacknowledgedBefore ?? 0,
+      waitsFor: () => memory.primary.waitsFor,
+      unacknowledgedBefore: () => memory.primary.prepared?.unacknowledgedBefore ?? 0,
     };
   }
 

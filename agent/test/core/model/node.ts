@@ -80,6 +80,7 @@ export type Trim = Extract<
   { kind: 'trim' }
 >;
 
+/** The part of agent/src/member/memory.ts that the protocol depends on. `reseed` is `rebuild.reason` there. */
 export class Memory {
   prepared: (ForThisStart & { readonly barrier: Tx | null }) | null = null;
   serving: ForThisStart | null = null;
@@ -88,7 +89,7 @@ export class Memory {
   refused: number | null = null;
   reseed: string | null = null;
   mayRewind = false;
-  handover: ForThisStart | null = null;
+  quiesced: ForThisStart | null = null;
 }
 
 export class Node {
@@ -178,7 +179,7 @@ export class Node {
       prepared: this.holdsNow(memory.prepared),
       serving: this.holdsNow(memory.serving),
       // Here nobody is let in or shut out halfway.
-      letIn: this.holdsNow(memory.serving),
+      mayHaveClients: this.holdsNow(memory.serving),
       following: this.holdsNow(memory.following),
       readable: this.holdsNow(memory.readable) === state.epoch,
       amnesiaSinceEpoch: record.amnesiaSinceEpoch,

@@ -12,7 +12,7 @@ export function promise(world: World, node: Node, job: JobOf<'promise'>): void {
     if (rules.promiseFencesThePrimary) {
       memory.serving = null;
       memory.readable = null;
-      const handedOver = node.holdsNow(memory.handover) !== null;
+      const handedOver = node.holdsNow(memory.quiesced) !== null;
       if (mysql.up && record.inService !== null && !handedOver) {
         if (rules.promiseKillsTheFormerPrimary) kill(world, node, 'primary, not handed over');
         else Object.assign(mysql, { offline: true, readOnly: true });
@@ -27,10 +27,10 @@ export function promise(world: World, node: Node, job: JobOf<'promise'>): void {
   }
   if (node.job === job) node.job = null;
   memory.following = null;
-  const handedOver = node.holdsNow(memory.handover) !== null || !rules.promiseKillsTheFormerPrimary;
+  const handedOver = node.holdsNow(memory.quiesced) !== null || !rules.promiseKillsTheFormerPrimary;
   node.update(handedOver ? { promise: job.epoch, inService: null } : { promise: job.epoch });
   if (rules.promiseFencesThePrimary) memory.prepared = null;
-  memory.handover = null;
+  memory.quiesced = null;
   memory.refused = null;
   if (rules.reseedEndsWithTheEpoch) memory.reseed = null;
   memory.mayRewind = false;

@@ -30,7 +30,7 @@ export function handOver(world: World, node: Node, job: JobOf<'hand-over'>): voi
     const target = world.node(job.to);
     if (!target.running || !world.linked(node, target) || !target.mysql.up) return;
     if (!isEmptyGtids(subtractGtids(mysql.executed, target.mysql.executed))) return;
-    memory.handover = { epoch: job.epoch, generation: mysql.generation };
+    memory.quiesced = { epoch: job.epoch, generation: mysql.generation };
     world.propose(node, {
       kind: 'revoke',
       epoch: job.epoch + 1,
@@ -49,7 +49,7 @@ export function revert(world: World, node: Node, job: JobOf<'hand-over'>): void 
   const allowed = record.promise === job.epoch && state.epoch === job.epoch;
   if (allowed || !rules.revertOnlyBeforeThePromise) {
     node.job = null;
-    memory.handover = null;
+    memory.quiesced = null;
     mysql.readOnly = false;
     if (!rules.revertOnlyBeforeThePromise) mysql.offline = false;
     world.say(() => `${node.name}: takes the switchover back`);

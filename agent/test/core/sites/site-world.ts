@@ -199,7 +199,7 @@ export class SiteWorld extends World {
       job.stage = 2;
     } else if (job.stage === 2 && this.#standbyHolds(mysql.committed)) job.stage = 3;
     else if (job.stage === 3) {
-      memory.handover = { epoch: job.epoch, generation: mysql.generation };
+      memory.quiesced = { epoch: job.epoch, generation: mysql.generation };
       const gtids = formatGtidSet(mysql.executed);
       this.#revoke(node, { kind: 'hand-over', token: { term, to: job.to, gtids } });
       if (this.rules.aProposedHandOverIsFinal) {

@@ -11,9 +11,10 @@ import { type AgentConfig, HA_TIMES } from '../../../src/config/agent-config.ts'
 import type { ClusterEntry } from '../../../src/core/cluster-log.ts';
 import { decodeEntry, encodeEntry } from '../../../src/core/entry-codec.ts';
 import { MemberFile, type MemberRecord } from '../../../src/disk/member-file.ts';
-import { type MemberContext, MemberMemory } from '../../../src/member/context.ts';
+import type { MemberContext } from '../../../src/member/context.ts';
 import { describeHealth } from '../../../src/member/describe.ts';
 import { Member } from '../../../src/member/member.ts';
+import { MemberMemory } from '../../../src/member/memory.ts';
 import type { Peers, RaftNode, RaftStatus } from '../../../src/ports.ts';
 import { elect, found, gtids, open, revoke, uuid } from '../../core/builders.ts';
 import { FakeServer } from './fake-server.ts';
@@ -191,7 +192,7 @@ export async function aMember(t: TestContext, options: HarnessOptions = {}): Pro
   const reports = new Map<string, Partial<MemberReport>>();
   const marks: string[] = [];
   const memory = new MemberMemory();
-  memory.hasData = server.hasDataNow;
+  memory.mysqld.hasData = server.hasDataNow;
   const context: MemberContext = {
     config: aConfig(name, { directory, bootstrap: options.bootstrap ?? false }),
     credentials: aCredentials(),
