@@ -1,5 +1,6 @@
 /** Parses as much of CREATE EVENT and ALTER EVENT as affects the status of an event. Pure. */
 import type { EventName, EventStatus } from '@radondb/api/agent-protocol';
+import { ACCEPTED_SQL, type Token, toBytes, tokenize, unquote } from '@radondb/mysql/sql';
 
 export interface EventStatement {
   readonly event: EventName;
@@ -9,20 +10,6 @@ export interface EventStatement {
   /** CREATE EVENT IF NOT EXISTS is logged even when it does nothing. */
   readonly ifNotExists: boolean;
 }
-
-const TOKENS = new RegExp(
-  [
-    // The content of a versioned comment is code, so only its delimiters are skipped.
-    String.raw`(?<skipped>\s+|/\*!\d*|\*/|/\*.*?\*/|(?:#|--(?=\s))[^\n]*)`,
-    '`(?:[^`]|``)*`',
-    String.raw`"(?:[^"\\]|\\.|"")*"`,
-    String.raw`'(?:[^'\\]|\\.|'')*'`,
-    String.raw`@[\w$.%-]*`,
-    String.raw`[\w$\u0080-\uffff]+`,
-    '.',
-  ].join('|'),
-  'gs',
-);
 
 /**
  * @param schema the default schema of the session
@@ -38,12 +25,12 @@ export function parseEventStatement(sql: string, schema: string): EventStatement
   const event = readName(tokens, schema);
   let renamedTo: EventName | null = null;
   let status: EventStatus | null = isCreate ? 'ENABLED' : null;
-  while (tokens.current !== '' && !tokens.accept('COMMENT') && !tokens.accept('DO')) {
+  while (tokens.current !== undefined && !tokens.accept('COMMENT') && !tokens.accept('DO')) {
     if (tokens.accept('RENAME') && tokens.accept('TO')) renamedTo = readName(tokens, schema);
     else if (tokens.accept('ENABLE')) status = 'ENABLED';
     else if (tokens.accept('DISABLE'))
       status = tokens.accept('ON') ? 'REPLICA_SIDE_DISABLED' : 'DISABLED';
-    else tokens.take();
+    else if (!tokens.acceptAtName()) tokens.take();
   }
   return { event, renamedTo, status, ifNotExists };
 }
@@ -52,44 +39,46 @@ function skipDefiner(tokens: Tokens): void {
   tokens.accept('=');
   tokens.take();
   if (tokens.accept('(')) tokens.accept(')');
-  if (tokens.accept('@') || tokens.current.startsWith('@')) tokens.take();
+  tokens.acceptAtName();
 }
 
 function readName(tokens: Tokens, schema: string): EventName {
-  const first = unquote(tokens.take());
-  return tokens.accept('.')
-    ? { schema: first, name: unquote(tokens.take()) }
-    : { schema, name: first };
-}
-
-function unquote(token: string): string {
-  const [quote = ''] = token;
-  return quote === '`' || quote === '"'
-    ? token.slice(1, -1).replaceAll(quote + quote, quote)
-    : token;
+  const first = tokens.take();
+  return tokens.accept('.') ? { schema: first, name: tokens.take() } : { schema, name: first };
 }
 
 class Tokens {
-  readonly #matches: Iterator<RegExpExecArray, undefined>;
-  /** Empty at the end of the statement. */
-  current = '';
+  readonly #rest: Iterator<Token, void>;
+  /** Undefined at the end of the statement. */
+  current: Token | undefined;
 
   constructor(sql: string) {
-    this.#matches = sql.matchAll(TOKENS);
+    this.#rest = tokenize(toBytes(sql), ACCEPTED_SQL);
     this.take();
   }
 
+  /** Returns the token's text without quotes. */
   take(): string {
     const taken = this.current;
-    let match = this.#matches.next().value;
-    while (match?.groups?.['skipped'] !== undefined) match = this.#matches.next().value;
-    this.current = match?.[0] ?? '';
-    return taken;
+    this.current = this.#rest.next().value ?? undefined;
+    return taken === undefined ? '' : unquote(taken, ACCEPTED_SQL);
   }
 
   accept(keyword: string): boolean {
-    const matches = this.current.toUpperCase() === keyword;
+    const matches = this.current?.key === keyword;
     if (matches) this.take();
     return matches;
+  }
+
+  /** Skips `@` and the host or variable name after it. Unquoted, as in `@10.0.%`, it is several tokens. */
+  acceptAtName(): boolean {
+    let end = this.current?.end;
+    if (!this.accept('@')) return false;
+    if (this.current?.key === '') this.take();
+    while (this.current && this.current.start === end && /^[\w$.%-]/.test(this.current.key)) {
+      end = this.current.end;
+      this.take();
+    }
+    return true;
   }
 }

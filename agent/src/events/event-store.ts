@@ -1,7 +1,8 @@
 /** The SQL that reads and changes events, and the replicated table that records their statuses. */
 import type { EventName, EventState, EventStatus } from '@radondb/api/agent-protocol';
 import type { WriteSession } from '@radondb/mysql/accounts';
-import { MysqlStatementError, quote, quoteAccount, quoteName } from '@radondb/mysql/client';
+import { MysqlStatementError, quote, quoteAccount } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 import type { ServerEvent } from './owner-status.ts';
 
 const TABLE = 'radondb.event_status';

@@ -4,6 +4,7 @@ import {
   BINLOG_INDEX,
   EVENT_TYPE,
   isMissing,
+  queryLayout,
   readEvents,
   readLogIndex,
 } from '@radondb/mysql/binlog';
@@ -16,7 +17,6 @@ export interface LoggedStatement extends EventStatement {
 
 /** The statements that matter ran in the last seconds of the previous primary. */
 const MAX_BYTES = 512 * 1024 * 1024;
-const QUERY_HEADER_BYTES = 13;
 /** BEGIN and COMMIT, which are nearly all statements in a row-based log, are shorter. */
 const SHORTEST_STATEMENT = 'ALTER EVENT e'.length;
 
@@ -47,9 +47,8 @@ export async function* loggedStatements(
 }
 
 function statementOf(body: Buffer): EventStatement | null {
-  const schemaStart = QUERY_HEADER_BYTES + body.readUInt16LE(11);
-  const schemaEnd = schemaStart + body.readUInt8(8);
-  if (body.length - schemaEnd <= SHORTEST_STATEMENT) return null;
-  const schema = body.toString('utf8', schemaStart, schemaEnd);
-  return parseEventStatement(body.toString('utf8', schemaEnd + 1), schema);
+  const { schemaStart, statementStart } = queryLayout(body);
+  if (body.length - statementStart < SHORTEST_STATEMENT) return null;
+  const schema = body.toString('utf8', schemaStart, statementStart - 1);
+  return parseEventStatement(body.toString('utf8', statementStart), schema);
 }

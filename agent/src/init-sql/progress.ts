@@ -1,9 +1,10 @@
 /** The record of how far `spec.initSql` has come. It replicates together with the script's work. */
 import type { InitSqlReport } from '@radondb/api/agent-protocol';
+import { INIT_SQL_SCHEMA } from '@radondb/api/v1';
 import type { Session } from '@radondb/mysql/client';
+import { textLiteral } from '@radondb/mysql/sql';
 
-export const PROGRESS_SCHEMA = 'radondb_init_sql';
-export const PROGRESS = `${PROGRESS_SCHEMA}.progress`;
+export const PROGRESS = `${INIT_SQL_SCHEMA}.progress`;
 
 export interface Progress extends InitSqlReport {
   /** The statements before this index are committed. */
@@ -19,7 +20,7 @@ export interface Progress extends InitSqlReport {
 }
 
 export const CREATE_PROGRESS = [
-  `CREATE SCHEMA IF NOT EXISTS ${PROGRESS_SCHEMA}`,
+  `CREATE SCHEMA IF NOT EXISTS ${INIT_SQL_SCHEMA}`,
   `CREATE TABLE IF NOT EXISTS ${PROGRESS} (
     id TINYINT NOT NULL PRIMARY KEY,
     state VARCHAR(8) NOT NULL,
@@ -35,7 +36,7 @@ export const CREATE_PROGRESS = [
 /** Null: the script has never started. */
 export async function readProgress(session: Session): Promise<Progress | null> {
   const tables = await session.rows(
-    `SELECT 1 FROM information_schema.tables WHERE table_schema = '${PROGRESS_SCHEMA}' AND table_name = 'progress'`,
+    `SELECT 1 FROM information_schema.tables WHERE table_schema = '${INIT_SQL_SCHEMA}' AND table_name = 'progress'`,
   );
   if (tables.length === 0) return null;
   const [row] = await session.rows(`SELECT * FROM ${PROGRESS}`);
@@ -44,10 +45,8 @@ export async function readProgress(session: Session): Promise<Progress | null> {
 
 /** Texts are written in hexadecimal, which no `sql_mode` or character set of the script changes. */
 export async function writeProgress(session: Session, fields: Partial<Progress>): Promise<void> {
-  const assignments = Object.entries(fields).map(([name, value]) =>
-    typeof value === 'number'
-      ? `${name} = ${value}`
-      : `${name} = _utf8mb4 X'${Buffer.from(value).toString('hex')}'`,
+  const assignments = Object.entries(fields).map(
+    ([name, value]) => `${name} = ${typeof value === 'number' ? value : textLiteral(value)}`,
   );
   await session.execute(`UPDATE ${PROGRESS} SET ${assignments.join(', ')} WHERE id = 1`);
 }

@@ -6,12 +6,12 @@
  * has started. Only that one is in doubt after a failover, and MySQL's DDL is atomic.
  */
 import { createHash } from 'node:crypto';
+import { INIT_SQL_SCHEMA } from '@radondb/api/v1';
 import { MysqlStatementError, type Session } from '@radondb/mysql/client';
-import { InputError } from '@radondb/mysql/sql';
+import { InputError, isUserSchema } from '@radondb/mysql/sql';
 import {
   CREATE_PROGRESS,
   PROGRESS,
-  PROGRESS_SCHEMA,
   type Progress,
   readProgress,
   writeProgress,
@@ -46,7 +46,7 @@ export async function runScript(
   hidesErrors: boolean,
 ): Promise<void> {
   // The session of an interrupted run may still be executing its statement.
-  await session.rows(`SELECT GET_LOCK('${PROGRESS_SCHEMA}', -1)`);
+  await session.rows(`SELECT GET_LOCK('${INIT_SQL_SCHEMA}', -1)`);
   const progress = (await readProgress(session)) ?? (await begin(session));
   if (progress.state === 'done' || progress.state === 'skipped') return;
   await session.execute('SET autocommit = 0');
@@ -65,8 +65,7 @@ export async function runScript(
 /** A script for an empty server, such as a dump with DROP TABLE, must never meet existing data. */
 async function begin(session: Session): Promise<Progress> {
   const tables = await session.rows(
-    `SELECT 1 FROM information_schema.tables WHERE table_schema NOT IN
-     ('mysql', 'sys', 'information_schema', 'performance_schema', 'radondb', '${PROGRESS_SCHEMA}') LIMIT 1`,
+    `SELECT 1 FROM information_schema.tables WHERE ${isUserSchema('table_schema')} LIMIT 1`,
   );
   const values =
     tables.length === 0

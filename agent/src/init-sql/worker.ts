@@ -1,5 +1,6 @@
 /** Runs `spec.initSql` on the client port, so the fence applies to it as to any application. */
-import { quoteName, Sessions } from '@radondb/mysql/client';
+import { Sessions } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 import type { WorkerMain } from '@radondb/runtime/worker';
 import { runScript } from './run-script.ts';
 

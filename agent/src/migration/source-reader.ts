@@ -3,7 +3,7 @@ import { containsGtids, parseGtidSet } from '@radondb/api';
 import { readAccounts, type SourceAccount } from '@radondb/migration/accounts';
 import type { ByteConnection, ServerLogin } from '@radondb/mysql/client';
 import { MYSQL_8, openReader, seriesOf } from '@radondb/mysql/rows';
-import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql';
+import { isSystemSchema } from '@radondb/mysql/sql';
 import type { SourceFacts } from '../core/migration.ts';
 import { parseOwned } from '../links/gate.ts';
 
@@ -77,7 +77,7 @@ async function openSession(login: ServerLogin, ended: AbortController): Promise<
   const version = await connection.value('SELECT @@version');
   const show = seriesOf(version) > MYSQL_8 + 1 ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
   const [, , included = '', ignored = ''] = (await connection.rows(show))[0] ?? [];
-  const ignoresData = ignored.split(',').some((it) => it !== '' && !SYSTEM_SCHEMAS.includes(it));
+  const ignoresData = ignored.split(',').some((it) => it !== '' && !isSystemSchema(it));
   const logs = await connection.rows("SHOW GLOBAL VARIABLES LIKE 'log\\_%\\_updates'");
   const logsReplicaUpdates = logs.some(([, value]) => value === 'ON');
   return {

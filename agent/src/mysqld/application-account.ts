@@ -1,5 +1,6 @@
 import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
-import { quote, quoteAccount, quoteName, type Session } from '@radondb/mysql/client';
+import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 
 /** Grows when the grants below change: then they are given anew. */
 const GRANTS_VERSION = 1;

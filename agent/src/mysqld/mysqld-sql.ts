@@ -1,12 +1,6 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
-import {
-  only,
-  quote,
-  quoteName,
-  type Session,
-  Sessions,
-  type SessionTarget,
-} from '@radondb/mysql/client';
+import { only, quote, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 import type {
   MysqldSql,
   MysqlObservation,

@@ -3,13 +3,13 @@
  * column, each member numbers the rows in its own physical order.
  */
 import { only, type Session } from '@radondb/mysql/client';
-import type { Named } from '@radondb/mysql/rows';
+import { isUserSchema, type Named } from '@radondb/mysql/sql';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name, MAX(COLUMN_KEY = 'PRI') AS has_key,
     MAX(EXTRA LIKE '%auto_increment%') AS is_numbered,
     MAX(CREATE_TIME) > NOW() - INTERVAL 2 MINUTE AS is_recent
   FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
-  WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'performance_schema', 'radondb')
+  WHERE TABLE_TYPE = 'BASE TABLE' AND ${isUserSchema('TABLE_SCHEMA')}
   GROUP BY 1, 2`;
 
 /** It also counts the statements that this member has applied as a replica. */

@@ -6,6 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import { only, type Session } from '@radondb/mysql/client';
+import { isUserSchema } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
 import { GainedKeys } from './gained-keys.ts';
 import type { BackgroundTask } from './task.ts';
@@ -27,7 +28,7 @@ const DDL_COUNT = `SELECT SUM(COUNT_STAR) AS count
  * NULL columns, which serves as the primary key.
  */
 const WITHOUT_KEY = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES
-  WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'performance_schema', 'radondb')
+  WHERE TABLE_TYPE = 'BASE TABLE' AND ${isUserSchema('TABLE_SCHEMA')}
   EXCEPT SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS WHERE COLUMN_KEY = 'PRI'`;
 
 export const primaryKeys: BackgroundTask = {

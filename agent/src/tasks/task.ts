@@ -3,7 +3,7 @@
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
 import type { ArchiveReport, InitSqlReport, Load, VolumeReport } from '@radondb/api/agent-protocol';
 import type { Sessions } from '@radondb/mysql/client';
-import type { Named } from '@radondb/mysql/rows';
+import type { Named } from '@radondb/mysql/sql';
 import type { Clock, Logger, Role, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig } from '../config/agent-config.ts';

@@ -1,6 +1,7 @@
 /** U1: mysqld can report a successful upgrade and still be unable to open a table. */
 import type { UpgradeFinding } from '@radondb/api/agent-protocol';
-import { MysqlStatementError, quoteName, type Session } from '@radondb/mysql/client';
+import { MysqlStatementError, type Session } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name FROM information_schema.TABLES
   WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA <> 'performance_schema' ORDER BY 1, 2`;

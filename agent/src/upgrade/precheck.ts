@@ -1,9 +1,11 @@
 /** U1: finds on a server of MySQL 8.4 what an upgrade to 9.7 would break. It only reads. */
 import type { UpgradeFinding } from '@radondb/api/agent-protocol';
-import { MysqlStatementError, quoteAccount, quoteName, type Session } from '@radondb/mysql/client';
-import { removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
+import { SERVER_SCHEMAS } from '@radondb/api/v1';
+import { MysqlStatementError, quoteAccount, type Session } from '@radondb/mysql/client';
+import { quoteName, removedFunctionsIn, reservedWordsIn, splitProgram } from '@radondb/mysql/sql';
 
-const NOT_SYSTEM = "NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')";
+/** The operator's schemas are checked too: the upgrade replaces only the server's own objects. */
+const NOT_SYSTEM = `NOT IN ('${SERVER_SCHEMAS.join("', '")}')`;
 const USE_SHA2 = 'Use SHA2(), or compute the hash in the application.';
 /** The program or its schema was dropped during the check. */
 const DROPPED: ReadonlySet<number> = new Set([1049, 1305, 1360, 1539]);
@@ -174,5 +176,5 @@ function removedFunction(object: string, text: string, fix: string): readonly Up
 }
 
 function qualified(names: readonly unknown[]): string {
-  return names.map((name) => quoteName(String(name))).join('.');
+  return quoteName(...names.map(String));
 }

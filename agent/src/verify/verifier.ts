@@ -12,8 +12,7 @@ import {
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
 import type { ServerLogin } from '@radondb/mysql/client';
-import type { Named } from '@radondb/mysql/rows';
-import { printable } from '@radondb/mysql/sql';
+import { type Named, printable } from '@radondb/mysql/sql';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';

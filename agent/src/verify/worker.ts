@@ -1,7 +1,8 @@
 /** Compares one member after the other with the source, in a process of its own. */
 import type { MemberResult, TableProgress } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '@radondb/mysql/client';
-import { compareServers, type Named } from '@radondb/mysql/rows';
+import { compareServers } from '@radondb/mysql/rows';
+import type { Named } from '@radondb/mysql/sql';
 import type { WorkerContext } from '@radondb/runtime/worker';
 
 export interface VerifyInput {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { quoteName } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 import fc from 'fast-check';
 import { parseEventStatement } from '../../src/events/event-statement.ts';
 
@@ -22,6 +22,7 @@ describe('an event statement', () => {
     ['ALTER EVENT "e" DISABLE ON SLAVE', 'REPLICA_SIDE_DISABLED'],
     ["ALTER EVENT shop . e COMMENT 'DISABLE'", null],
     ['ALTER EVENT e RENAME TO disable', null],
+    ['ALTER DEFINER=`a`@`%`EVENT e ON SCHEDULE AT (@a.enable)DISABLE', 'DISABLED'],
   ]) {
     it(`${JSON.stringify(sql)} sets the status ${status}`, () => {
       const parsed = parseEventStatement(sql, 'shop');

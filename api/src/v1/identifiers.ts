@@ -24,22 +24,33 @@ export const HOST_LENGTH = 255;
 export const hostMessage =
   'must be an address (10.0.0.7), a pattern (10.0.%), a network (10.0.0.0/255.255.0.0 or /16) or %: host names are not resolved';
 
-/** Schemas of the server and of the operator. */
-export const RESERVED_SCHEMAS = [
-  'mysql',
-  'sys',
-  'performance_schema',
-  'information_schema',
-  'radondb',
-] as const;
+/** The schemas that come with mysqld. */
+export const SERVER_SCHEMAS = ['mysql', 'sys', 'performance_schema', 'information_schema'] as const;
+
+/** The schemas that no application account may write. */
+export const PROTECTED_SCHEMAS = [...SERVER_SCHEMAS, 'radondb'] as const;
+
+/** Holds the progress of `spec.initSql`. The application account writes it, so it is not protected. */
+export const INIT_SQL_SCHEMA = 'radondb_init_sql';
+
+/** The schemas of the server and the operator. They are not declared, dumped, imported or migrated. */
+export const SYSTEM_SCHEMAS: readonly string[] = [...PROTECTED_SCHEMAS, INIT_SQL_SCHEMA];
+
+/** Ignores case, so that a declared name is valid with any `lower_case_table_names`. */
+export function isReservedSchema(name: string): boolean {
+  return SYSTEM_SCHEMAS.includes(name.toLowerCase());
+}
 
 /** Accounts of the server, beside all that begin with `mysql.` and `radondb_`. */
 export const RESERVED_USERS = ['root', 'event_scheduler', 'system user'] as const;
 export const RESERVED_USER_PREFIXES = ['mysql.', 'radondb_'] as const;
 
-/** CEL: whether a text is a schema of the server or the operator. */
-export function isReservedSchemaCel(text: string): string {
-  return `${text}.lowerAscii() in [${RESERVED_SCHEMAS.map((name) => `'${name}'`).join(', ')}]`;
+/**
+ * CEL: whether a text is a protected schema. Only the webhook and the controller refuse
+ * INIT_SQL_SCHEMA: stored objects may have that name, and a CEL rule would block their deletion.
+ */
+export function isProtectedSchemaCel(text: string): string {
+  return `${text}.lowerAscii() in [${PROTECTED_SCHEMAS.map((name) => `'${name}'`).join(', ')}]`;
 }
 
 /** CEL: whether a text is a user of the server or the operator. */

@@ -7,7 +7,7 @@ import {
   IDENTIFIER_LENGTH,
   IDENTIFIER_PATTERN,
   identifierMessage,
-  isReservedSchemaCel,
+  isProtectedSchemaCel,
 } from './identifiers.ts';
 import { metadataOf } from './metadata.ts';
 import { closed, rules } from './structural.ts';
@@ -104,7 +104,7 @@ export const mysqlDatabaseSchema = Type.Object(
         fieldPath: '.spec.name',
       },
       {
-        rule: `!(${isReservedSchemaCel(schemaName('self'))})`,
+        rule: `!(${isProtectedSchemaCel(schemaName('self'))})`,
         message: 'is a system or operator schema: choose another name',
         reason: 'FieldValueForbidden',
         fieldPath: '.spec.name',

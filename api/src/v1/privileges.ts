@@ -1,4 +1,5 @@
 /** MySQL's privileges: what each may be on, and which no account of a person may have. */
+import type { PROTECTED_SCHEMAS } from './identifiers.ts';
 
 /** Everything that a schema can have, and what `ALL` stands for. */
 export const SCHEMA_PRIVILEGES: readonly string[] = [
@@ -28,13 +29,15 @@ export const GLOBAL_PRIVILEGES: readonly string[] = [
 ];
 
 /** What can be granted on schemas of the server: to read, where there is something to read. */
-export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = new Map([
-  ['mysql', []],
-  ['radondb', []],
-  ['information_schema', []],
-  ['sys', ['SELECT', 'EXECUTE', 'SHOW VIEW']],
-  ['performance_schema', ['SELECT']],
-]);
+export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    mysql: [],
+    radondb: [],
+    information_schema: [],
+    sys: ['SELECT', 'EXECUTE', 'SHOW VIEW'],
+    performance_schema: ['SELECT'],
+  } satisfies Record<(typeof PROTECTED_SCHEMAS)[number], readonly string[]>),
+);
 
 /** Grants nothing; MySQL accepts it anywhere. */
 export const USAGE = 'USAGE';

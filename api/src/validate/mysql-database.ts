@@ -5,8 +5,6 @@ import { checkClusterKept } from './cluster-ref.ts';
 import type { DatabaseRule, ObjectValidation } from './rule.ts';
 import { checkCollation, checkSchemaName, checkSchemaNameKept } from './schema-name.ts';
 
-const RULES: readonly DatabaseRule[] = [checkSchemaName, checkCollation];
-
 const UTF8_WARNING = {
   field: 'spec.characterSet',
   message: 'utf8 means utf8mb3, which cannot store emoji: write utf8mb4 for all of Unicode',
@@ -16,12 +14,16 @@ const checkSchema = makeChecker(mysqlDatabaseSchema);
 
 /** Whether this is a good MysqlDatabase. All findings at once; nothing is thrown. */
 export function validateMysqlDatabase(value: unknown): ObjectValidation<MysqlDatabase> {
+  return validate(value, [checkSchemaName, checkCollation]);
+}
+
+function validate(value: unknown, rules: readonly DatabaseRule[]): ObjectValidation<MysqlDatabase> {
   const shape = checkSchema(value);
   if (shape.length > 0) return { value: null, problems: shape, warnings: [] };
   const database = value as MysqlDatabase;
   const complete = applyDatabaseDefaults(database);
   const warnings = database.spec.characterSet === 'utf8' ? [UTF8_WARNING] : [];
-  const problems = RULES.flatMap((rule) => rule(complete));
+  const problems = rules.flatMap((rule) => rule(complete));
   return { value: problems.length === 0 ? database : null, problems, warnings };
 }
 
@@ -30,7 +32,8 @@ export function validateMysqlDatabaseUpdate(
   before: MysqlDatabase,
   value: unknown,
 ): ObjectValidation<MysqlDatabase> {
-  const validation = validateMysqlDatabase(value);
+  // The name is immutable, and an object that is stored with a reserved one must stay editable.
+  const validation = validate(value, [checkCollation]);
   // What has not the shape of a schema cannot be compared with one.
   if (validation.value === null && checkSchema(value).length > 0) return validation;
   const after = value as MysqlDatabase;

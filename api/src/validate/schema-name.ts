@@ -1,12 +1,12 @@
 import type { CompleteMysqlDatabase } from '../defaults/mysql-database.ts';
-import { IDENTIFIER_LENGTH, identifierMessage, RESERVED_SCHEMAS } from '../v1/identifiers.ts';
+import { IDENTIFIER_LENGTH, identifierMessage, isReservedSchema } from '../v1/identifiers.ts';
 import type { ChangeRule, DatabaseRule } from './rule.ts';
 
 const FIELD = 'spec.name';
 
 /** The object's name stands in for `spec.name`, and may be too long. */
 export const checkSchemaName: DatabaseRule = ({ spec: { name } }) => {
-  if (RESERVED_SCHEMAS.some((reserved) => reserved === name.toLowerCase())) {
+  if (isReservedSchema(name)) {
     return [
       {
         field: FIELD,

@@ -1,4 +1,5 @@
-import { quoteName, type Session } from '@radondb/mysql/client';
+import type { Session } from '@radondb/mysql/client';
+import { quoteName } from '@radondb/mysql/sql';
 import { messageOf } from '@radondb/runtime';
 import { BackupError } from '../errors.ts';
 import type { Report } from './progress.ts';

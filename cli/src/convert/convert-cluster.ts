@@ -1,7 +1,7 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
 import { API_VERSION, type ConfigValue, checkConfig, readQuantity } from '@radondb/api';
 import { checkWorkable } from '@radondb/api/my-cnf';
-import { RESERVED_SCHEMAS, RESERVED_USER_PREFIXES, RESERVED_USERS } from '@radondb/api/v1';
+import { isReservedSchema, RESERVED_USER_PREFIXES, RESERVED_USERS } from '@radondb/api/v1';
 import { fieldsOf } from '../kube/fields.ts';
 import { schedulesOfCluster } from './convert-backup.ts';
 import { type OldObject, textsOf } from './old-object.ts';
@@ -185,7 +185,7 @@ function databaseOf(old: OldObject, cluster: string, where: Plain): readonly Pla
   const schema = old.version === 'v1alpha1' ? old.text('mysqlOpts.database') : undefined;
   if (schema === undefined || schema === '') return [];
   const field = 'mysqlOpts.database';
-  if (RESERVED_SCHEMAS.some((it) => it === schema.toLowerCase())) {
+  if (isReservedSchema(schema)) {
     old.note(
       field,
       `${schema} is reserved by the operator: choose another name, and declare it as a MysqlDatabase`,
@@ -246,7 +246,7 @@ function userOf(old: OldObject, path: string, cluster: string, where: Plain): re
 }
 
 function isUsable(schema: string | undefined): schema is string {
-  return schema !== undefined && schema !== '' && !RESERVED_SCHEMAS.some((it) => it === schema);
+  return schema !== undefined && schema !== '' && !isReservedSchema(schema);
 }
 
 /** Names of SQL have underscores and capitals, those of Kubernetes have not. */

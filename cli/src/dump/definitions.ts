@@ -1,13 +1,8 @@
 /** Reads the definitions of views and stored programs, and writes them as SQL in byte strings. */
 
 import { type ByteConnection, showProgram, showView, VIEW_INVALID } from '@radondb/mysql/client';
-import { inDependencyOrder, quoteName, toBytes } from '@radondb/mysql/sql';
+import { inDependencyOrder, type Named, quoteName, toBytes } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
-
-export interface Named {
-  readonly schema: string;
-  readonly name: string;
-}
 
 export interface Definition extends Named {
   readonly kind: string;

@@ -5,11 +5,11 @@ import {
   type Correction,
   findCorrections,
   listPrograms,
-  listTriggers,
+  listSchemas,
 } from '@radondb/mysql/client';
-import { quoteName, textLiteral } from '@radondb/mysql/sql';
+import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
-import { type Definition, type Named, readProgram, readViews, type Schema } from './definitions.ts';
+import { type Definition, readProgram, readViews, type Schema } from './definitions.ts';
 import { type Selection, select } from './selection.ts';
 
 export interface Table extends Named {
@@ -33,15 +33,11 @@ export async function openSnapshot(
   await connection.run(
     "SET sql_mode = '', time_zone = '+00:00', character_set_results = binary, sql_quote_show_create = 1, transaction_isolation = 'REPEATABLE-READ'",
   );
-  const existing = await connection.rows(
-    'SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA ORDER BY 1',
+  const existing = await listSchemas(connection);
+  const selection = select(names, [...existing.keys()]);
+  const schemas = [...existing].flatMap(([name, collation]) =>
+    selection.has(name) ? { name, collation } : [],
   );
-  const all = existing.map(([name = '', collation = '']) => ({ name, collation }));
-  const selection = select(
-    names,
-    all.map(({ name }) => name),
-  );
-  const schemas = all.filter(({ name }) => selection.has(name));
   const corrections = await findCorrections(connection, selection);
   await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
   const listed = await listTables(connection, selection);
@@ -61,11 +57,9 @@ export async function openSnapshot(
   const programs: Definition[] = [];
   for (const schema of schemas) {
     const named = selection.get(schema.name);
-    const triggers = await listTriggers(connection, schema.name);
-    const found = named
-      ? triggers.filter(([, , table = '']) => named.has(table))
-      : [...(await listPrograms(connection, schema.name)), ...triggers];
-    for (const program of found) programs.push(await readProgram(connection, schema, program));
+    for (const program of await listPrograms(connection, schema.name))
+      if (!named || named.has(program[2] ?? ''))
+        programs.push(await readProgram(connection, schema, program));
   }
   const views = await readViews(connection, listed.views);
   await connection.run('ROLLBACK TO SAVEPOINT definitions');

@@ -3,6 +3,7 @@
  * which clones take along. The cutover imports those that have changed since, and drops the table.
  */
 import { createHash } from 'node:crypto';
+import { SYSTEM_SCHEMAS } from '@radondb/api/v1';
 import {
   CLAIMS_TABLE,
   migratedOwner,
@@ -10,7 +11,6 @@ import {
   type WriteSession,
 } from '@radondb/mysql/accounts';
 import { MysqlStatementError, quote, quoteAccount } from '@radondb/mysql/client';
-import { SYSTEM_SCHEMAS } from '@radondb/mysql/sql';
 
 const TABLE = 'radondb.migrated_accounts';
 /** A grant names a column, table or routine that is newer than the copy. The cutover repeats it. */

@@ -2,15 +2,9 @@
 
 import type { SourceFinding } from '@radondb/api/agent-protocol';
 import { VIEW_INVALID } from '@radondb/mysql/client';
+import { type Column, displayName, MYSQL_8, MYSQL_9, PRINTED } from '@radondb/mysql/rows';
 import {
-  type Column,
-  displayName,
-  MYSQL_8,
-  MYSQL_9,
   type Named,
-  PRINTED,
-} from '@radondb/mysql/rows';
-import {
   printable,
   quoteName,
   readStatement,

@@ -4,8 +4,8 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
-import { executedGtids, type Named } from '@radondb/mysql/rows';
-import { quoteName } from '@radondb/mysql/sql';
+import { executedGtids } from '@radondb/mysql/rows';
+import { type Named, quoteName } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
 import { CopyError } from './copy-error.ts';
 import { countPreparedXa, longWriters, usesXa } from './source-activity.ts';

@@ -3,19 +3,18 @@
 import {
   type ByteConnection,
   listPrograms,
-  listTriggers,
+  listSchemas,
   showProgram,
   showView,
 } from '@radondb/mysql/client';
 import {
-  type Named,
   readTables,
   seriesOf,
   showCreateTable,
   type Table,
   withoutCounter,
 } from '@radondb/mysql/rows';
-import { isUserSchema } from '@radondb/mysql/sql';
+import { isUserSchema, type Named } from '@radondb/mysql/sql';
 
 export interface SourceTable extends Table {
   readonly create: string;
@@ -38,25 +37,13 @@ export interface SourceSchema {
 }
 
 export async function readSourceSchema(source: ByteConnection): Promise<SourceSchema> {
-  const listed = await source.rows(
-    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')} ORDER BY 1`,
-  );
-  // MySQL 5.7 lists every folder of its data directory, such as lost+found, as a database.
-  const databases = new Map(
-    listed.flatMap(([name = '', collation = '']) =>
-      name.startsWith('#mysql50#') ? [] : [[name, collation] as const],
-    ),
-  );
+  const databases = await listSchemas(source);
   const tables: SourceTable[] = [];
   for (const table of await readTables(source))
     tables.push({ ...table, create: await showCreateTable(source, table) });
   const programs: Program[] = [];
   for (const schema of databases.keys()) {
-    const found = [
-      ...(await listPrograms(source, schema)),
-      ...(await listTriggers(source, schema)),
-    ];
-    for (const [kind = '', name = ''] of found)
+    for (const [kind = '', name = ''] of await listPrograms(source, schema))
       programs.push({ kind, schema, name, ...(await showProgram(source, { kind, schema, name })) });
   }
   const views: View[] = [];

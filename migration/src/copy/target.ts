@@ -8,8 +8,8 @@ import {
   type ServerLogin,
   SqlError,
 } from '@radondb/mysql/client';
-import { displayName, executedGtids, type Named } from '@radondb/mysql/rows';
-import { isUserSchema, quoteName, withoutObsoleteModes } from '@radondb/mysql/sql';
+import { displayName, executedGtids } from '@radondb/mysql/rows';
+import { isUserSchema, type Named, quoteName, withoutObsoleteModes } from '@radondb/mysql/sql';
 import { CopyError } from './copy-error.ts';
 import type { Program, SourceSchema, View } from './source-schema.ts';
 import { createProgram, createTable } from './target-statements.ts';

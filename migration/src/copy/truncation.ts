@@ -4,7 +4,8 @@
  */
 
 import type { ByteConnection } from '@radondb/mysql/client';
-import { MYSQL_8, type Named } from '@radondb/mysql/rows';
+import { MYSQL_8 } from '@radondb/mysql/rows';
+import type { Named } from '@radondb/mysql/sql';
 
 const NEWEST_ID = 'SELECT MAX(TABLE_ID) FROM information_schema.INNODB_SYS_TABLES';
 

@@ -1,7 +1,7 @@
 /** Which names and values may be said to MySQL. Each function returns what is wrong, or null; a secret is never repeated. */
 import {
   IDENTIFIER_LENGTH,
-  RESERVED_SCHEMAS,
+  isReservedSchema,
   RESERVED_USER_PREFIXES,
   RESERVED_USERS,
   USER_LENGTH,
@@ -42,8 +42,7 @@ export function identifierProblem(name: string): string | null {
 }
 
 export function schemaProblem(schema: string): string | null {
-  if (RESERVED_SCHEMAS.some((name) => name === schema.toLowerCase()))
-    return 'is a schema of the server or the operator: choose another';
+  if (isReservedSchema(schema)) return 'is a schema of the server or the operator: choose another';
   return identifierProblem(schema);
 }
 

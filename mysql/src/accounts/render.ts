@@ -6,7 +6,8 @@
  * would be a part of the name.
  */
 import type { AccountLimits, AccountTls } from '@radondb/api';
-import { quote, quoteAccount, quoteName } from '../client/quote.ts';
+import { quote, quoteAccount } from '../client/quote.ts';
+import { quoteName } from '../sql/names.ts';
 import type { AccountName, MarkChange, Scope, Statement } from './types.ts';
 
 /** Where the agent notes whose a schema is: MySQL's schemas have no attributes. */
@@ -169,7 +170,7 @@ function privilegeList(
   return [
     ...whole,
     ...[...columns].map(
-      ([privilege, names]) => `${privilege} (${names.map(quoteName).join(', ')})`,
+      ([privilege, names]) => `${privilege} (${names.map((name) => quoteName(name)).join(', ')})`,
     ),
   ];
 }

@@ -30,10 +30,6 @@ export function commitOrderOf({ type, body }: GtidEvent): CommitOrder {
   };
 }
 
-export function commitTimeUs(event: GtidEvent): number {
-  return commitOrderOf(event).commitUs;
-}
-
 function taggedCommitOrder(body: Buffer): CommitOrder {
   const reader = new VarlenReader(body);
   // The version, the size and the last field that may not be ignored.

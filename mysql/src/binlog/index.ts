@@ -8,6 +8,7 @@ export { EVENT_TYPE } from './event-types.ts';
 export * from './file-head.ts';
 export * from './log-index.ts';
 export { xaInPayload } from './payload.ts';
+export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';
 export { type BinlogScan, scanBinlog, scanRelayLogs } from './scan.ts';
 export { contentOfFile, type LogFileScan, readPreviousGtids, scanLogFile } from './scan-file.ts';

@@ -8,6 +8,7 @@ export interface QueryEvent {
 
 /** An `XA COMMIT` with the longest XID is longer than 256. */
 const STATEMENT_BYTES = 400;
+const HEADER_BYTES = 13;
 const DDL_LOGGED_WITH_XID = 17;
 const UPDATED_DB_NAMES = 12;
 const TOO_MANY_DBS = 254;
@@ -32,18 +33,22 @@ const FIXED_BYTES = new Map([
   [20, 1],
 ]);
 
+/** Offsets in a Query event's body. A zero byte follows the schema. @throws RangeError when it is shorter than it says. */
+export function queryLayout(body: Buffer): { schemaStart: number; statementStart: number } {
+  const schemaStart = HEADER_BYTES + body.readUInt16LE(11);
+  const statementStart = schemaStart + body.readUInt8(8) + 1;
+  if (statementStart > body.length) throw new RangeError('query event is shorter than it says');
+  return { schemaStart, statementStart };
+}
+
 /** Reads a Query event (2). @throws RangeError when it is shorter than it says. */
 export function decodeQuery(body: Buffer): QueryEvent {
-  const databaseLength = body.readUInt8(8);
-  const variablesLength = body.readUInt16LE(11);
-  const variablesEnd = 13 + variablesLength;
-  const statementStart = variablesEnd + databaseLength + 1;
-  if (statementStart > body.length) throw new RangeError('query event is shorter than it says');
+  const { schemaStart, statementStart } = queryLayout(body);
   const statementEnd = Math.min(body.length, statementStart + STATEMENT_BYTES);
   const statement = body.toString('utf8', statementStart, statementEnd);
   // Nearly all of them.
   if (statement === 'BEGIN') return { statement, ddlHasXid: false };
-  return { statement, ddlHasXid: hasDdlXid(body.subarray(13, variablesEnd)) };
+  return { statement, ddlHasXid: hasDdlXid(body.subarray(HEADER_BYTES, schemaStart)) };
 }
 
 function hasDdlXid(variables: Buffer): boolean {

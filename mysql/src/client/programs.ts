@@ -1,33 +1,31 @@
 /** Reads the definitions of views and stored programs. Statements are byte strings. */
 
-import { quoteName, textLiteral } from '../sql/names.ts';
+import { isUserSchema, type Named, quoteName, textLiteral } from '../sql/names.ts';
 import { type ByteConnection, SqlError } from './connection.ts';
 
 export const VIEW_INVALID = 1356;
 
-interface Named {
-  readonly schema: string;
-  readonly name: string;
+/** The default collation of each user schema, sorted by name. */
+export async function listSchemas(connection: ByteConnection): Promise<Map<string, string>> {
+  const rows = await connection.rows(
+    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')} ORDER BY 1`,
+  );
+  // MySQL 5.7 lists every folder of its data directory, such as lost+found, as a database.
+  const real = rows.filter(([name]) => !name?.startsWith('#mysql50#'));
+  return new Map(real.map(([name = '', collation = '']) => [name, collation]));
 }
 
-/** Routines and events, as [kind, name]. */
+/** Routines and events as [kind, name], then triggers as [kind, name, table] in the order in which they fire. */
 export async function listPrograms(connection: ByteConnection, schema: string) {
   const name = textLiteral(schema);
-  return [
-    ...(await connection.rows(
-      `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ${name} ORDER BY 1, 2`,
-    )),
-    ...(await connection.rows(
-      `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${name} ORDER BY 2`,
-    )),
-  ];
-}
-
-/** Triggers in the order in which they fire, as [kind, name, table]. */
-export async function listTriggers(connection: ByteConnection, schema: string) {
-  return await connection.rows(
-    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${textLiteral(schema)} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
-  );
+  const programs: string[][] = [];
+  for (const query of [
+    `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ${name} ORDER BY 1, 2`,
+    `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${name} ORDER BY 2`,
+    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${name} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
+  ])
+    programs.push(...(await connection.rows(query)));
+  return programs;
 }
 
 /**

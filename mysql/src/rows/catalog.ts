@@ -1,12 +1,7 @@
 /** The tables of all user schemas, from information_schema. */
 import type { ByteConnection } from '../client/connection.ts';
 import type { ColumnType } from '../sql/literals.ts';
-import { isUserSchema, printable, quoteName } from '../sql/names.ts';
-
-export interface Named {
-  readonly schema: string;
-  readonly name: string;
-}
+import { isUserSchema, type Named, printable, quoteName } from '../sql/names.ts';
 
 export interface Column extends ColumnType {
   readonly collation: string;

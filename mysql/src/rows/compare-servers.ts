@@ -4,7 +4,8 @@
  */
 import { type Comparison, MAX_LISTED, type TableProgress } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '../client/login.ts';
-import { displayName, type Named, readTables } from './catalog.ts';
+import type { Named } from '../sql/names.ts';
+import { displayName, readTables } from './catalog.ts';
 import { compareDefinitions } from './compare-definitions.ts';
 import { type RowOptions, rowComparer } from './compare-rows.ts';
 import { type PairOptions, ServerPair, type Side } from './server-pair.ts';

@@ -1,10 +1,10 @@
 /** Reads the definitions of a server in a form that can be compared with another server's. */
 import { hash } from 'node:crypto';
 import { type ByteConnection, SqlError } from '../client/connection.ts';
-import { isUserSchema, toBytes } from '../sql/names.ts';
+import { isUserSchema, type Named, toBytes } from '../sql/names.ts';
 import { withoutObsoleteModes } from '../sql/sql-modes.ts';
 import { asciiOnly, canonicalQuery, canonicalTable } from './canonical-sql.ts';
-import { type Named, readTables, showCreateTable, type Table } from './catalog.ts';
+import { readTables, showCreateTable, type Table } from './catalog.ts';
 
 /** `part` is empty for the object's existence. */
 export interface DefinitionPart extends Named {

@@ -13,6 +13,14 @@ export interface Dialect {
   readonly serverVersion: number;
 }
 
+/** For statements that a server has accepted: every versioned comment in them counts as code. */
+export const ACCEPTED_SQL: Dialect = {
+  backslashEscapes: true,
+  ansiQuotes: false,
+  charset: 'utf8mb4',
+  serverVersion: Number.POSITIVE_INFINITY,
+};
+
 const SJIS = /[\x81-\x9f\xe0-\xfc][\x40-\x7e\x80-\xfc]/y;
 const GBK = /[\x81-\xfe][\x40-\x7e\x80-\xfe]/y;
 /** Character sets in which the second byte of a character can be a backslash or a backtick. */

@@ -1,13 +1,10 @@
 /** Names in SQL and in messages. */
+import { SYSTEM_SCHEMAS } from '@radondb/api/v1';
 
-export const SYSTEM_SCHEMAS: readonly string[] = [
-  'mysql',
-  'sys',
-  'information_schema',
-  'performance_schema',
-  'radondb',
-  'radondb_init_sql',
-];
+export interface Named {
+  readonly schema: string;
+  readonly name: string;
+}
 
 /** The server's own schemas and the operator's. They are neither dumped nor imported. */
 export function isSystemSchema(name: string): boolean {

@@ -1,7 +1,9 @@
 /** Finds in SQL text what MySQL 9.7 no longer accepts. Pure. */
+import { ACCEPTED_SQL, decode } from './lexis.ts';
+import { toBytes } from './names.ts';
+import { tokenize } from './tokens.ts';
 
 const QUOTED_NAME = '`(?:[^`]|``)*`';
-const COMMENT = String.raw`/\*(?!!)[\s\S]*?\*/|(?:#|--(?=\s))[^\n]*`;
 /** A name in these positions is followed by a parenthesis without being a function. */
 const BEFORE_A_NAME = String.raw`\b(?:INTO|KEY|INDEX|TABLE|EXISTS|FUNCTION|PROCEDURE|CALL|REFERENCES)\s+`;
 const HASH_CALL = new RegExp(
@@ -26,18 +28,16 @@ export function splitProgram(
   text: string,
   sqlMode: string,
 ): { readonly code: string; readonly strings: string } {
-  const literal = (quote: string): string =>
-    sqlMode.includes('NO_BACKSLASH_ESCAPES')
-      ? `${quote}[^${quote}]*${quote}`
-      : String.raw`${quote}(?:[^${quote}\\]|\\[\s\S])*${quote}`;
-  const token = new RegExp([QUOTED_NAME, literal("'"), literal('"'), COMMENT].join('|'), 'g');
-  const strings: string[] = [];
-  const code = text.replaceAll(token, (found) => {
-    if (found.startsWith('`')) return found;
-    if (/^['"]/.test(found)) strings.push(found);
-    return ' ';
-  });
-  return { code, strings: strings.join(' ') };
+  const dialect = { ...ACCEPTED_SQL, backslashEscapes: !sqlMode.includes('NO_BACKSLASH_ESCAPES') };
+  let [code, strings, end] = ['', '', 0];
+  for (const token of tokenize(toBytes(text), dialect)) {
+    if (token.kind === 'string') strings += `${token.text} `;
+    else {
+      code += token.start > end ? ` ${token.text}` : token.text;
+      end = token.end;
+    }
+  }
+  return { code: decode(code, dialect), strings: decode(strings, dialect) };
 }
 
 function wordsOf(text: string, pattern: RegExp): readonly string[] {

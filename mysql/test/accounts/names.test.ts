@@ -46,7 +46,15 @@ describe('what may be said to MySQL', () => {
     [
       schemaProblem,
       ['shop', 'mysql2'],
-      ['mysql', 'MySQL', 'sys', 'performance_schema', 'information_schema', 'radondb'],
+      [
+        'mysql',
+        'MySQL',
+        'sys',
+        'performance_schema',
+        'information_schema',
+        'radondb',
+        'radondb_init_sql',
+      ],
     ],
     [
       passwordProblem,

@@ -1,5 +1,6 @@
 /** From what was seen of a MysqlDatabase to what is asked of the primary. Pure. */
 import { type CompleteMysqlDatabase, type ReleaseSchemaRequest, recordOf } from '@radondb/api';
+import { isReservedSchema } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
@@ -40,14 +41,15 @@ export function planDatabase(observation: DatabaseObservation): DeclaredPlan {
   };
 }
 
-/** Only the word Delete drops tables, and only from a namespace that the cluster still allows. */
+/** Only Delete drops a schema: never a system schema, and only from a namespace that is still allowed. */
 function releaseOf(object: KubeObject, isAllowed: boolean): ReleaseSchemaRequest {
-  const { reclaimPolicy } = recordOf(object['spec']);
+  const { reclaimPolicy, name = object.metadata.name } = recordOf(object['spec']);
+  const mayDrop = isAllowed && !isReservedSchema(String(name));
   return {
     kind: 'releaseSchema',
     owner: ownerOf(object),
     timeoutMs: REQUEST_MS,
-    policy: isAllowed && reclaimPolicy === 'Delete' ? 'drop' : 'retain',
+    policy: mayDrop && reclaimPolicy === 'Delete' ? 'drop' : 'retain',
   };
 }
 
