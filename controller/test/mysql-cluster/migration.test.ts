@@ -37,7 +37,8 @@ const aReport = (member, migration, more = {}) => ({
 
 function plan(reports, cluster = aCluster(), migration = SETTINGS) {
   const byName = new Map(reports.map((it) => [it.member, it]));
-  return planMigration({ cluster, reports: byName, migration }, applyDefaults(cluster));
+  const planned = planMigration({ cluster, reports: byName, migration }, applyDefaults(cluster));
+  return { ...planned, status: planned.fields.migration };
 }
 
 test('a Secret that was made from files, also on Windows, works', () => {

@@ -17,6 +17,7 @@ import {
 } from '@radondb/api';
 import { archiveStatus, describeRejections } from '@radondb/api/status';
 import { objectKey } from '@radondb/kube/clusters';
+import type { FeaturePlan } from './feature.ts';
 import type { Kept } from './kept.ts';
 import { migrationConditions } from './migration/conditions.ts';
 import type { Observation } from './observation.ts';
@@ -24,10 +25,9 @@ import type { QuorumLoss } from './operations/quorum-loss.ts';
 import { bootstrapConditions } from './plan-bootstrap.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { memberSelector } from './resources/metadata.ts';
-import type { RolloutStep } from './rollout.ts';
+import { describeStep, type RolloutStep } from './rollout.ts';
 import { initSqlConditions } from './status/init-sql.ts';
 import { describeMissingLogs } from './status/logs.ts';
-import type { StatusPart } from './status/part.ts';
 import { placementConditions } from './status/placement.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from './status/reasons.ts';
 import { votersNeeded } from './storage/state.ts';
@@ -40,15 +40,13 @@ export interface ClusterStatusInput {
   readonly kept: Kept | null;
   readonly problems: readonly FieldProblem[];
   readonly isPaused: boolean;
-  readonly restore?: MysqlClusterStatus['restore'];
-  readonly migration?: MysqlClusterStatus['migration'];
   readonly quorumLoss: QuorumLoss | null;
   /** Null: it has not come to restarts. */
   readonly rollout: RolloutStep | null;
   readonly pods: readonly PodFacts[];
   /** Members that do not run with the present settings yet, though they need no restart for them. */
   readonly unset: readonly string[];
-  readonly parts?: readonly StatusPart[];
+  readonly features: Required<FeaturePlan>;
 }
 
 /** A label comes within milliseconds of a change of primary. */
@@ -86,10 +84,8 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   return {
     ...status,
     ...archive.fields,
-    ...Object.assign({}, ...(input.parts ?? []).map(({ fields }) => fields)),
+    ...input.features.fields,
     ...(input.kept && { clusterId: input.kept.clusterId }),
-    ...(input.restore && { restore: input.restore }),
-    ...(input.migration && { migration: input.migration }),
     ...(quorumLoss?.countdown === undefined ? {} : { quorumLoss: quorumLoss.countdown }),
     selector: [
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
@@ -122,6 +118,7 @@ function conditions(
   more: readonly Draft[],
 ): Condition[] {
   const { observation } = input;
+  const { restore, migration } = input.features.fields;
   const { generation } = observation.cluster.metadata;
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.conditions;
   const drafts = new Map<string, Draft>(computed.conditions?.map((it) => [it.type, it]));
@@ -129,15 +126,15 @@ function conditions(
     ...unlabelled(input, computed),
     ...withoutMajority(input, drafts),
     ...changedOf(input, drafts),
-    ...(input.problems.length === 0 ? bootstrapConditions(input.restore) : []),
+    ...(input.problems.length === 0 ? bootstrapConditions(restore) : []),
     ...initSqlConditions(input.cluster, observation, computed),
     ...placementConditions(observation, input.kept?.members.map(({ name }) => name) ?? []),
     ...(input.problems.length === 0 && input.cluster
-      ? migrationConditions(input.migration, input.cluster, drafts)
+      ? migrationConditions(migration, input.cluster, drafts)
       : []),
     ...ownOf(input),
     ...withoutLogs(input),
-    ...(input.parts ?? []).flatMap((part) => part.conditions),
+    ...input.features.conditions,
     ...notApplied(input),
     ...more,
   ];
@@ -197,7 +194,7 @@ function changedOf(
   return [
     {
       ...{ type: 'Reconciling', status: 'True', reason: R.rollingRestart },
-      message: `Restarting members one at a time. ${saying(rollout)}`,
+      message: `Restarting members one at a time. ${describeStep(rollout)}`,
     },
   ];
 }
@@ -271,23 +268,10 @@ function restarts(rollout: RolloutStep, unset: readonly string[]): readonly Draf
       { type: T.pendingRestart, status: 'False', reason: R.allCurrent, message },
     ];
   }
-  const message = `Some members still need a restart. ${saying(rollout)}`;
+  const message = `Some members still need a restart. ${describeStep(rollout)}`;
   const reason = rollout.kind === 'wait' ? R.restartWaits : R.rollingRestart;
   return [
     { type: T.configApplied, status: 'False', reason: R.rollingRestart, message },
     { type: T.pendingRestart, status: 'True', reason, message },
   ];
-}
-
-function saying(rollout: RolloutStep): string {
-  switch (rollout.kind) {
-    case 'done':
-      return '';
-    case 'wait':
-      return `The next restart is waiting: ${rollout.why}.`;
-    case 'delete':
-      return `Now: ${rollout.pod.name}.`;
-    case 'switchover':
-      return `Switching over from ${rollout.from} first.`;
-  }
 }

@@ -16,6 +16,7 @@ import { type Action, EVENT_REASONS, type Plan, type PlannedEvent } from './acti
 import { autoscaleSettings, withAutoscaledReaders } from './autoscale/plan.ts';
 import { computeClusterStatus } from './cluster-status.ts';
 import { withinBudget } from './disruption-budget.ts';
+import { combine, type FeaturePlan } from './feature.ts';
 import { type Kept, keptDecisions, namesOf, settingsInUse } from './kept.ts';
 import { maintenanceGate } from './maintenance/gate.ts';
 import { gateRestarts } from './maintenance/restarts.ts';
@@ -25,7 +26,7 @@ import type { OperationsInput } from './operations/operation.ts';
 import { askedToRestart, planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
-import { planBootstrap } from './plan-bootstrap.ts';
+import { type BootstrapPlan, planBootstrap } from './plan-bootstrap.ts';
 import { planObjects } from './plan-objects.ts';
 import { isCurrent, viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
@@ -40,17 +41,16 @@ import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { podsToRemount } from './storage/expansion.ts';
 import { judgeFit } from './storage/fit.ts';
-import { keepStorage, planStorage, type StoragePlan } from './storage/plan.ts';
+import { keepStorage, planStorage } from './storage/plan.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
 import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
 import { planGuardedRollout } from './upgrade/rollout.ts';
-import { upgradePart } from './upgrade/status.ts';
+import { upgradeStatus } from './upgrade/status.ts';
 import { verifyStatus } from './verify/status.ts';
 
 /** While something is under way; a change of an object comes sooner by itself. Milliseconds. */
 const SOON_MS = 1_000;
-const AT_ONCE_MS = 20;
 /** How old the members' part of the status may be. Milliseconds. */
 const STEADY_MS = 10_000;
 /** No Kubernetes event announces a change of the link or of the lag. Milliseconds. */
@@ -82,79 +82,53 @@ export function planMysqlCluster(observation: Observation): Plan {
   const inForce = specInForce(cluster, all);
   const { voters, members } = namesOf(kept);
   const tls = planTls(observation, inForce, members);
-  const work: Work =
+  const work =
     inForce === null || kept === null
-      ? { actions: [], rollout: null, pods: [], unset: [] }
+      ? keepWork(observation)
       : planWork(observation, inForce, kept, { tls, upgrade });
-  const automatic = work.automatic ?? keepAutomatic(observation);
-  const { pending } = automatic;
-  const compared = verifyStatus(observation, members);
-  const parts = [
-    compared,
-    ...automatic.parts,
-    work.storage?.part ?? keepStorage(observation),
-    upgradePart(observation, upgrade, inForce !== null),
-  ];
-  const { claims = [], checkAgainMs = STEADY_MS } = work.storage ?? {};
-  const decided = parts.flatMap((part) => part.events);
-  const events = [...changes(observation, all), ...decided].map(
-    (event): Action => ({ do: 'event', event }),
-  );
+  const { rollout, pods, unset } = work;
   const seen: OperationsInput = {
     ...{ cluster: observation.cluster, nowMs: observation.nowMs, now: observation.now },
     ...{ members, voters, view: viewOf(observation, kept) },
-    ...{ pods: podFacts(observation, members), rollout: work.rollout, isPaused },
+    ...{ pods: podFacts(observation, members), rollout, isPaused },
     isValid: all.length === 0,
     tls,
-    pending,
+    pending: work.automatic.pending,
     recovery: kept?.isHalted === true ? null : (kept?.recovery?.id ?? null),
   };
   const quorumLoss = cluster === null ? null : planQuorumLoss(cluster.spec, seen);
   const operations = planOperations(seen, quorumLoss?.recovery);
-  const bootstrap = planBootstrap(observation, cluster, kept);
-  // Only members that run the current spec restore.
-  const restoring = work.rollout?.kind === 'done' ? bootstrap.actions : [];
-  const migration = planMigration(observation, inForce);
+  // Actions, events and conditions keep this order.
+  const features = combine([
+    planMigration(observation, inForce),
+    // Pods need its Secrets.
+    tls,
+    work,
+    verifyStatus(observation, members),
+    work.automatic,
+    work.storage,
+    upgradeStatus(observation, upgrade, inForce !== null),
+    operations,
+    planRestore(planBootstrap(observation, cluster, kept), rollout),
+    tlsStatus(observation, inForce, tls),
+  ]);
   const status = computeClusterStatus({
-    migration: migration.status,
-    restore: bootstrap.status,
     ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
-    rollout: work.rollout,
-    pods: work.pods,
-    unset: work.unset,
-    parts: [...parts, tlsStatus(observation, inForce, tls)],
+    ...{ rollout, pods, unset, features },
   });
-  const changesPrimary = operations.order?.changesPrimary === true;
   // What was planned for this primary does not hold when there is another one.
-  const others = changesPrimary ? work.actions.filter(leavesPrimaryAlone) : work.actions;
-  const asked = operationActions(operations);
-  const steps = [...migration.actions, ...tls.actions, ...others, ...asked, ...restoring];
-  // Claims neither hold anything up nor hurry the next look: one that may not grow is asked again for ever.
-  const actions = [...steps, ...events, ...tls.publications, ...claims];
-  const isBusy =
-    steps.length + decided.length > 0 ||
-    operations.isBusy ||
-    effectsOf(upgrade).isBusy ||
-    tls.behind.length > tls.outdated.length ||
-    (work.rollout !== null && work.rollout.kind !== 'done');
-  const isReady = status.conditions?.some(
-    ({ type, status: is }) => type === 'Ready' && is === 'True',
+  const steps = features.actions.filter(
+    (it) => !operations.changesPrimary || leavesPrimaryAlone(it),
   );
-  const steadyMs = Math.min(checkAgainMs, steadyPauseOf(status));
-  const { soonMs = SOON_MS } = migration;
+  const events = [...changes(observation, all), ...features.events].map(
+    (event): Action => ({ do: 'event', event }),
+  );
+  const actions = [...steps, ...features.background];
   return {
-    actions,
+    actions: [...steps, ...events, ...features.background],
     status,
-    outcome: outcomeOf({
-      ...{
-        problems: all,
-        isPaused,
-        actions: [...steps, ...tls.publications, ...claims],
-        rollout: work.rollout,
-      },
-    }),
-    // Who is primary now is to be seen as soon as it is said that a switchover is done.
-    requeueAfterMs: changesPrimary ? AT_ONCE_MS : isBusy || !isReady ? soonMs : steadyMs,
+    outcome: outcomeOf({ problems: all, isPaused, actions, rollout }),
+    requeueAfterMs: requeueAfter(features, status),
   };
 }
 
@@ -166,20 +140,19 @@ function specInForce(
   return problems.length > 0 || cluster?.spec.paused === true ? null : cluster;
 }
 
-function operationActions(operations: ReturnType<typeof planOperations>): readonly Action[] {
-  const { records, events, order } = operations;
-  const stored: readonly Action[] =
-    records === null
-      ? []
-      : [
-          { do: 'store-operations', records },
-          ...events.map((it): Action => ({ do: 'event', event: it })),
-        ];
-  return order === null ? stored : [...stored, { do: 'order-operation', order }];
+/** Only members that run the current spec restore. */
+function planRestore({ status, actions }: BootstrapPlan, rollout: RolloutStep | null): FeaturePlan {
+  return {
+    fields: status ? { restore: status } : {},
+    ...(rollout?.kind === 'done' && { actions }),
+  };
 }
 
-function steadyPauseOf(status: Plan['status']): number {
-  return status.sites === undefined && !isMigrating({ status }) ? STEADY_MS : SITES_MS;
+function requeueAfter(features: Required<FeaturePlan>, status: Plan['status']): number {
+  const isReady = status.conditions?.some((it) => it.type === 'Ready' && it.status === 'True');
+  if (features.isBusy || !isReady) return Math.min(features.busyRequeueMs, SOON_MS);
+  const isLinked = status.sites !== undefined || isMigrating({ status });
+  return Math.min(features.idleRequeueMs, isLinked ? SITES_MS : STEADY_MS);
 }
 
 function leavesPrimaryAlone(action: Action): boolean {
@@ -187,15 +160,21 @@ function leavesPrimaryAlone(action: Action): boolean {
   return action.do !== 'delete-pod' && action.do !== 'switchover';
 }
 
-interface Work {
-  readonly actions: readonly Action[];
+/** The plan for the objects and the members, and the features that depend on the rollout. */
+interface Work extends FeaturePlan {
   /** Null: it has not come to that yet. */
   readonly rollout: RolloutStep | null;
   readonly pods: readonly PodFacts[];
   /** Members that do not run with the present settings yet, though they need no restart for them. */
   readonly unset: readonly string[];
-  readonly automatic?: AutomaticPlan;
-  readonly storage?: StoragePlan;
+  readonly automatic: AutomaticPlan;
+  readonly storage: FeaturePlan;
+}
+
+/** Without a spec in force or without the Secrets, earlier decisions stay as they are. */
+function keepWork(observation: Observation): Work {
+  const [automatic, storage] = [keepAutomatic(observation), keepStorage(observation)];
+  return { rollout: null, pods: [], unset: [], automatic, storage };
 }
 
 /** Secrets, then objects, then pods: each stage waits for the one before it. */
@@ -208,7 +187,7 @@ function planWork(
   const { members } = namesOf(kept);
   const pods = podFacts(observation, members);
   const secrets = planSecrets(observation, cluster, tls.podRevision);
-  if (secrets.digests === null) return { actions: secrets.actions, rollout: null, pods, unset: [] };
+  if (secrets.digests === null) return { ...keepWork(observation), actions: secrets.actions, pods };
   const { digests } = secrets;
   const gate = maintenanceGate(observation, cluster.spec);
   const upgrading = effectsOf(upgrade);
@@ -278,12 +257,10 @@ function planWork(
     leaving: [...due.map(({ name }) => name), ...storage.leaving, ...upgrading.notPromotable],
     pending: [...storage.pending, ...upgrading.pending],
   });
-  const moves = [...restarts, ...automatic.actions, ...storage.actions];
   return {
-    actions: [...actions, ...voters, ...settings, ...fences, ...moves],
-    automatic,
-    storage,
-    ...{ rollout, pods, unset },
+    actions: [...actions, ...voters, ...settings, ...fences, ...restarts],
+    isBusy: rollout.kind !== 'done',
+    ...{ rollout, pods, unset, automatic, storage },
   };
 }
 

@@ -132,6 +132,13 @@ function whatLacks(down: readonly string[], behind: readonly string[]): string {
   ].join('; ');
 }
 
+/** For conditions and the messages of operations. Empty if no restart is due. */
+export function describeStep(step: RolloutStep | null): string {
+  if (step?.kind === 'wait') return `The next restart is waiting: ${step.why}.`;
+  if (step?.kind === 'delete') return `Now: ${step.pod.name}.`;
+  return step?.kind === 'switchover' ? `Switching over from ${step.from} first.` : '';
+}
+
 function firstOf(pods: readonly PodFacts[]): RolloutStep {
   const [pod] = pods;
   return pod === undefined ? { kind: 'done' } : { kind: 'delete', pod };

@@ -4,8 +4,9 @@ import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ClusterView, ConditionDraft } from '@radondb/api/status';
 import type { AutoscaleStatus } from '@radondb/api/v1';
 import { EVENT_REASONS as E, type EventReason, type PlannedEvent } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { type StatusPart, storedReason } from '../status/part.ts';
+import { storedReason } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { Measurement, Policy, ScaleDecision } from './decide.ts';
 
@@ -18,7 +19,7 @@ interface Scaling {
   readonly policy: Policy;
 }
 
-export function describeScaling(scaling: Scaling): Omit<StatusPart, 'fields'> {
+export function describeScaling(scaling: Scaling): FeaturePlan {
   const event = eventOf(scaling);
   return {
     conditions: [{ type: T.autoscaling, ...verdictOf(scaling) }],

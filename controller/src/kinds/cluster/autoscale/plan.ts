@@ -6,10 +6,11 @@ import { type CompleteMysqlCluster, parseDurationMs, readerNames } from '@radond
 import type { AutoscaleSettings } from '@radondb/api/agent-protocol';
 import type { ClusterView } from '@radondb/api/status';
 import { AUTOSCALE_DEFAULTS, type Autoscale } from '@radondb/api/v1';
+import type { FeaturePlan } from '../feature.ts';
 import { readConfig } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import type { PodFacts } from '../pod-facts.ts';
-import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { storedStatus } from '../status/part.ts';
 import { decideReaders, type Policy } from './decide.ts';
 import { describeScaling } from './describe.ts';
 import { measure } from './measure.ts';
@@ -51,10 +52,10 @@ export function planAutoscale(input: {
   readonly pods: readonly PodFacts[];
   /** Members are being restarted, which distorts the load. */
   readonly isRestarting: boolean;
-}): StatusPart {
+}): FeaturePlan {
   const { observation, cluster, view, pods } = input;
   const { autoscale, replicas: readers } = cluster.spec.readers;
-  if (autoscale === undefined) return NO_PART;
+  if (autoscale === undefined) return {};
   const { name } = cluster.metadata;
   const policy = policyOf(autoscale, cluster.spec.replicas);
   const measured =

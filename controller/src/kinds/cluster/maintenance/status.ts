@@ -2,8 +2,9 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { MaintenanceStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { NO_PART, type StatusPart, storedReason, storedStatus } from '../status/part.ts';
+import { storedReason, storedStatus } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { MaintenanceGate } from './gate.ts';
 import type { GatedRestarts } from './restarts.ts';
@@ -24,10 +25,10 @@ function restartOf(members: readonly string[]): readonly string[] {
   return members.length === 0 ? [] : [`restart of ${members.join(', ')}`];
 }
 
-export function maintenanceStatus(observation: Observation, work: MaintenanceWork): StatusPart {
+export function maintenanceStatus(observation: Observation, work: MaintenanceWork): FeaturePlan {
   const { maintenance: before } = storedStatus(observation);
   const { gate, restarts, others } = work;
-  if (gate.window === null) return NO_PART;
+  if (gate.window === null) return {};
   const pending = pendingOf(work);
   const windowStart = timeOf(gate.window.startMs);
   const maintenance: MaintenanceStatus = {

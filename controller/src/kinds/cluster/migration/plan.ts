@@ -8,15 +8,9 @@ import {
 import { describeMigrationProgress } from '@radondb/api/status';
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
 import { type Action, EVENT_REASONS } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
-
-export interface MigrationPlan {
-  readonly status: MigrationStatus | undefined;
-  readonly actions: readonly Action[];
-  /** Set while the cutover is expected within moments: when to look again. */
-  readonly soonMs?: number;
-}
 
 const CUTTING_OVER_MS = 100;
 
@@ -35,23 +29,25 @@ const SOURCE_MISSING: MigrationProblem = {
 export function planMigration(
   observation: Observation,
   cluster: CompleteMysqlCluster | null,
-): MigrationPlan {
+): FeaturePlan {
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.migration;
   const status = isMigrationOver(before) ? before : statusOf(observation, before);
-  if (status === undefined || cluster === null) return { status, actions: [] };
+  if (status === undefined) return {};
+  const fields = { migration: status };
+  if (cluster === null) return { fields };
   const events = eventsOf(before, status);
   const { migration: settings, reports } = observation;
   if (settings === undefined || 'reason' in settings || isMigrationOver(status))
-    return { status, actions: events };
+    return { fields, actions: events };
   const members = [...reports]
     .filter(([, report]) => report?.migration && report.migration.revision !== settings.revision)
     .map(([name]) => name);
   const waits = [...reports.values()].some((it) => it?.migration?.activity?.waitingFor);
   const isDue = settings.cutOver && status.phase === 'Following' && !waits && !status.reason;
   return {
-    status,
+    fields,
     actions: members.length === 0 ? events : [{ do: 'set-migration', members }, ...events],
-    ...((status.phase === 'CuttingOver' || isDue) && { soonMs: CUTTING_OVER_MS }),
+    ...((status.phase === 'CuttingOver' || isDue) && { busyRequeueMs: CUTTING_OVER_MS }),
   };
 }
 

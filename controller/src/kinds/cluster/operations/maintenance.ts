@@ -1,8 +1,10 @@
 /** Overrides the maintenance window until nothing is pending. The plan does the work. Pure. */
+
+import { describeStep } from '../rollout.ts';
 import { commonRefusal, suspended } from './checks.ts';
 import type { Operation, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
-import { isBack, progressOf } from './restart.ts';
+import { isBack } from './restart.ts';
 
 /** Work that is stuck must not keep the window open for changes that are made days later. */
 const LIMIT_HOURS = 12;
@@ -25,7 +27,10 @@ export const maintenance: Operation<RequestOf<'maintenance'>> = {
     const { pending, members } = input;
     if (pending === undefined) return suspended(record, input) ?? record;
     if (pending.length > 0)
-      return saying(record, `In progress: ${pending.join('; ')}. ${progressOf(input)}`.trim());
+      return saying(
+        record,
+        `In progress: ${pending.join('; ')}. ${describeStep(input.rollout)}`.trim(),
+      );
     const away = members.filter((member) => !isBack(member, input));
     return away.length === 0
       ? ended(record, 'Done', 'The pending maintenance has finished.', input)

@@ -11,22 +11,18 @@ import {
   readRequest,
 } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
-import type { PlannedEvent } from '../actions.ts';
+import type { Action } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { OperationOrder, OperationsInput } from './operation.ts';
 import { ended, eventOf, warningOf } from './record.ts';
 import { isOperationName, operationNamed } from './table.ts';
 import { isScheduled, scheduledVerify } from './verify-schedule.ts';
 
-export interface OperationsPlan {
-  /** `status.operations` as it should be; null: as it is. */
-  readonly records: readonly OperationStatus[] | null;
-  readonly events: readonly PlannedEvent[];
-  /**
-   * Sent once `records` is stored, so that no controller starts the operation a second time.
-   * There is one at most, because each call writes the whole list back.
-   */
-  readonly order: OperationOrder | null;
-  readonly isBusy: boolean;
+/** The status must name the new primary as soon as a switchover is reported as done. */
+const AFTER_SWITCHOVER_MS = 20;
+
+export interface OperationsPlan extends FeaturePlan {
+  readonly changesPrimary: boolean;
 }
 
 export function recordsOf(cluster: KubeObject): readonly OperationStatus[] {
@@ -70,13 +66,22 @@ export function planOperations(input: OperationsInput, due?: OperationStatus): O
     if (member === null) return [];
     return [{ member, changesPrimary: call.changesPrimary, record, request, records: all }];
   });
+  const events = [...started, ...polled]
+    .filter((record) => !before.includes(record))
+    .flatMap((record) => eventOf(record, actionOf(record)) ?? [])
+    .concat(begun.map(warningOf))
+    .map((event): Action => ({ do: 'event', event }));
+  const stored: readonly Action[] = isDeepStrictEqual(all, before)
+    ? []
+    : [{ do: 'store-operations', records: all }, ...events];
+  // One call at most, because each writes the whole list back.
+  const order = orders.find((it) => it.changesPrimary) ?? orders[0];
+  const changesPrimary = order?.changesPrimary === true;
   return {
-    records: isDeepStrictEqual(all, before) ? null : all,
-    events: [...started, ...polled]
-      .filter((record) => !before.includes(record))
-      .flatMap((record) => eventOf(record, actionOf(record)) ?? [])
-      .concat(begun.map(warningOf)),
-    order: orders.find(({ changesPrimary }) => changesPrimary) ?? orders[0] ?? null,
+    // The records are stored first, so that no controller starts the operation a second time.
+    actions: order === undefined ? stored : [...stored, { do: 'order-operation', order }],
+    changesPrimary,
+    ...(changesPrimary && { busyRequeueMs: AFTER_SWITCHOVER_MS }),
     // Nobody waits for a scheduled comparison, and it can take days.
     isBusy: all.some((it) => isRunning(it) && !isScheduled(it)),
   };

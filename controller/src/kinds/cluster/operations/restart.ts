@@ -1,5 +1,6 @@
 /** Restarts of all members or of one. The rollout performs them; these operations track it. Pure. */
 import type { MysqlCluster, OperationRequest, OperationStatus } from '@radondb/api';
+import { describeStep } from '../rollout.ts';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
@@ -39,7 +40,10 @@ function pollRestart(
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
   if (rollout?.kind !== 'done')
-    return saying(record, `Restarting members one at a time. ${progressOf(input)}`.trim());
+    return saying(
+      record,
+      `Restarting members one at a time. ${describeStep(input.rollout)}`.trim(),
+    );
   // The rollout is done as soon as the last outdated pod is gone.
   const isHibernated = (input.cluster['spec'] as MysqlCluster['spec'])?.replicas === 0;
   const pending = isHibernated ? [] : input.members.filter((member) => !isBack(member, input));
@@ -74,19 +78,5 @@ function pollMember(
     return ended(record, 'Refused', 'The request was withdrawn before it started.', input);
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
-  return saying(record, progressOf(input) || `Restarting ${member}.`);
-}
-
-export function progressOf({ rollout }: OperationsInput): string {
-  switch (rollout?.kind) {
-    case 'wait':
-      return `The next restart is waiting: ${rollout.why}.`;
-    case 'delete':
-      return `Now: ${rollout.pod.name}.`;
-    case 'switchover':
-      return `Switching over from ${rollout.from} first.`;
-    case 'done':
-    case undefined:
-      return '';
-  }
+  return saying(record, describeStep(input.rollout) || `Restarting ${member}.`);
 }

@@ -2,7 +2,8 @@
 import { membersLacking } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import { EVENT_REASONS } from '../actions.ts';
-import { type StatusPart, storedReason } from '../status/part.ts';
+import type { FeaturePlan } from '../feature.ts';
+import { storedReason } from '../status/part.ts';
 import { CONTROLLER_REASONS as R, CONTROLLER_CONDITIONS as T } from '../status/reasons.ts';
 import type { PlacementContext } from './context.ts';
 import type { Placement } from './decide.ts';
@@ -15,7 +16,7 @@ const no = (reason: string, message: string): Verdict => ({ status: 'False', rea
 export function describePlacement(
   context: PlacementContext,
   placement: Placement | null,
-): Omit<StatusPart, 'fields'> {
+): FeaturePlan {
   const verdict = verdictOf(context, placement);
   const { reason, message: note } = verdict;
   const isNews = storedReason(context.observation, T.primaryPlaced) !== reason;

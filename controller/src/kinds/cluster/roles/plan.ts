@@ -3,8 +3,9 @@ import { memberNames, parseDurationMs } from '@radondb/api';
 import { DEFAULT_SWITCH_BACK_DELAY } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { isCatchingUp } from '../catching-up.ts';
+import type { FeaturePlan } from '../feature.ts';
 import { isRequested } from '../maintenance/gate.ts';
-import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { storedStatus } from '../status/part.ts';
 import type { PlacementContext } from './context.ts';
 import { decidePlacement, type Placement } from './decide.ts';
 import { describePlacement } from './describe.ts';
@@ -12,18 +13,10 @@ import { describePlacement } from './describe.ts';
 /** Findings of a member that would make it a poor primary. */
 const IMPAIRMENTS: readonly string[] = ['DiskSpace', 'DataSound', 'TablesEmptied'];
 
-export interface PlacementPlan {
-  readonly actions: readonly Action[];
+export interface PlacementPlan extends FeaturePlan {
   /** The switch back, when only the maintenance window can hold it up. */
   readonly pending: readonly string[];
-  readonly part: StatusPart;
 }
-
-export const NO_PLACEMENT: PlacementPlan = Object.freeze({
-  actions: [],
-  pending: [],
-  part: NO_PART,
-});
 
 export function planPlacement(context: PlacementContext): PlacementPlan {
   const { observation, roles, view } = context;
@@ -33,7 +26,6 @@ export function planPlacement(context: PlacementContext): PlacementPlan {
       ? before.placement.revisionEpoch
       : Math.max(view.log?.epoch ?? 0, before.epoch ?? 0);
   const placement = decide(context, revisionEpoch);
-  const { actions, pending } = movesOf(context, placement);
   const fields = {
     placement: {
       preferred: [...roles.election.preferred],
@@ -43,7 +35,7 @@ export function planPlacement(context: PlacementContext): PlacementPlan {
       ...(placement?.is === 'switch-back' && { candidate: placement.candidate }),
     },
   };
-  return { actions, pending, part: { fields, ...describePlacement(context, placement) } };
+  return { fields, ...movesOf(context, placement), ...describePlacement(context, placement) };
 }
 
 /** Null: the cluster has no primary now. */
@@ -88,10 +80,7 @@ function canTakeOver(context: PlacementContext, name: string, primary: string): 
   return seriesOf(name) === seriesOf(primary);
 }
 
-function movesOf(
-  context: PlacementContext,
-  placement: Placement | null,
-): Pick<PlacementPlan, 'actions' | 'pending'> {
+function movesOf(context: PlacementContext, placement: Placement | null): PlacementPlan {
   const { observation, view, gate, rollout, roles } = context;
   const from = view.log?.primary ?? '';
   const move = (to: string, why: string): readonly Action[] =>
@@ -101,11 +90,11 @@ function movesOf(
   if (placement?.is === 'preferred-unavailable' && gate.isOverridden) {
     // The override has just restarted it, and must not end while it catches up.
     const late = roles.election.preferred.filter((name) => isCatchingUp(view, name));
-    return { actions: [], pending: late.slice(0, 1).map((name) => `switchover to ${name}`) };
+    return { pending: late.slice(0, 1).map((name) => `switchover to ${name}`) };
   }
   const isDue =
     placement?.is === 'switch-back' && (gate.isOverridden || observation.nowMs >= placement.dueMs);
-  if (!isDue) return { actions: [], pending: [] };
+  if (!isDue) return { pending: [] };
   const to = placement.candidate.member;
   const mayStart = gate.isOpen && rollout.kind === 'done';
   return {

@@ -2,8 +2,9 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { StorageStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type EventReason, type PlannedEvent } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { type StatusPart, storedReason, storedStatus } from '../status/part.ts';
+import { storedReason, storedStatus } from '../status/part.ts';
 import {
   type Notice,
   STORAGE_REASONS as R,
@@ -20,7 +21,7 @@ export function describeStorage(
   observation: Observation,
   storage: StorageStatus,
   notices: Notices,
-): StatusPart {
+): FeaturePlan {
   const conditions: ConditionDraft[] = [];
   const events = [...replacementEvents(observation, storage, notices.replaced)];
   for (const [which, type] of Object.entries(STORAGE_CONDITIONS)) {

@@ -1,13 +1,13 @@
 /** Expansion, replacement and repair of the volumes of one cluster. Pure. */
 import { type CompleteMysqlCluster, memberNames } from '@radondb/api';
-import type { Action } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import { type Kept, namesOf } from '../kept.ts';
 import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 import { viewOf } from '../plan-rollout.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import type { RolloutStep } from '../rollout.ts';
-import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { storedStatus } from '../status/part.ts';
 import { describeStorage } from './describe.ts';
 import { planStuckPods } from './discard.ts';
 import { planExpansion } from './expansion.ts';
@@ -31,19 +31,13 @@ export interface StorageInput {
   readonly isWindowOpen: boolean;
 }
 
-export interface StoragePlan {
-  /** Deletions and switchovers. */
-  readonly actions: readonly Action[];
-  /** Writes to claims. They may be refused indefinitely, so nothing waits for them. */
-  readonly claims: readonly Action[];
+export interface StoragePlan extends FeaturePlan {
   /** The members that should vote now. */
   readonly voters: readonly string[];
   /** Members that are about to be replaced, and so should not become the primary. */
   readonly leaving: readonly string[];
   /** Unfinished work that needs the maintenance window. */
   readonly pending: readonly string[];
-  readonly part: StatusPart;
-  readonly checkAgainMs: number;
 }
 
 export function planStorage(input: StorageInput): StoragePlan {
@@ -74,20 +68,20 @@ export function planStorage(input: StorageInput): StoragePlan {
   const isMoving = step.record?.phase === 'Replacing' && isWindowOpen;
   return {
     actions: [...(repair.actions ?? step.actions ?? []), ...planStuckPods(state)],
-    claims: expansion.actions,
+    background: expansion.actions,
     voters: voters.filter((member) => member !== step.without),
     leaving: isMoving ? outdatedVolumes(state).map(({ member }) => member) : [],
     pending: isUnfinished ? ['replacement of the volumes'] : [],
-    part: describeStorage(observation, status, notices),
-    checkAgainMs: isWorking ? REPLACING_MS : expansion.checkAgainMs,
+    ...describeStorage(observation, status, notices),
+    idleRequeueMs: isWorking ? REPLACING_MS : expansion.checkAgainMs,
   };
 }
 
 /** While nothing is planned, a replacement keeps its temporary member. */
-export function keepStorage(observation: Observation): StatusPart {
+export function keepStorage(observation: Observation): FeaturePlan {
   const { size, replacement } = storedStatus(observation).storage ?? {};
   const storage = { ...(size && { size }), ...(replacement && { replacement }) };
-  return Object.keys(storage).length === 0 ? NO_PART : { ...NO_PART, fields: { storage } };
+  return Object.keys(storage).length === 0 ? {} : { fields: { storage } };
 }
 
 function stateOf({ observation, cluster, kept, fit }: StorageInput): StorageState {

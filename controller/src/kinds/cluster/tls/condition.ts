@@ -8,9 +8,9 @@ import {
 import type { ConditionDraft } from '@radondb/api/status';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 import { servedCertificate } from '../../../certificates/server-step.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { rotationProgress } from '../operations/rotate-ca.ts';
-import { NO_PART, type StatusPart } from '../status/part.ts';
 import { CONTROLLER_CONDITIONS, CONTROLLER_REASONS as R } from '../status/reasons.ts';
 import type { TlsPlan } from './plan.ts';
 import { storedSettings } from './settings.ts';
@@ -21,8 +21,8 @@ export function tlsStatus(
   observation: Observation,
   cluster: CompleteMysqlCluster | null,
   plan: TlsPlan,
-): StatusPart {
-  return { ...NO_PART, conditions: conditionsOf(observation, cluster, plan) };
+): FeaturePlan {
+  return { conditions: conditionsOf(observation, cluster, plan) };
 }
 
 function conditionsOf(

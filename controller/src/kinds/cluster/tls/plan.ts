@@ -24,6 +24,7 @@ import {
   type WantedServer,
 } from '../../../certificates/server-step.ts';
 import { type Action, EVENT_REASONS } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import { type Observation, staying } from '../observation.ts';
 import { recordsOf } from '../operations/plan.ts';
 import { rotationIdOf } from '../operations/rotate-ca.ts';
@@ -33,11 +34,8 @@ import { type TlsState, tlsStateOf } from '../tls-state.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings } from './settings.ts';
 
-export interface TlsPlan extends TlsState {
-  /** They come first, because pods need the Secrets. */
+export interface TlsPlan extends TlsState, FeaturePlan {
   readonly actions: readonly Action[];
-  /** They come last, and a failure holds up nothing. */
-  readonly publications: readonly Action[];
   /** Part of the pods' revision. Null while a Secret is missing. */
   readonly podRevision: string | null;
 }
@@ -53,10 +51,11 @@ export function planTls(
   const files = secretTexts(observation, tlsSecretName(name));
   const state = tlsStateOf(observation, members);
   const podRevision = authority?.[STATE_KEYS.podRevision] ?? certificatesDigest(files ?? {});
+  const isBusy = state.behind.length > state.outdated.length;
   // Running members trust no other CA, so a new one waits until they stop (spec-problems.ts).
   const mayNotCreate = cluster === null || staying(observation, 'Pod').length > 0;
   if (members.length === 0 || (authority === null && mayNotCreate))
-    return { ...state, actions: [], publications: [], podRevision };
+    return { ...state, actions: [], isBusy, podRevision };
   const settings = cluster === null ? storedSettings(authority) : (cluster.spec.tls ?? {});
   const { clusterDomain } = observation.operator;
   const names: Cluster = {
@@ -99,7 +98,8 @@ export function planTls(
   return {
     ...state,
     actions: isDue ? [renewal, ...eventsOf(decision, server)] : [],
-    publications: isDue ? [] : planPublication(observation, owner, names, state),
+    background: isDue ? [] : planPublication(observation, owner, names, state),
+    isBusy,
     podRevision: authority === null || files === null ? null : podRevision,
   };
 }

@@ -2,9 +2,10 @@
 import type { ConditionDraft } from '@radondb/api/status';
 import type { UpgradeStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { type StatusPart, storedStatus } from '../status/part.ts';
-import type { UpgradePlan } from './plan.ts';
+import { storedStatus } from '../status/part.ts';
+import { effectsOf, type UpgradePlan } from './plan.ts';
 
 /** Kubernetes rejects an event with a longer note. */
 const NOTE_LENGTH = 1_000;
@@ -15,11 +16,11 @@ const STALLED_BY: Readonly<Record<string, 'UpgradeBlocked' | 'UpgradeFailed'>> =
 };
 
 /** @param isActive false while the cluster is paused or its spec is invalid: nothing advances */
-export function upgradePart(
+export function upgradeStatus(
   observation: Observation,
   plan: UpgradePlan,
   isActive: boolean,
-): StatusPart {
+): FeaturePlan {
   const { mysqlVersion } = plan;
   const upgrade = isActive ? plan.status : storedStatus(observation).upgrade;
   const hasFailedMember = [...observation.reports.values()].some((it) => it?.state === 'failed');
@@ -29,6 +30,7 @@ export function upgradePart(
       ({ type }) => isActive || type === 'Upgrading',
     ),
     events: isActive ? eventsOf(observation, plan) : [],
+    isBusy: effectsOf(plan).isBusy,
   };
 }
 

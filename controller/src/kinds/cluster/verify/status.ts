@@ -3,8 +3,9 @@ import type { MysqlClusterStatus } from '@radondb/api';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
+import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
-import { NO_PART, type StatusPart, storedStatus } from '../status/part.ts';
+import { storedStatus } from '../status/part.ts';
 import { describeDifferences, describeGaps, type Place, withRun } from './results.ts';
 
 const TYPE = 'DataConsistent';
@@ -15,7 +16,7 @@ const REASONS = Object.freeze({
 });
 
 /** @param members those that the cluster has; empty while that is unknown or it hibernates */
-export function verifyStatus(observation: Observation, members: readonly string[]): StatusPart {
+export function verifyStatus(observation: Observation, members: readonly string[]): FeaturePlan {
   const stored = storedStatus(observation);
   const sinceMs = Date.parse(stored.verify?.updatedAt ?? '') || 0;
   const runs = [...observation.reports]
@@ -26,7 +27,7 @@ export function verifyStatus(observation: Observation, members: readonly string[
     (status, { run, source }) => withRun(status, run, source),
     stored.verify,
   );
-  if (merged === undefined) return NO_PART;
+  if (merged === undefined) return {};
   const differences = merged.differences.filter(
     (it) => (members.length === 0 || members.includes(it.member)) && !wasRebuilt(it, stored),
   );
