@@ -27,7 +27,10 @@ suite('settings of the controller', () => {
     };
     const { listen, operator } = readSettings([], env);
     assert.deepEqual([listen.host, operator.clusterDomain], ['::', 'k8s.example']);
-    assert.throws(() => readSettings([], { ...ENV, RADONDB_CLUSTER_DOMAIN: 'a b' }), /a domain/);
+    assert.throws(() => readSettings([], { ...ENV, RADONDB_CLUSTER_DOMAIN: 'a b' }), {
+      name: 'ConfigError',
+      message: /RADONDB_CLUSTER_DOMAIN.*a domain/,
+    });
   });
 
   test('elsewhere a kubeconfig; images and port are given', () => {

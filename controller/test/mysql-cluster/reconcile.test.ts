@@ -105,14 +105,14 @@ suite('one reconcile', () => {
         client: {
           ...client,
           apply: async (...given: Parameters<typeof client.apply>) => {
-            if (given[1].kind === 'Service') throw new Error('refused');
+            if (given[1].kind === 'Service') throw new Error('the Service is refused');
             return await client.apply(...given);
           },
         },
       }),
     );
     world.spec({ routing: { service: { type: 'NodePort' } } });
-    await assert.rejects(reconcile(), /refused/);
+    await assert.rejects(reconcile(), { message: 'the Service is refused' });
     assert.ok(world.writes.includes('apply MysqlCluster demo status'));
   });
 });

@@ -48,7 +48,6 @@ async function stepOf(setting: Setting): Promise<string> {
   );
   const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster' } as const;
   const step = nextRolloutStep({
-    revision: 'new',
     members,
     pods: members.flatMap((name, i) => factsOf(name, pods[i] ?? '-')),
     view: viewCluster(
@@ -68,12 +67,15 @@ function reportOf(world: World, name: string, refused: readonly string[]): Membe
 
 function factsOf(name: string, letter: string): readonly PodFacts[] {
   if (letter === '-') return [];
-  const revision = 'ne'.includes(letter) ? 'new' : 'old';
+  const restart = 'ne'.includes(letter)
+    ? undefined
+    : { cause: 'on request', waitsForWindow: false };
   return [
     {
       name,
       uid: name,
-      revision,
+      revision: 'any',
+      restart,
       isPlaced: true,
       isTerminating: letter === 't',
       isRunning: letter !== 'x',

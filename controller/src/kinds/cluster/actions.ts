@@ -15,7 +15,7 @@ import type { StageOrder } from './restore/stage.ts';
 export const EVENT_REASONS = Object.freeze({
   /** The first objects of a cluster were made. */
   created: 'Created',
-  /** A member is restarted because its configuration or image is another one. */
+  /** A member is restarted: the note names the cause. */
   memberRestarting: 'MemberRestarting',
   /** The primary hands over so that it can be restarted. */
   switchover: 'Switchover',

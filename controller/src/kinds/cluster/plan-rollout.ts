@@ -1,6 +1,6 @@
 /** Which pod is restarted next, of voters and readers together. Pure. */
 
-import { isReaderName, type MysqlCluster } from '@radondb/api';
+import type { MysqlCluster } from '@radondb/api';
 import { type ClusterView, viewCluster } from '@radondb/api/status';
 import { type Kept, namesOf } from './kept.ts';
 import { awaitsCopy } from './migration/plan.ts';
@@ -33,14 +33,6 @@ export function planRollout(options: {
     ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
   });
   return voter.kind === 'done' ? reader : voter;
-}
-
-/** It was made from the template of today. */
-export function isCurrent(
-  { name, revision }: Pick<PodFacts, 'name' | 'revision'>,
-  { voters, readers, cluster }: ObjectsPlan,
-): boolean {
-  return revision === (isReaderName(cluster, name) ? readers : voters)?.revision;
 }
 
 /** Of as many members as there are, whatever the spec asks for. */

@@ -23,23 +23,23 @@ import { gateRestarts } from './maintenance/restarts.ts';
 import { planMigration } from './migration/plan.ts';
 import type { Observation } from './observation.ts';
 import type { OperationsInput } from './operations/operation.ts';
-import { askedToRestart, planOperations } from './operations/plan.ts';
+import { planOperations } from './operations/plan.ts';
 import { planQuorumLoss } from './operations/quorum-loss.ts';
 import { type AutomaticPlan, keepAutomatic, planAutomatic } from './plan-automatic.ts';
 import { type BootstrapPlan, planBootstrap } from './plan-bootstrap.ts';
 import { planObjects } from './plan-objects.ts';
-import { isCurrent, viewOf } from './plan-rollout.ts';
+import { viewOf } from './plan-rollout.ts';
 import { planSecrets } from './plan-secrets.ts';
 import { planSites } from './plan-sites.ts';
 import { planVoters } from './plan-voters.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
 import { modelOf } from './resources/model-of.ts';
+import { AGENT_UPDATE, isCurrent, restartsOf } from './restart-causes.ts';
 import { fencedForRestore } from './restores.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
-import { podsToRemount } from './storage/expansion.ts';
 import { judgeFit } from './storage/fit.ts';
 import { keepStorage, planStorage } from './storage/plan.ts';
 import { tlsStatus } from './tls/condition.ts';
@@ -204,21 +204,23 @@ function planWork(
   const objects = planObjects(observation, model);
   const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
-  const asked = restartsAskedFor(observation, members);
-  const read = pods
-    .map((pod) => withWhatItRead(observation, pod, restartRevision))
-    .map((pod) => (tls.outdated.includes(pod.name) ? { ...pod, revision: '' } : pod));
+  const wanted = {
+    objects,
+    restartRevision,
+    oldCertificates: tls.outdated,
+    oldAgents: upgrade.outdated ?? [],
+  };
   const gated = gateRestarts({
     observation,
     gate: upgrading.ignoresWindow ? { ...gate, isOpen: true } : gate,
     kept,
     model,
-    objects,
-    pods: read,
+    pods,
+    restartsOf: (pod) => restartsOf(pod, observation, wanted),
   });
-  const started = gated.pods.map((pod) => (asked.has(pod.uid) ? { ...pod, revision: '' } : pod));
-  const due = started.filter((pod) => !isCurrent(pod, objects));
-  const next = planGuardedRollout({ observation, kept, objects, pods: started, model }, upgrade);
+  // An update of the agents counts as a step of the upgrade, not as a pending restart.
+  const due = gated.pods.filter(({ restart }) => restart && restart !== AGENT_UPDATE);
+  const next = planGuardedRollout({ observation, kept, objects, pods: gated.pods, model }, upgrade);
   const rollout = withinBudget(observation, next, due);
   // A pod that waits for the maintenance window still gets settings, and readers come and go.
   const stays = (pod: PodFacts): boolean =>
@@ -245,7 +247,6 @@ function planWork(
     members,
     fencedForRestore(observation, namesOf(kept).voters),
   );
-  const restarts = rolloutActions(rollout, asked);
   const automatic = planAutomatic({
     observation,
     cluster,
@@ -258,28 +259,10 @@ function planWork(
     pending: [...storage.pending, ...upgrading.pending],
   });
   return {
-    actions: [...actions, ...voters, ...settings, ...fences, ...restarts],
+    actions: [...actions, ...voters, ...settings, ...fences, ...rolloutActions(rollout)],
     isBusy: rollout.kind !== 'done',
     ...{ rollout, pods, unset, automatic, storage },
   };
-}
-
-/** Pods that are restarted whatever their revision and the window, by UID, with the cause. */
-function restartsAskedFor(
-  observation: Observation,
-  members: readonly string[],
-): ReadonlyMap<string, string> {
-  const causes = new Map<string, string>();
-  for (const uid of podsToRemount(observation, members))
-    causes.set(uid, 'to resize its file system');
-  for (const uid of askedToRestart(observation.cluster)) causes.set(uid, 'on request');
-  return causes;
-}
-
-/** A new pod can have mounted a ConfigMap that is older than itself: it is restarted once more. */
-function withWhatItRead({ reports }: Observation, pod: PodFacts, revision: string): PodFacts {
-  const read = reports.get(pod.name)?.restartRevision;
-  return read === undefined || read === revision ? pod : { ...pod, revision: '' };
 }
 
 /** Of a member that can be asked: its server answers or does not run, and it knows how. */
@@ -304,23 +287,20 @@ function planFences(
   });
 }
 
-function rolloutActions(step: RolloutStep, asked: ReadonlyMap<string, string>): readonly Action[] {
+function rolloutActions(step: RolloutStep): readonly Action[] {
   switch (step.kind) {
     case 'done':
     case 'wait':
       return [];
-    case 'delete':
+    case 'delete': {
+      const { name, uid, restart } = step.pod;
+      const reason = EVENT_REASONS.memberRestarting;
+      const note = `Restarting ${name} ${restart?.cause}`;
       return [
-        { do: 'delete-pod', name: step.pod.name, uid: step.pod.uid },
-        event(
-          'Normal',
-          EVENT_REASONS.memberRestarting,
-          'Restart',
-          asked.has(step.pod.uid)
-            ? `Restarting ${step.pod.name} ${asked.get(step.pod.uid)}`
-            : `Restarting ${step.pod.name}: its configuration or image has changed`,
-        ),
+        { do: 'delete-pod', name, uid },
+        { do: 'event', event: { type: 'Normal', reason, action: 'Restart', note } },
       ];
+    }
     case 'switchover':
       return [{ do: 'switchover', from: step.from }];
   }
@@ -384,15 +364,6 @@ function configOf(spec: unknown): CompleteMysqlCluster['spec']['mysql']['config'
 function withConfig(spec: unknown, config: unknown): unknown {
   const given = recordOf(spec);
   return { ...given, mysql: { ...recordOf(given['mysql']), config } };
-}
-
-function event(
-  type: PlannedEvent['type'],
-  reason: PlannedEvent['reason'],
-  action: string,
-  note: string,
-): Action {
-  return { do: 'event', event: { type, reason, action, note } };
 }
 
 function outcomeOf(options: {

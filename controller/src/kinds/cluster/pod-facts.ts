@@ -22,6 +22,15 @@ export interface PodFacts {
   readonly isExporterDown?: boolean;
   /** Another sidecar that is not running, with the same effect. */
   readonly downSidecar?: string;
+  /** Set by `gateRestarts`. The rollout restarts exactly the pods that have it. */
+  readonly restart?: Restart | undefined;
+}
+
+export interface Restart {
+  /** Completes the event "Restarting demo-0 ...". */
+  readonly cause: string;
+  /** Whether the maintenance window applies. */
+  readonly waitsForWindow: boolean;
 }
 
 /** The pods that exist, in the order of the members. */

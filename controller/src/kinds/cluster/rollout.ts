@@ -11,8 +11,6 @@ export type RolloutStep =
   | { readonly kind: 'switchover'; readonly from: string };
 
 export interface RolloutInput {
-  /** What every pod should have been made from. */
-  readonly revision: string;
   readonly members: readonly string[];
   readonly pods: readonly PodFacts[];
   readonly view: ClusterView;
@@ -27,8 +25,8 @@ export interface RolloutInput {
  * switchover; then the former primary. Members that are out of service anyway are restarted without waiting for what only the restart can bring.
  */
 export function nextRolloutStep(input: RolloutInput): RolloutStep {
-  const { revision, members, pods, view, isNew, isTemplateSeen } = input;
-  const outdated = pods.filter((pod) => pod.revision !== revision).toReversed();
+  const { members, pods, view, isNew, isTemplateSeen } = input;
+  const outdated = pods.filter((pod) => pod.restart !== undefined).toReversed();
   if (outdated.length === 0) return { kind: 'done' };
   if (!isTemplateSeen) return wait('the StatefulSet controller has not seen the new template yet');
   const away = members.filter((name) =>
@@ -69,8 +67,8 @@ export function nextRolloutStep(input: RolloutInput): RolloutStep {
  * serving reads.
  */
 export function nextReaderStep(input: Omit<RolloutInput, 'isNew'>): RolloutStep {
-  const { revision, members, pods, view, isTemplateSeen } = input;
-  const outdated = pods.filter((pod) => pod.revision !== revision).toReversed();
+  const { members, pods, view, isTemplateSeen } = input;
+  const outdated = pods.filter((pod) => pod.restart !== undefined).toReversed();
   const idle = outdated.find(
     (pod) => !pod.isRunning || view.members.get(pod.name)?.state === 'failed',
   );
@@ -87,16 +85,15 @@ export function nextReaderStep(input: Omit<RolloutInput, 'isNew'>): RolloutStep 
 }
 
 /** Restarting more members would only repeat the failure, until no pod is left in the Services. */
-function rejectedBy({ pods, revision, view }: Omit<RolloutInput, 'isNew'>): RolloutStep | null {
-  const unready = pods.find((it) => it.revision === revision && it.isExporterDown === true);
+function rejectedBy({ pods, view }: Omit<RolloutInput, 'isNew'>): RolloutStep | null {
+  const settled = pods.filter((pod) => pod.restart === undefined);
+  const unready = settled.find((it) => it.isExporterDown === true);
   if (unready !== undefined)
     return wait(`the exporter of ${unready.name} is not running: check spec.monitoring.exporter`);
-  const broken = pods.find((it) => it.revision === revision && it.downSidecar !== undefined);
+  const broken = settled.find((it) => it.downSidecar !== undefined);
   if (broken !== undefined)
     return wait(`the sidecar ${broken.downSidecar} of ${broken.name} is not running`);
-  const pod = pods.find(
-    (it) => it.revision === revision && rejectionOf(view.members.get(it.name)) !== null,
-  );
+  const pod = settled.find((it) => rejectionOf(view.members.get(it.name)) !== null);
   return pod === undefined ? null : wait(`MySQL rejected the settings on ${pod.name}`);
 }
 

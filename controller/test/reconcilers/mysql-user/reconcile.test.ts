@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS, NAMESPACES, SECRETS } from '@radondb/kube/resources';
-import { forEachCrashPoint } from '../../../../kube/test/support/crashing-client.ts';
+import { Crash, forEachCrashPoint } from '../../../../kube/test/support/crashing-client.ts';
 import {
   ABANDON_AFTER_MS,
   ABANDON_ANNOTATION,
@@ -387,13 +387,14 @@ describe('the deletion of a MysqlUser', () => {
   });
 
   it('survives a controller that dies between any two writes', async () => {
+    const expectCrash = (error: Error) => assert.ok(error instanceof Crash, error);
     const writes = await forEachCrashPoint(async (wrap) => {
       await using world = await aWorld();
-      await world.reconcileUser(KEY, wrap(world.client)).catch(() => undefined);
+      await world.reconcileUser(KEY, wrap(world.client)).catch(expectCrash);
       await world.reconcileUser(KEY);
       assert.equal(conditionsOf(user(world))['Ready'], 'True InForce');
       await world.delete(MYSQL_USERS, NAME);
-      await world.reconcileUser(KEY, wrap(world.client)).catch(() => undefined);
+      await world.reconcileUser(KEY, wrap(world.client)).catch(expectCrash);
       await world.reconcileUser(KEY);
       assert.equal(user(world), undefined);
       assert.equal(world.asked.at(-1)?.request.kind, 'releaseAccount');

@@ -1,11 +1,8 @@
 /** Which restarts wait for the maintenance window. Pure. */
-import { isReaderName } from '@radondb/api';
 import { rejectionOf } from '@radondb/api/status';
 import type { Kept } from '../kept.ts';
 import type { Observation } from '../observation.ts';
-import type { ObjectsPlan } from '../plan-objects.ts';
-import { isCurrent } from '../plan-rollout.ts';
-import type { PodFacts } from '../pod-facts.ts';
+import type { PodFacts, Restart } from '../pod-facts.ts';
 import type { ClusterModel } from '../resources/model.ts';
 import { storedStatus } from '../status/part.ts';
 import { tlsStateOf } from '../tls-state.ts';
@@ -15,9 +12,9 @@ import { isRequested, type MaintenanceGate } from './gate.ts';
 const CERTIFICATES_WAIT_MS = 30 * 24 * 3_600_000;
 
 export interface GatedRestarts {
-  /** For the rollout: a pod whose restart has to wait has the current revision here. */
+  /** For the rollout: each pod with the restart that may happen now, if any. */
   readonly pods: readonly PodFacts[];
-  /** Members that need a restart, whether or not it has to wait. */
+  /** Members that need a restart to which the window applies, whether or not it is open. */
   readonly outdated: readonly string[];
   /** Those of them that wait for the window. */
   readonly deferred: readonly string[];
@@ -29,20 +26,19 @@ export function gateRestarts(input: {
   readonly gate: MaintenanceGate;
   readonly kept: Kept;
   readonly model: ClusterModel;
-  readonly objects: ObjectsPlan;
   readonly pods: readonly PodFacts[];
+  readonly restartsOf: (pod: PodFacts) => readonly Restart[];
 }): GatedRestarts {
-  const { observation, gate, kept, model, objects, pods } = input;
-  const outdated = model.running === 0 ? [] : pods.filter((pod) => !isCurrent(pod, objects));
+  const { observation, gate, kept, model, pods, restartsOf } = input;
+  const needsWindow = (pod: PodFacts): boolean => restartsOf(pod).some((it) => it.waitsForWindow);
+  const outdated = model.running === 0 ? [] : pods.filter(needsWindow);
   const isNew = kept.bootstrap || kept.isRestoring === true;
   const mustWait = !gate.isOpen && !isNew && !isUrgent(observation, model.secrets);
   const deferred = mustWait ? outdated.filter((pod) => !needsRepair(observation, pod)) : [];
-  const asCurrent = (pod: PodFacts): PodFacts => {
-    const template = isReaderName(model.name, pod.name) ? objects.readers : objects.voters;
-    return { ...pod, revision: template?.revision ?? '' };
-  };
+  const due = (pod: PodFacts): Restart | undefined =>
+    restartsOf(pod).find((it) => !it.waitsForWindow || !deferred.includes(pod));
   return {
-    pods: pods.map((pod) => (deferred.includes(pod) ? asCurrent(pod) : pod)),
+    pods: pods.map((pod) => ({ ...pod, restart: due(pod) })),
     outdated: outdated.map(({ name }) => name),
     deferred: deferred.map(({ name }) => name),
     secrets: model.secrets,

@@ -29,12 +29,9 @@ export function recordsOf(cluster: KubeObject): readonly OperationStatus[] {
   return (cluster['status'] as MysqlClusterStatus | undefined)?.operations ?? [];
 }
 
-/** Pods that are to be restarted because somebody asked for it: for the rollout they are out of date. */
-export function askedToRestart(cluster: KubeObject): ReadonlySet<string> {
-  return new Set(
-    recordsOf(cluster).flatMap(({ operation, state, podUid }) =>
-      operation === 'restart-member' && state === 'Running' && podUid !== undefined ? [podUid] : [],
-    ),
+export function isAskedToRestart(cluster: KubeObject, podUid: string): boolean {
+  return recordsOf(cluster).some(
+    (it) => it.operation === 'restart-member' && isRunning(it) && it.podUid === podUid,
   );
 }
 

@@ -72,17 +72,11 @@ function usageOf({ reports, nowMs }: Observation, member: string): GrowthInput['
   return report.volume ?? (nowMs - report.startedAtMs > MEASURED_WITHIN_MS ? 'unsupported' : null);
 }
 
-/** The UIDs of the pods whose driver resizes a file system only when it is mounted again. */
-export function podsToRemount(
-  observation: Observation,
-  members: readonly string[],
-): ReadonlySet<string> {
-  const uids = volumesOf(observation, members).flatMap(({ member, resize }) => {
-    const pod = podOf(observation, member)?.metadata;
-    if (pod === undefined || resize?.is !== 'waiting-for-node') return [];
-    // A pod that was created since has had its chance, and is not restarted again.
-    const isOlder = Date.parse(pod.creationTimestamp ?? '') < resize.sinceMs;
-    return isOlder && observation.nowMs - resize.sinceMs > RESTART_AFTER_MS ? [pod.uid] : [];
-  });
-  return new Set(uids);
+/** The member's storage driver resizes a file system only when it is mounted again. */
+export function needsRemount(observation: Observation, member: string): boolean {
+  const resize = volumesOf(observation, [member])[0]?.resize;
+  if (resize?.is !== 'waiting-for-node') return false;
+  // A pod that was created since has had its chance, and is not restarted again.
+  const createdMs = Date.parse(podOf(observation, member)?.metadata.creationTimestamp ?? '');
+  return createdMs < resize.sinceMs && observation.nowMs - resize.sinceMs > RESTART_AFTER_MS;
 }

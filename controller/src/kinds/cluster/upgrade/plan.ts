@@ -73,7 +73,7 @@ export function planUpgrade(
     mysqlVersion,
     status: statusAfter(status, progress),
     ...(restartable && { restartable }),
-    ...(outdated && { outdated }),
+    ...(outdated && !cloning && { outdated }),
   };
 }
 

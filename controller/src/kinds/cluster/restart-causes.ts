@@ -1,0 +1,56 @@
+/** Why a member needs a restart. Pure. */
+import { isReaderName } from '@radondb/api';
+import { isRequested } from './maintenance/gate.ts';
+import type { Observation } from './observation.ts';
+import { isAskedToRestart } from './operations/plan.ts';
+import type { ObjectsPlan } from './plan-objects.ts';
+import type { PodFacts, Restart } from './pod-facts.ts';
+import { needsRemount } from './storage/expansion.ts';
+
+export const AGENT_UPDATE: Restart = {
+  cause: 'to update its agent before the MySQL upgrade',
+  // The upgrade asks for it only after its own wait for the window.
+  waitsForWindow: false,
+};
+
+/** The event of a restart names the first cause that does not have to wait. */
+export function restartsOf(
+  pod: PodFacts,
+  observation: Observation,
+  wanted: {
+    readonly objects: ObjectsPlan;
+    readonly restartRevision: string;
+    /** Members whose agents cannot reload their renewed certificates. */
+    readonly oldCertificates: readonly string[];
+    readonly oldAgents: readonly string[];
+  },
+): readonly Restart[] {
+  const isChanged = !isCurrent(pod, wanted.objects);
+  // A new pod can have mounted a ConfigMap that is older than itself.
+  const read = observation.reports.get(pod.name)?.restartRevision ?? wanted.restartRevision;
+  const isAsked =
+    isAskedToRestart(observation.cluster, pod.uid) ||
+    (isChanged && isRequested(observation, 'restart'));
+  return [
+    isAsked && { cause: 'on request', waitsForWindow: false },
+    needsRemount(observation, pod.name) && {
+      cause: 'to resize its file system',
+      waitsForWindow: false,
+    },
+    isChanged && { cause: 'because its configuration or image has changed', waitsForWindow: true },
+    read !== wanted.restartRevision && {
+      cause: 'because it started with an outdated ConfigMap',
+      waitsForWindow: true,
+    },
+    wanted.oldCertificates.includes(pod.name) && {
+      cause: 'to load the renewed certificates',
+      waitsForWindow: true,
+    },
+    wanted.oldAgents.includes(pod.name) && AGENT_UPDATE,
+  ].filter((it) => it !== false);
+}
+
+/** The pod was created from the current template. */
+export function isCurrent(pod: PodFacts, { voters, readers, cluster }: ObjectsPlan): boolean {
+  return pod.revision === (isReaderName(cluster, pod.name) ? readers : voters)?.revision;
+}
