@@ -1,10 +1,9 @@
-/** Talks to the agents' HTTPS API, as an operator: the certificate of the cluster's own CA says so, on both sides. */
-import type { IncomingMessage } from 'node:http';
-import { type Agent, request } from 'node:https';
-import { MEMBER_PORTS, parseApiError } from '@radondb/api';
+import { MEMBER_PORTS } from '@radondb/api';
 import { type AgentCall, type AgentClient, createAgentClient } from '@radondb/api/agent-protocol';
 import { MemberConnections } from './connections.ts';
 import type { MemberTarget } from './member-target.ts';
+import { PeerRefusedError, PeerUnreachableError } from './peer-errors.ts';
+import { sendToPeer } from './peer-request.ts';
 
 export type { MemberTarget, OperatorIdentity } from './member-target.ts';
 
@@ -36,84 +35,34 @@ export class MemberError extends Error {
   }
 }
 
-/** Longest answer that is read. Bytes. */
-const ANSWER_LIMIT = 16 * 1024 * 1024;
 export function createMemberClient(): MemberClient {
   const connections = new MemberConnections();
-  const send = async (target: MemberTarget, what: AgentCall, options: MemberCallOptions) =>
-    await connections.with(target, (agent) => call(agent, target, { ...what, ...options }));
+  const send = (target: MemberTarget, call: AgentCall, options: MemberCallOptions) =>
+    connections.with(target, async (agent) => {
+      const { member, host, port = MEMBER_PORTS.api } = target;
+      const peer = { name: member, host, apiPort: port };
+      try {
+        // An operator's call is never sent twice: the caller observes the member again instead.
+        return await sendToPeer({ ...call, ...options, agent, peer, idempotent: false });
+      } catch (error) {
+        options.signal.throwIfAborted();
+        throw memberError(member, error, options.timeoutMs);
+      }
+    });
   return { ...createAgentClient('operator', send), close: () => connections.close() };
 }
 
-async function call(
-  agent: Agent,
-  target: MemberTarget,
-  options: AgentCall & MemberCallOptions,
-): Promise<unknown> {
-  const { method, path, body, signal, timeoutMs } = options;
-  signal.throwIfAborted();
-  const payload = body === undefined ? undefined : Buffer.from(JSON.stringify(body));
-  // Of its own, and over with the call: AbortSignal.timeout would go on, a hundred a second, and make an error each in the end.
-  const until = new AbortController();
-  const late = setTimeout(() => until.abort(), timeoutMs);
-  const aborted = (): void => until.abort();
-  signal.addEventListener('abort', aborted, { once: true });
-  const to = { host: target.host, port: target.port ?? MEMBER_PORTS.api, signal: until.signal };
-  try {
-    return await new Promise((resolve, reject) => {
-      const outgoing = request(
-        {
-          ...{ agent, method, path, ...to },
-          ...(payload === undefined
-            ? {}
-            : {
-                headers: { 'content-type': 'application/json', 'content-length': payload.length },
-              }),
-        },
-        (response) => {
-          readAnswer(target, response).then(resolve, reject);
-        },
-      );
-      outgoing.on('error', reject);
-      outgoing.end(payload);
-    });
-  } catch (error) {
-    if (signal.aborted) throw signal.reason;
-    if (error instanceof MemberError) throw error;
-    const why = until.signal.aborted ? `no answer within ${timeoutMs} ms` : String(error);
-    throw new MemberError(`${target.member} does not answer: ${why}`, 'UNREACHABLE', error);
-  } finally {
-    clearTimeout(late);
-    signal.removeEventListener('abort', aborted);
-  }
-}
-
-async function readAnswer({ member }: MemberTarget, response: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response) {
-    size += chunk.length;
-    if (size > ANSWER_LIMIT) throw new MemberError(`${member} answers without end`, 'BAD_ANSWER');
-    chunks.push(chunk);
-  }
-  const text = Buffer.concat(chunks).toString('utf8');
-  const status = response.statusCode ?? 0;
-  const value = parseJson(text);
-  if (status === 204 || (status >= 200 && status < 300 && value !== undefined)) return value;
-  try {
-    const { code, message, details } = parseApiError(value);
+function memberError(member: string, error: unknown, timeoutMs: number): MemberError {
+  if (error instanceof PeerRefusedError) {
+    const { code, status, explanation, details } = error;
+    if (code === 'BAD_ANSWER')
+      return new MemberError(`${member} answers with HTTP status ${status}`, code, error);
     const more = details.length === 0 ? '' : ` (${details.join('; ')})`;
-    throw new MemberError(`${member}: ${message}${more}`, code, undefined, details);
-  } catch (error) {
-    if (error instanceof MemberError) throw error;
-    throw new MemberError(`${member} answers with HTTP status ${status}`, 'BAD_ANSWER', error);
+    return new MemberError(`${member}: ${explanation}${more}`, code, undefined, details);
   }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
+  const { reason = '', cause = error } = error instanceof PeerUnreachableError ? error : {};
+  if (reason === 'ANSWER_TOO_LARGE')
+    return new MemberError(`${member} sent a response that is too large`, 'BAD_ANSWER');
+  const why = reason === 'TIMEOUT' ? `no answer within ${timeoutMs} ms` : String(cause);
+  return new MemberError(`${member} does not answer: ${why}`, 'UNREACHABLE', cause);
 }

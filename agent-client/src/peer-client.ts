@@ -9,6 +9,7 @@ import {
   createAgentClient,
 } from '@radondb/api/agent-protocol';
 import type { EventLog } from '@radondb/runtime';
+import { closeIdleSockets } from '@radondb/runtime/http';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
 import { prepareParsers } from './prepare-parsers.ts';
@@ -83,7 +84,7 @@ class PeerConnections {
     this.#warmMs = options.warmMs ?? 1_000;
     // Requests under way end on the old certificate; the next one connects with the new.
     this.#files.onChange(() => {
-      for (const agent of this.#agents.values()) closeFreeSockets(agent);
+      for (const agent of this.#agents.values()) closeIdleSockets(agent);
       this.#agents.clear();
     });
   }
@@ -135,7 +136,8 @@ class PeerConnections {
         await this.calls.ping(peer, { signal, timeoutMs: this.#warmMs });
       } catch (error) {
         answered = false;
-        if (entry.answered) this.#log.debug({ peer: peer.name, error }, 'peer is silent');
+        if (entry.answered)
+          this.#log.debug({ peer: peer.name, error }, 'a member stopped responding to pings');
       }
       entry.answered = answered && !signal.aborted;
       // Its only rejection is the abort.
@@ -164,12 +166,6 @@ class PeerConnections {
 
 function keyOf({ name, host, apiPort }: PeerEndpoint): string {
   return `${name} ${host} ${apiPort}`;
-}
-
-function closeFreeSockets(agent: Agent): void {
-  for (const sockets of Object.values(agent.freeSockets)) {
-    for (const socket of sockets ?? []) socket.destroy();
-  }
 }
 
 export interface CallOptions {

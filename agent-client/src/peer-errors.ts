@@ -1,4 +1,5 @@
 /** How talking to a peer fails. */
+import type { ApiError } from '@radondb/api';
 
 /** No answer: it does not listen, the connection broke, TLS failed or the time was over. */
 export class PeerUnreachableError extends Error {
@@ -25,15 +26,13 @@ export class PeerRefusedError extends Error {
   readonly status: number;
   readonly code: string;
   readonly details: readonly string[];
+  /** The peer's own message. */
+  readonly explanation: string;
 
   constructor(
     peer: string,
     status: number,
-    answer: {
-      readonly code: string;
-      readonly message: string;
-      readonly details: readonly string[];
-    },
+    answer: Pick<ApiError, 'code' | 'message' | 'details'>,
   ) {
     super(`${peer} refused: ${answer.message}`);
     this.name = 'PeerRefusedError';
@@ -41,5 +40,6 @@ export class PeerRefusedError extends Error {
     this.status = status;
     this.code = answer.code;
     this.details = answer.details;
+    this.explanation = answer.message;
   }
 }

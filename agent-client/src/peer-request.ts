@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { type Agent, request } from 'node:https';
 import { parseApiError } from '@radondb/api';
 import type { AgentCall } from '@radondb/api/agent-protocol';
+import { readLimited } from '@radondb/runtime/http';
 import { PeerRefusedError, PeerUnreachableError } from './peer-errors.ts';
 
 /** A PeerConfig is one. */
@@ -71,20 +72,12 @@ function attempt(options: PeerRequest, timeoutMs: number): Promise<{ body: unkno
 }
 
 async function readAnswer(peer: PeerEndpoint, response: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  try {
-    for await (const chunk of response) {
-      size += chunk.length;
-      if (size > ANSWER_LIMIT_BYTES) throw new PeerUnreachableError(peer.name, 'ANSWER_TOO_LARGE');
-      chunks.push(chunk);
-    }
-  } catch (error) {
-    if (error instanceof PeerUnreachableError) throw error;
+  const body = await readLimited(response, ANSWER_LIMIT_BYTES).catch((error: unknown) => {
     throw new PeerUnreachableError(peer.name, 'ECONNRESET', error);
-  }
+  });
+  if (body === null) throw new PeerUnreachableError(peer.name, 'ANSWER_TOO_LARGE');
   const status = response.statusCode ?? 0;
-  const text = Buffer.concat(chunks).toString('utf8');
+  const text = body.toString('utf8');
   if (status >= 200 && status < 300)
     return text === '' ? undefined : parseAnswer(peer, status, text);
   throw refusal(peer, status, text);
@@ -94,7 +87,7 @@ function parseAnswer(peer: PeerEndpoint, status: number, text: string): unknown 
   try {
     return JSON.parse(text);
   } catch {
-    const message = 'its answer is not JSON';
+    const message = 'the response is not JSON';
     throw new PeerRefusedError(peer.name, status, { code: 'BAD_ANSWER', message, details: [] });
   }
 }

@@ -4,6 +4,7 @@ import { type RequestOptions, request } from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseRoute, type Route } from '@radondb/api';
 import { AGENT_ENDPOINTS } from '@radondb/api/agent-protocol';
+import { backoffMs } from '@radondb/runtime';
 import { PeerUnreachableError } from './peer-errors.ts';
 import { type PeerEndpoint, refusal } from './peer-request.ts';
 import type { TlsClientOptions } from './tls-client.ts';
@@ -18,8 +19,7 @@ export interface RouteFollowOptions {
   readonly signal: AbortSignal;
 }
 
-/** Milliseconds between attempts: the first, doubled each time, up to the last. */
-const BACKOFF_MS = { first: 20, last: 250 } as const;
+const BACKOFF = { baseMs: 20, maxMs: 250 };
 /** Silence after which the peer counts as dead. Milliseconds. */
 const SILENCE_MS = 3 * ROUTE_HEARTBEAT_MS;
 /** Characters. */
@@ -32,19 +32,19 @@ export async function followRoute(
   options: RouteFollowOptions,
 ): Promise<void> {
   const { signal } = options;
-  let backoff: number = BACKOFF_MS.first;
+  let failures = 0;
   while (!signal.aborted) {
     try {
       await readStream(peer, how(), options, () => {
-        backoff = BACKOFF_MS.first;
+        failures = 0;
       });
     } catch (error) {
       if (signal.aborted) return;
       options.onDown?.(error);
     }
+    failures += 1;
     // Its only rejection is the abort, which the loop looks at.
-    await pause(backoff, undefined, { signal, ref: false }).catch(() => {});
-    backoff = Math.min(BACKOFF_MS.last, backoff * 2);
+    await pause(backoffMs(BACKOFF, failures), undefined, { signal, ref: false }).catch(() => {});
   }
 }
 

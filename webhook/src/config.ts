@@ -1,5 +1,6 @@
 /** The only reader of the webhook's environment. */
-import type { ApiServerAddress } from './look-up/api-server-look-up.ts';
+
+import type { ApiServerAddress } from '@radondb/runtime/http';
 import type { ReviewSettings } from './review/kinds/kind-rules.ts';
 
 /** The webhook was started with something that it cannot work with. */

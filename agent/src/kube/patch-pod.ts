@@ -1,7 +1,5 @@
-/** The one thing that an agent asks of the Kubernetes API: a change to a pod of its cluster. */
-import { readFile } from 'node:fs/promises';
-import { request } from 'node:https';
 import { join } from 'node:path';
+import { callApiServer } from '@radondb/runtime/http';
 import type { PodIdentity } from '../config/pod-settings.ts';
 
 const CALL_MS = 5_000;
@@ -20,32 +18,22 @@ export async function patchPod(
   signal: AbortSignal,
 ): Promise<void> {
   const { apiServer, namespace, serviceAccountFolder } = identity;
-  // Read each time: the kubelet renews the token.
-  const [token, ca] = await Promise.all([
-    readFile(join(serviceAccountFolder, 'token'), 'utf8'),
-    readFile(join(serviceAccountFolder, 'ca.crt')),
-  ]);
-  const body = JSON.stringify(value);
-  await new Promise<void>((resolve, reject) => {
-    const outgoing = request(
-      {
-        ...{ host: apiServer.host, port: apiServer.port, ca, method: 'PATCH' },
-        path: `/api/v1/namespaces/${namespace}/pods/${pod}${of === undefined ? '' : `/${of}`}`,
-        headers: {
-          authorization: `Bearer ${token.trim()}`,
-          'content-type': `application/${of === undefined ? '' : 'strategic-'}merge-patch+json`,
-          'content-length': Buffer.byteLength(body),
-        },
-        signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]),
+  const { status } = await callApiServer(
+    {
+      ...apiServer,
+      caFile: join(serviceAccountFolder, 'ca.crt'),
+      tokenFile: join(serviceAccountFolder, 'token'),
+    },
+    {
+      method: 'PATCH',
+      path: `/api/v1/namespaces/${namespace}/pods/${pod}${of === undefined ? '' : `/${of}`}`,
+      headers: {
+        'content-type': `application/${of === undefined ? '' : 'strategic-'}merge-patch+json`,
       },
-      (response) => {
-        response.resume();
-        const status = response.statusCode ?? 0;
-        if ((status >= 200 && status < 300) || status === 404) resolve();
-        else reject(new Error(`patching pod ${pod}: HTTP status ${status}`));
-      },
-    );
-    outgoing.on('error', reject);
-    outgoing.end(body);
-  });
+      signal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MS)]),
+    },
+    value,
+  );
+  if ((status < 200 || status >= 300) && status !== 404)
+    throw new Error(`patching pod ${pod}: HTTP status ${status}`);
 }

@@ -1,5 +1,7 @@
 import { request } from 'node:http';
+import { json } from 'node:stream/consumers';
 import {
+  isRecord,
   type MysqlCluster,
   parseApiError,
   parseSwitchoverAnswer,
@@ -7,10 +9,10 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
+import { responseOf } from '@radondb/runtime/http';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
 import { BoxFailedError, NotFoundError } from '../errors.ts';
-import { isRecord } from '../files/read-json.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import { type ControlAddress, readControlAddress } from './address.ts';
 import type { BoxInfo } from './server.ts';
@@ -89,28 +91,17 @@ async function send(
     ...(options.body && { 'content-type': 'application/json' }),
   };
   const signal = AbortSignal.timeout(withinMs);
-  const { status, text } = await new Promise<{ status: number; text: string }>(
-    (resolve, reject) => {
-      const outgoing = request({ ...target, method, path, headers, signal }, (answer) => {
-        let body = '';
-        answer.setEncoding('utf8');
-        answer.on('data', (chunk: string) => (body += chunk));
-        answer.once('error', reject);
-        answer.once('end', () => resolve({ status: answer.statusCode ?? 0, text: body }));
+  const outgoing = request({ ...target, method, path, headers, signal });
+  const response = await responseOf(outgoing, options.body && JSON.stringify(options.body)).catch(
+    (cause: unknown) => {
+      if (!signal.aborted) throw cause;
+      throw new BoxFailedError(`The local runtime did not answer within ${withinMs / 1_000} s`, {
+        cause,
       });
-      outgoing.once('error', (error) =>
-        reject(
-          signal.aborted
-            ? new BoxFailedError(`The local runtime did not answer within ${withinMs / 1_000} s`, {
-                cause: error,
-              })
-            : error,
-        ),
-      );
-      outgoing.end(options.body && JSON.stringify(options.body));
     },
   );
-  const value: unknown = JSON.parse(text);
+  const value = await json(response);
+  const status = response.statusCode ?? 0;
   if (status >= 200 && status < 300) return value;
   const { code, message } = parseApiError(value);
   throw code === 'not-found' ? new NotFoundError(message) : new BoxFailedError(message);

@@ -2,6 +2,7 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { Socket } from 'node:net';
+import { closeIdleSockets, readLimited } from '@radondb/runtime/http';
 import { ApiUnreachableError } from './api-error.ts';
 import type { Credentials, KubeConnection, TlsMaterial } from './connection.ts';
 
@@ -117,28 +118,14 @@ class NodeTransport implements Transport {
   #credentials(request: TransportRequest, end: number | null): Promise<Credentials> {
     for (const signal of request.signals) if (signal.aborted) return Promise.reject(signal.reason);
     return new Promise((resolve, reject) => {
-      const settle = (act: () => void): void => {
-        clearTimeout(timer);
-        for (const [signal, listener] of listeners) signal.removeEventListener('abort', listener);
-        act();
-      };
-      const failed = (code: string, cause?: unknown): void => {
-        const what = 'the credentials for the API server';
-        settle(() => reject(new ApiUnreachableError(what, code, cause)));
-      };
-      const timer =
-        end === null
-          ? undefined
-          : setTimeout(() => failed('TIMEOUT'), Math.max(0, end - performance.now()));
-      const listeners = request.signals.map((signal) => {
-        const listener = (): void => settle(() => reject(signal.reason));
-        signal.addEventListener('abort', listener, { once: true });
-        return [signal, listener] as const;
-      });
-      this.#connection.credentials().then(
-        (credentials) => settle(() => resolve(credentials)),
-        (error: unknown) => failed('CREDENTIALS', error),
-      );
+      const what = 'the credentials for the API server';
+      const unwatch = watchEnd(request, end, reject, what);
+      this.#connection
+        .credentials()
+        .finally(unwatch)
+        .then(resolve, (error: unknown) =>
+          reject(new ApiUnreachableError(what, 'CREDENTIALS', error)),
+        );
     });
   }
 
@@ -164,8 +151,7 @@ class NodeTransport implements Transport {
 /** Credentials have changed: calls under way end by themselves, and no connection made with the old ones is kept. */
 function retire(agent: HttpAgent): void {
   agent.maxFreeSockets = 0;
-  for (const sockets of Object.values(agent.freeSockets))
-    for (const socket of sockets ?? []) socket.destroy();
+  closeIdleSockets(agent);
 }
 
 interface Attempt {
@@ -177,8 +163,8 @@ interface Attempt {
 }
 
 function attempt({ server, request, credentials, agent, end }: Attempt): Promise<Sent> {
-  const remaining = end - performance.now();
-  if (remaining <= 0) return Promise.reject(new ApiUnreachableError(nameOf(request), 'TIMEOUT'));
+  if (end <= performance.now())
+    return Promise.reject(new ApiUnreachableError(nameOf(request), 'TIMEOUT'));
   for (const signal of request.signals) if (signal.aborted) return Promise.reject(signal.reason);
   return new Promise((resolve, reject) => {
     const payload = request.body === undefined ? undefined : Buffer.from(request.body);
@@ -191,31 +177,23 @@ function attempt({ server, request, credentials, agent, end }: Attempt): Promise
       headers: headersOf(request, credentials, payload),
       agent,
     });
-    const settle = (act: () => void): void => {
-      clearTimeout(timer);
-      for (const [signal, listener] of listeners) signal.removeEventListener('abort', listener);
-      act();
-    };
     const fail = (error: unknown): void => {
-      settle(() => reject(error));
+      unwatch();
+      reject(error);
       outgoing.destroy();
     };
-    const listeners = request.signals.map(
-      (signal) => [signal, (): void => fail(signal.reason)] as const,
-    );
-    const timer = setTimeout(
-      () => fail(new ApiUnreachableError(nameOf(request), 'TIMEOUT')),
-      remaining,
-    );
-    for (const [signal, listener] of listeners)
-      signal.addEventListener('abort', listener, { once: true });
+    const unwatch = watchEnd(request, end, fail);
+    const succeed = (sent: Sent): void => {
+      unwatch();
+      resolve(sent);
+    };
     outgoing.on('error', (error: NodeJS.ErrnoException) => {
       const code = error.code ?? 'FAILED';
       const isStale = outgoing.reusedSocket && (code === 'ECONNRESET' || code === 'EPIPE');
-      if (isStale && request.idempotent) settle(() => resolve('stale'));
+      if (isStale && request.idempotent) succeed('stale');
       else fail(new ApiUnreachableError(nameOf(request), code, error));
     });
-    outgoing.on('response', (response) => settle(() => resolve({ response })));
+    outgoing.on('response', (response) => succeed({ response }));
     outgoing.on('socket', (socket) => {
       whenConnected(socket, () => {
         try {
@@ -258,36 +236,43 @@ async function readWhole(
   response: IncomingMessage,
   end: number,
 ): Promise<string> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  const stop = (error: unknown): void => {
-    response.destroy(error instanceof Error ? error : new Error(String(error)));
-  };
-  const timer = setTimeout(
-    () => stop(new ApiUnreachableError(nameOf(request), 'TIMEOUT')),
-    Math.max(0, end - performance.now()),
+  const unwatch = watchEnd(request, end, (error) =>
+    response.destroy(error instanceof Error ? error : new Error(String(error))),
   );
-  const listeners = request.signals.map((signal) => {
-    const listener = (): void => stop(signal.reason);
-    signal.addEventListener('abort', listener, { once: true });
-    if (signal.aborted) listener();
-    return [signal, listener] as const;
-  });
   try {
-    for await (const chunk of response) {
-      size += chunk.length;
-      if (size > ANSWER_LIMIT_BYTES) throw new ApiUnreachableError(nameOf(request), 'TOO_LARGE');
-      chunks.push(chunk);
-    }
-    return Buffer.concat(chunks, size).toString('utf8');
+    for (const signal of request.signals) if (signal.aborted) response.destroy();
+    const body = await readLimited(response, ANSWER_LIMIT_BYTES);
+    if (body === null) throw new ApiUnreachableError(nameOf(request), 'TOO_LARGE');
+    return body.toString('utf8');
   } catch (error) {
     for (const signal of request.signals) signal.throwIfAborted();
     if (error instanceof ApiUnreachableError) throw error;
     throw new ApiUnreachableError(nameOf(request), 'CUT_OFF', error);
   } finally {
-    clearTimeout(timer);
-    for (const [signal, listener] of listeners) signal.removeEventListener('abort', listener);
+    unwatch();
   }
+}
+
+/** Calls `stop` once: at `end`, or when a signal aborts. @returns a function that cancels this */
+function watchEnd(
+  request: TransportRequest,
+  end: number | null,
+  stop: (reason: unknown) => void,
+  what?: string,
+): () => void {
+  const fire = (reason: unknown): void => {
+    unwatch();
+    stop(reason);
+  };
+  const aborted = (): void => fire(request.signals.find((signal) => signal.aborted)?.reason);
+  const late = (): void => fire(new ApiUnreachableError(what ?? nameOf(request), 'TIMEOUT'));
+  const timer = end === null ? undefined : setTimeout(late, Math.max(0, end - performance.now()));
+  const unwatch = (): void => {
+    clearTimeout(timer);
+    for (const signal of request.signals) signal.removeEventListener('abort', aborted);
+  };
+  for (const signal of request.signals) signal.addEventListener('abort', aborted);
+  return unwatch;
 }
 
 /** For messages: without the query, which can be long. */

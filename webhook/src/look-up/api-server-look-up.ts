@@ -1,22 +1,11 @@
 /** Looks at kube-apiserver with the pod's own service account. */
 
-import { readFile } from 'node:fs/promises';
-import type { IncomingMessage } from 'node:http';
-import { Agent, type RequestOptions, request } from 'node:https';
-import { text as readText } from 'node:stream/consumers';
+import { Agent } from 'node:https';
+import { type ApiServerAddress, callApiServer } from '@radondb/runtime/http';
 import { fieldOf } from '../review/admission-review.ts';
 import type { Reference } from '../review/facts.ts';
 import type { Authorize } from './authorize.ts';
 import type { LookUp } from './look-up.ts';
-
-export interface ApiServerAddress {
-  readonly host: string;
-  readonly port: number;
-  /** PEM of the authority that signed its certificate. */
-  readonly caFile: string;
-  /** Read for each request: tokens are replaced every hour. */
-  readonly tokenFile: string;
-}
 
 /** Names and labels only: the content of a Secret must not come into this process. */
 const METADATA_ONLY = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
@@ -27,18 +16,11 @@ export function apiServerLookUp(
   address: ApiServerAddress,
 ): LookUp & { readonly authorize: Authorize; close(): void } {
   const agent = new Agent({ keepAlive: true, maxSockets: MAXIMUM_SOCKETS });
-  const call = async (path: string, signal: AbortSignal, body?: object) => {
-    const [ca, token] = await Promise.all([
-      readFile(address.caFile),
-      readFile(address.tokenFile, 'utf8'),
-    ]);
-    const { host, port } = address;
+  const call = (path: string, signal: AbortSignal, body?: object) => {
     const method = body === undefined ? 'GET' : 'POST';
-    const headers = {
-      authorization: `Bearer ${token.trim()}`,
-      ...(body === undefined ? { accept: METADATA_ONLY } : { 'content-type': 'application/json' }),
-    };
-    return await send({ agent, ca, signal, host, port, method, path, headers }, body);
+    const headers =
+      body === undefined ? { accept: METADATA_ONLY } : { 'content-type': 'application/json' };
+    return callApiServer(address, { agent, signal, method, path, headers }, body);
   };
   return {
     async exists(reference, signal) {
@@ -72,13 +54,4 @@ function pathOf({ kind, namespace, name }: Reference): string {
   const resources = { Secret: 'secrets', MysqlCluster: 'mysqlclusters' } as const;
   const [where, what] = [namespace, name].map(encodeURIComponent);
   return `${prefixes[kind]}/namespaces/${where}/${resources[kind]}/${what}`;
-}
-
-async function send(options: RequestOptions, body?: object) {
-  const response = await new Promise<IncomingMessage>((resolve, reject) => {
-    request(options, resolve)
-      .on('error', reject)
-      .end(body && JSON.stringify(body));
-  });
-  return { status: response.statusCode, text: await readText(response) };
 }
