@@ -1,7 +1,8 @@
 /** Remembers where the members are, for an agent that starts while DNS is away. Never relied on: one that cannot be read or written is as good as none. */
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { isIP } from 'node:net';
 import { dirname } from 'node:path';
+import { replaceFile } from '@radondb/runtime/files';
 import { AddressBook, type Addresses } from './address-book.ts';
 
 export async function openAddressBook(file: string): Promise<AddressBook> {
@@ -16,8 +17,7 @@ export async function openAddressBook(file: string): Promise<AddressBook> {
       await mkdir(dirname(file), { recursive: true });
       while (written !== newest) {
         const next = newest;
-        await writeFile(`${file}.new`, JSON.stringify(next));
-        await rename(`${file}.new`, file);
+        await replaceFile(file, JSON.stringify(next));
         written = next;
       }
     } catch {

@@ -2,10 +2,11 @@
  * Settings that need a restart come with a new pod, one member after the other. A container that ends and starts anew in its pod finds them in the cluster's file
  * before its turn: they may keep mysqld from starting, or want more memory than this pod has, and a second member would be down.
  */
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type ClusterConfig, parseClusterConfig } from '@radondb/api';
 import { splitConfig } from '@radondb/api/my-cnf';
+import { replaceFile } from '@radondb/runtime/files';
 
 const FILE = 'started-with.json';
 
@@ -41,7 +42,5 @@ export async function readStarted(folder: string | null): Promise<ClusterConfig 
 }
 
 export async function keepStarted(folder: string, cluster: ClusterConfig): Promise<void> {
-  const file = join(folder, FILE);
-  await writeFile(`${file}.new`, JSON.stringify(cluster), { mode: 0o600 });
-  await rename(`${file}.new`, file);
+  await replaceFile(join(folder, FILE), JSON.stringify(cluster), 0o600);
 }

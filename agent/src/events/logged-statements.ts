@@ -3,11 +3,11 @@ import { stat } from 'node:fs/promises';
 import {
   BINLOG_INDEX,
   EVENT_TYPE,
-  isMissing,
   queryLayout,
   readEvents,
   readLogIndex,
 } from '@radondb/mysql/binlog';
+import { isMissing } from '@radondb/runtime/files';
 import { type EventStatement, parseEventStatement } from './event-statement.ts';
 
 export interface LoggedStatement extends EventStatement {

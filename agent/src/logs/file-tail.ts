@@ -1,6 +1,7 @@
 /** Follows a log file across rotations, replacements and restarts of the reader. */
 import type { Stats } from 'node:fs';
 import { type FileHandle, open, readFile, stat, writeFile } from 'node:fs/promises';
+import { nullIfMissing } from '@radondb/runtime/files';
 import { type Line, LineSplitter } from './line-splitter.ts';
 import type { LogFiles } from './log-files.ts';
 
@@ -117,9 +118,4 @@ function lineStart({ offset, splitter }: OpenFile): number {
 
 export async function statIfExists(path: string): Promise<Stats | null> {
   return await stat(path).catch(nullIfMissing);
-}
-
-function nullIfMissing(error: NodeJS.ErrnoException): null {
-  if (error.code === 'ENOENT') return null;
-  throw error;
 }

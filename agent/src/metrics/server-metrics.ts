@@ -5,10 +5,10 @@
 import { X509Certificate } from 'node:crypto';
 import { readFile, stat } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BINLOG_INDEX, isMissing, readLogIndex } from '@radondb/mysql/binlog';
+import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import { INNODB_NOW } from '@radondb/mysql/sql';
 import type { Logger } from '@radondb/runtime';
-import { spaceOf } from '@radondb/runtime/files';
+import { isMissing, spaceOf } from '@radondb/runtime/files';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { MysqldSql } from '../ports.ts';

@@ -1,6 +1,7 @@
 import { open, stat } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing, RELAY_LOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
+import { RELAY_LOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
+import { isMissing } from '@radondb/runtime/files';
 
 const LOOK_MS = 250;
 /** Less than that is on a disk in no time. */

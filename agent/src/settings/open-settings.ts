@@ -1,7 +1,8 @@
 /** Connects `Settings` to the files of a pod and to its mysqld. */
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@radondb/runtime';
+import { replaceFile } from '@radondb/runtime/files';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { podMyCnf } from '../config/pod-config.ts';
 import type { PodSettings } from '../config/pod-settings.ts';
@@ -31,8 +32,7 @@ export async function openSettings(
     lastGood,
     write: async (settings) => {
       const myCnf = podMyCnf({ ...cluster, mysql: { ...cluster.mysql, config: settings } }, place);
-      await writeFile(`${configFile}.new`, myCnf, { mode: 0o640 });
-      await rename(`${configFile}.new`, configFile);
+      await replaceFile(configFile, myCnf, 0o640);
     },
     save: (accepted) => saveLastGood(directory, accepted),
     validate: () => validateConfig(config),

@@ -4,10 +4,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
 import type { BinlogRetention } from '@radondb/api/agent-protocol';
 import { parseGtidSet } from '@radondb/api/gtid';
-import { BINLOG_INDEX, type BinlogFile, BinlogFiles, isMissing } from '@radondb/mysql/binlog';
+import { BINLOG_INDEX, type BinlogFile, BinlogFiles } from '@radondb/mysql/binlog';
 import { MysqlStatementError, quote } from '@radondb/mysql/client';
 import { nameList } from '@radondb/runtime';
-import { spaceOf } from '@radondb/runtime/files';
+import { isMissing, spaceOf } from '@radondb/runtime/files';
 import {
   type BinlogConsumer,
   type ClosedBinlog,

@@ -2,8 +2,7 @@
 import { lstat, opendir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing } from '@radondb/mysql/binlog';
-import { spaceOf } from '@radondb/runtime/files';
+import { isMissing, spaceOf } from '@radondb/runtime/files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 

@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { EventLog } from '@radondb/runtime';
-import { readText } from '../files/read-json.ts';
+import { readText } from '@radondb/runtime/files';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { openPki } from '../pki/pki.ts';
 import { LOOPBACK } from '../ports/free-port.ts';

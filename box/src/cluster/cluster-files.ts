@@ -1,6 +1,7 @@
 import type { MysqlCluster } from '@radondb/api';
+import { isRecord } from '@radondb/api';
 import type { ClusterLayout } from '../data-folder/layout.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** Keeps the status that was last seen, for when nothing runs. */

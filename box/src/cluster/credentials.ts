@@ -1,5 +1,6 @@
+import { isRecord } from '@radondb/api';
 import { DataRefusedError } from '../errors.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 
 /** The account that people and applications use. */
 export interface ApplicationCredentials {

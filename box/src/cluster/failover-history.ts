@@ -1,6 +1,6 @@
 import { appendFile } from 'node:fs/promises';
 import { type FailoverRecord, parseFailoverRecord } from '@radondb/api';
-import { readText } from '../files/read-json.ts';
+import { readText } from '@radondb/runtime/files';
 
 /** As many as the page shows. */
 const LONGEST = 200;

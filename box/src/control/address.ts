@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
+import { isRecord } from '@radondb/api';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /**

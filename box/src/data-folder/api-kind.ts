@@ -1,8 +1,9 @@
 /** Which Kubernetes API a data folder belongs to: what one has written the other does not know. */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { isRecord } from '@radondb/api';
 import { DataRefusedError } from '../errors.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import type { BoxLayout } from './layout.ts';
 

@@ -1,9 +1,10 @@
 import { constants, existsSync } from 'node:fs';
 import { access, mkdir, readdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { isRecord } from '@radondb/api';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { DataRefusedError, MachineError } from '../errors.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { type BoxLayout, boxLayout } from './layout.ts';
 

@@ -1,5 +1,4 @@
-import { readFile } from 'node:fs/promises';
-import { codeOf } from '@radondb/runtime';
+import { readText } from '@radondb/runtime/files';
 import { DataRefusedError } from '../errors.ts';
 
 /** The value of a JSON file, unchecked; null when there is no such file. @throws DataRefusedError when it is not JSON. */
@@ -12,15 +11,3 @@ export async function readJson(path: string): Promise<unknown> {
     throw new DataRefusedError(`${path} is damaged: it is not JSON`, { cause });
   }
 }
-
-/** A file's text; null when there is no such file. */
-export async function readText(path: string): Promise<string | null> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    if (codeOf(error) === 'ENOENT') return null;
-    throw error;
-  }
-}
-
-export { isRecord } from '@radondb/api';

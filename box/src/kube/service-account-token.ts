@@ -1,6 +1,7 @@
 /** A service account's token, asked of the API as a kubelet does. */
+
+import { isRecord } from '@radondb/api';
 import { createTransport } from '@radondb/kube';
-import { isRecord } from '../files/read-json.ts';
 
 /** Within the data folder of one person: as long as the folder is likely to live. */
 const EXPIRATION_SECONDS = 10 * 365 * 24 * 3_600;

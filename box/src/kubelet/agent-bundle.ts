@@ -1,8 +1,9 @@
 import { rename, rm, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { isRecord } from '@radondb/api';
 import type { Plugin } from 'esbuild';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** What a bundle was made of: path → size and time of change. */

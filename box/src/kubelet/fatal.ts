@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { isRecord } from '@radondb/api';
+import { readJson } from '../files/read-json.ts';
 
 /** sysexits.h: the agent found something that starting it again does not heal. */
 export const EX_CONFIG = 78;

@@ -1,4 +1,4 @@
-import { isRecord } from '../files/read-json.ts';
+import { isRecord } from '@radondb/api';
 
 const LEVELS: Readonly<Record<number, string>> = Object.freeze({
   10: 'trace',

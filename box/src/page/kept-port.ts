@@ -1,8 +1,9 @@
 import { join } from 'node:path';
+import { isRecord } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { takeFreePort } from '../ports/free-port.ts';
 import { type StatusPage, serveStatusPage } from './server.ts';

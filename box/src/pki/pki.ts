@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { issueAuthority, issueLeaf, type KeyAndCertificate } from '@radondb/kube/x509';
+import { readText } from '@radondb/runtime/files';
 import { DataRefusedError } from '../errors.ts';
-import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** Paths of PEM files: AgentConfig.tls, and what mysqld's ssl_ca, ssl_cert and ssl_key are. */

@@ -1,6 +1,7 @@
 /** Each pod has an address of its own on the loopback, which it keeps for as long as its name exists. */
 import { randomInt } from 'node:crypto';
-import { isRecord, readJson } from '../files/read-json.ts';
+import { isRecord } from '@radondb/api';
+import { readJson } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 
 /** As many addresses as a network of three numbers has. */

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants, setPriority } from 'node:os';
 import { messageOf } from '@radondb/runtime';
-import { readText } from '../files/read-json.ts';
+import { readText } from '@radondb/runtime/files';
 import { lastLines, openAgentLog } from '../kubelet/agent-log.ts';
 import type { AgentState } from '../kubelet/agent-supervisor.ts';
 import type { ContainerRunnerOptions } from './container-runner.ts';

@@ -2,9 +2,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { KubeObject } from '@radondb/kube';
+import { readText } from '@radondb/runtime/files';
 import { Tokens } from '../api-server/http/authenticate.ts';
 import type { ApiAddress } from '../control-plane/supervise.ts';
-import { readText } from '../files/read-json.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
 import { podSpecOf } from '../kube/pod-spec.ts';
 import { requestServiceAccountToken } from '../kube/service-account-token.ts';

@@ -1,5 +1,6 @@
 /** Binlogs and relay logs of a mysqld that is down, and the binlog's end of one that runs. */
 
+export { isMissing } from '@radondb/runtime/files';
 export * from './binlog-files.ts';
 export { BinlogTail, type TailContent } from './binlog-tail.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';

@@ -1,5 +1,6 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import path from 'node:path';
+import { nullIfMissing, readText } from '@radondb/runtime/files';
 import { BinlogCorruptError } from './errors.ts';
 
 const INDEX = '.index';
@@ -14,7 +15,7 @@ const INDEX = '.index';
 export async function readLogIndex(folder: string, indexFile: string): Promise<readonly string[]> {
   // The first once more: while mysqld runs, the other one may be renamed between two looks.
   for (const name of [indexFile, `${indexFile}_crash_safe`, indexFile]) {
-    const text = await readIfThere(path.resolve(folder, name));
+    const text = await readText(path.resolve(folder, name));
     if (text === null) continue;
     return text
       .split('\n')
@@ -30,26 +31,9 @@ export async function readLogIndex(folder: string, indexFile: string): Promise<r
   return [];
 }
 
-/** Whether a file call failed because there is no such file. */
-export function isMissing(error: unknown): boolean {
-  return error instanceof Error && 'code' in error && error.code === 'ENOENT';
-}
-
-async function readIfThere(file: string): Promise<string | null> {
-  try {
-    return await readFile(file, 'utf8');
-  } catch (error) {
-    if (isMissing(error)) return null;
-    throw error;
-  }
-}
-
 async function hasLogs(folder: string, indexFile: string): Promise<boolean> {
   const base = `${path.basename(indexFile, INDEX)}.`;
-  const names = await readdir(folder).catch((error: unknown) => {
-    if (isMissing(error)) return [];
-    throw error;
-  });
+  const names = (await readdir(folder).catch(nullIfMissing)) ?? [];
   return names.some((name) => name.startsWith(base) && /^\d+$/.test(name.slice(base.length)));
 }
 

@@ -6,8 +6,9 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { isMissing } from '@radondb/runtime/files';
 import { BinlogCorruptError } from './errors.ts';
-import { isMissing, readLogIndex } from './log-index.ts';
+import { readLogIndex } from './log-index.ts';
 import { contentOfFile, type LogFileScan, readPreviousGtids, scanLogFile } from './scan-file.ts';
 import { type BinlogTransaction, TransactionTracker } from './transactions.ts';
 

@@ -1,5 +1,6 @@
-import { open, readdir, readFile, rename, rm, stat } from 'node:fs/promises';
+import { open, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import path from 'node:path';
+import { nullIfMissing, readText } from './missing.ts';
 
 /** Makes a folder's entries durable. */
 export async function syncFolder(folder: string): Promise<void> {
@@ -16,27 +17,33 @@ export async function writeJsonDurably(file: string, content: unknown): Promise<
   await writeFileDurably(file, `${JSON.stringify(content)}\n`);
 }
 
-/** Replaces a small file; after a crash it is the old or the new one, whole. */
-export async function writeFileDurably(file: string, text: string): Promise<void> {
-  const temporary = `${file}.tmp`;
-  const handle = await open(temporary, 'w', 0o600);
+/**
+ * Replaces a small file; after a crash it is the old or the new one, whole. Concurrent writers each
+ * need a `temporary` of their own. A single writer reuses one name, so that crashes leave no litter.
+ */
+export async function writeFileDurably(
+  file: string,
+  text: string,
+  { mode = 0o600, temporary = `${file}.tmp` } = {},
+): Promise<void> {
   try {
-    await handle.writeFile(text);
-    await handle.sync();
-  } finally {
-    await handle.close();
+    await writeFile(temporary, text, { mode, flush: true });
+    await renameDurably(temporary, file);
+  } catch (error) {
+    await rm(temporary, { force: true }).catch(() => {});
+    throw error;
   }
-  await renameDurably(temporary, file);
+}
+
+/** Replaces a file without fsync: a reader sees the old or the new one, but a power loss may leave neither. */
+export async function replaceFile(file: string, text: string, mode = 0o666): Promise<void> {
+  await writeFile(`${file}.new`, text, { mode });
+  await rename(`${file}.new`, file);
 }
 
 /** The JSON of a file; null when there is no such file. */
 export async function readJson(file: string): Promise<unknown> {
-  try {
-    return JSON.parse(await readFile(file, 'utf8'));
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return null;
-    throw error;
-  }
+  return JSON.parse((await readText(file)) ?? 'null');
 }
 
 /** Renames and makes it durable in both parents. */
@@ -54,13 +61,7 @@ export async function removeDurably(target: string): Promise<void> {
 
 /** @throws what the disk says: it must never pass for one that is empty */
 export async function exists(target: string): Promise<boolean> {
-  try {
-    await stat(target);
-    return true;
-  } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return false;
-    throw error;
-  }
+  return (await stat(target).catch(nullIfMissing)) !== null;
 }
 
 /** fsync of every file and folder below. */

@@ -1,2 +1,3 @@
 export * from './disk-space.ts';
 export * from './durable-files.ts';
+export * from './missing.ts';

@@ -1,7 +1,8 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
+import { syncFolder } from '@radondb/runtime/files';
 import { DataRefusedError } from '../../errors.ts';
-import { syncFolder, writeFileAtomic } from '../../files/write-file-atomic.ts';
+import { writeFileAtomic } from '../../files/write-file-atomic.ts';
 import { decodeRecord, encodeRecord, type JournalRecord } from './record.ts';
 
 /** What was found on disk: the newest state of every key, and the revision of the last write. */
