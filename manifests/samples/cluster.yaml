@@ -9,7 +9,7 @@ kind: MysqlCluster
 metadata:
   name: demo
 spec:
-  # An odd number, 1 to 7. 3 survive the loss of any one, 5 of any two.
+  # 1 to 7, preferably odd. 3 survive the loss of any one, 5 of any two.
   replicas: 3
   mysql:
     # The MySQL release series, "9.7" or "8.4". Quote it, or YAML reads a number.

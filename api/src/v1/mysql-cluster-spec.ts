@@ -193,7 +193,8 @@ export const mysqlClusterSpecSchema = Type.Object(
     ...rules(
       {
         rule: `has(self.storage) || quantity('${DEFAULT_STORAGE_SIZE}').compareTo(quantity(${sizeOf('oldSelf')})) >= 0`,
-        message: 'cannot be removed, because the volumes would shrink: state the size',
+        message:
+          'cannot be removed together with the rest of spec.storage, because the volumes would shrink: state the size',
         reason: 'FieldValueForbidden',
         fieldPath: '.storage.size',
       },

@@ -54,7 +54,7 @@ export const storageSchema = Type.Object(
         ...storageSizeOptions,
         default: DEFAULT_STORAGE_SIZE,
         description:
-          'Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits.',
+          'Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits. Removing the field sets it to the default, which can be a decrease.',
         'x-kubernetes-validations': [
           {
             rule: "!isQuantity(self) || quantity(self).compareTo(quantity('1Gi')) >= 0",

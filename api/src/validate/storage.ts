@@ -44,7 +44,10 @@ export function checkStorageKept(
   };
   const wasLarger = parseQuantity(old?.size ?? 0) > parseQuantity(DEFAULT_STORAGE_SIZE);
   if (now?.size === undefined && wasLarger)
-    refuse('size', 'cannot be removed, because the volumes would shrink: state the size');
+    refuse(
+      'size',
+      'cannot be removed together with the rest of spec.storage, because the volumes would shrink: state the size',
+    );
   if (now?.storageClassName === undefined && old?.storageClassName !== undefined)
     refuse(
       'storageClassName',

@@ -20,7 +20,7 @@ export function scaleCommand(context: Context): Command {
     new Command('scale')
       .description('Change the number of members; 0 stops all of them and keeps their volumes')
       .argument('<name>', 'name of the cluster')
-      .argument('<members>', '1 to 7, an odd number; or 0', parseMembers)
+      .argument('<members>', '1 to 7, preferably an odd number; or 0', parseMembers)
       .addOption(
         durationOption(
           '--timeout <duration>',

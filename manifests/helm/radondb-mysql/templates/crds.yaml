@@ -101,7 +101,7 @@ spec:
               description: Desired state of the cluster.
               x-kubernetes-validations:
                 - rule: "has(self.storage) || quantity('10Gi').compareTo(quantity((has(oldSelf.storage) && has(oldSelf.storage.size) ? oldSelf.storage.size : '10Gi'))) >= 0"
-                  message: "cannot be removed, because the volumes would shrink: state the size"
+                  message: "cannot be removed together with the rest of spec.storage, because the volumes would shrink: state the size"
                   reason: FieldValueForbidden
                   fieldPath: .storage.size
                 - rule: "(has(self.storage) && has(self.storage.storageClassName) ? self.storage.storageClassName : '') != '' || (has(oldSelf.storage) && has(oldSelf.storage.storageClassName) ? oldSelf.storage.storageClassName : '') == ''"
@@ -462,7 +462,7 @@ spec:
                       type: string
                       maxLength: 32
                       default: 10Gi
-                      description: Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits.
+                      description: Size of the volume of each member. An increase expands the volumes in place. A decrease replaces them one at a time, if the data fits. Removing the field sets it to the default, which can be a decrease.
                       x-kubernetes-validations:
                         - rule: self.matches("^[0-9]{1,15}(\\.[0-9]{1,9})?(M|G|T|Ki|Mi|Gi|Ti)?$")
                           message: must be an amount of bytes like 500Mi or 20Gi
