@@ -1,6 +1,8 @@
+import type { MysqlCluster } from '@radondb/api';
 import { Command } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
+import { conditionOf } from '../kube/await-spec.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, operate } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -52,10 +54,17 @@ async function byAgent(context: Context, name: string, options: Options): Promis
   const layout = layoutOf(context, options);
   await requireCluster(layout, name);
   const client = await requireBox(layout);
-  // Only the controller can refuse a non-promotable voter, and hold back the switch back.
   const cluster = (await client.clusters()).find(({ metadata }) => metadata.name === name);
-  if (cluster?.spec.primary !== undefined) return await byController(context, name, options);
+  if (cluster && needsController(cluster)) return await byController(context, name, options);
   const order = { to: options.to ?? null, timeoutMs: options.timeout };
   const { from, to, epoch, writesShutMs } = await client.switchover(name, order);
   return `${from} → ${to}, epoch ${epoch}, writes were paused for ${Math.round(writesShutMs)} ms`;
+}
+
+/** The agents know nothing of preferred members, a pause, an invalid spec or other operations. */
+function needsController(cluster: MysqlCluster): boolean {
+  const { spec, status } = cluster;
+  if (spec.primary !== undefined || spec.paused === true) return true;
+  if (conditionOf(cluster, 'ConfigApplied')?.reason === 'NotReconciled') return true;
+  return status?.operations?.some(({ state }) => state === 'Running') === true;
 }
