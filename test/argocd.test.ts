@@ -32,7 +32,7 @@ describe('in Argo CD', () => {
           assert.deepEqual(await health(customization, object), healthStatus);
         });
       }
-      it('in any state of its conditions is what kstatus says', async () => {
+      it('ranks deletion, generation, Stalled, paused and Ready in that order', async () => {
         await inEveryState(customization);
       });
       describeActions(customization);
@@ -42,7 +42,7 @@ describe('in Argo CD', () => {
 
 const STATUSES = [undefined, 'True', 'False', 'Unknown'] as const;
 
-/** 3 × 2 × 2 × 4 × 4 × 4 objects against a second writing of the rules. */
+/** 3 × 2 × 2 × 4 × 4 × 4 objects. `test/long/kstatus.test.ts` compares the scripts with kstatus. */
 async function inEveryState(customization: Customization): Promise<void> {
   const { kind } = customization;
   let count = 0;

@@ -70,7 +70,7 @@ describe('the address book', () => {
     const book = new AddressBook({
       ask: () => answers.shift() ?? Promise.reject(new Error('asked again')),
     });
-    await assert.rejects(book.ask('a'));
+    await assert.rejects(book.ask('a'), /EAI_AGAIN/);
     assert.equal(await book.ask('b'), '10.0.0.3');
   });
 

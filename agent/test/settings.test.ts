@@ -162,6 +162,7 @@ suite('settings without a restart', () => {
     const ha = { failover: { enabled: false, delayMs: 7 }, maxLagMs: 9 };
     await assert.rejects(
       settings.apply({ revision: 'r2', config: { wait_timeout: 1 }, ha }, unreachable),
+      MysqlUnreachableError,
     );
     assert.deepEqual([config.failover, config.maxLagMs], [ha.failover, 9]);
   });

@@ -33,6 +33,6 @@ test('an aborted worker is gone when its promise rejects', async () => {
 test('a worker has a lower priority than its agent', async () => {
   const { pid, done } = startWorker('absent', null, { signal });
   const niceness = getPriority(pid);
-  await assert.rejects(done);
+  await assert.rejects(done, /absent/);
   assert.equal(niceness, Math.max(10, getPriority()));
 });

@@ -87,7 +87,7 @@ describe('the Kubernetes client', () => {
       const events = client.watch(CONFIG_MAPS, { ...watch, metadataOnly }, { signal });
       await assert.rejects(async () => {
         for await (const event of events) assert.fail(event.type);
-      });
+      }, /enough/);
     }
     assert.deepEqual(asked, [
       'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json',

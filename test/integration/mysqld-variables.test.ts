@@ -51,6 +51,7 @@ describe('settings without a restart', { skip }, () => {
       member.server.sql.setGlobals([
         { name: 'sql_mode', value: { kind: 'text', text: "'; DROP SCHEMA shop; --" } },
       ]),
+      /can't be set to the value of/,
     );
   });
 });

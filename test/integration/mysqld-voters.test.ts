@@ -4,6 +4,7 @@ import { after, before, describe, it } from 'node:test';
 import { containsGtids } from '@radondb/api';
 import mysql from 'mysql2/promise';
 import type { ReplicaAccount } from '../../agent/src/ports.ts';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -115,7 +116,7 @@ describe('voters that join and leave', { skip }, () => {
     using way = await slowLogin(primary.source);
     const { user, password } = account(2);
     const login = mysql.createConnection({ user, password, host: way.host, port: way.port });
-    const ended = assert.rejects(login);
+    const ended = assert.rejects(login, DISCONNECTED);
     await way.greeted;
     await primary.server.sql.admitReplicas([account(1)]);
     await ended;

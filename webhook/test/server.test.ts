@@ -79,6 +79,7 @@ describe('the server', () => {
   it('does not speak TLS 1.1', async () => {
     await assert.rejects(
       handshake(webhook, { minVersion: 'TLSv1', maxVersion: 'TLSv1.1', ciphers: 'ALL@SECLEVEL=0' }),
+      /alert protocol version/,
     );
     const socket = await handshake(webhook, { maxVersion: 'TLSv1.2' });
     assert.equal(socket.getProtocol(), 'TLSv1.2');
@@ -143,7 +144,9 @@ describe('the end', () => {
     const during = await call(webhook, { body: JSON.stringify(aReview()) });
     assert.deepEqual([during.status, during.headers.connection], [200, 'close']);
     await stopWebhook(webhook);
-    await assert.rejects(call(webhook, { body: JSON.stringify(aReview()) }));
+    await assert.rejects(call(webhook, { body: JSON.stringify(aReview()) }), {
+      code: 'ECONNREFUSED',
+    });
   });
 
   it('waits for a review that is under way', async () => {

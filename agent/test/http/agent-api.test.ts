@@ -127,14 +127,17 @@ describe('the agent API', { skip: NO_OPENSSL }, () => {
     t.after(() => other.remove());
     const stranger = { ...other.issue('member/demo-1'), caFile: server.caFile };
     const request = { method: 'GET', path: '/v1/status' };
-    await assert.rejects(send(listener.port, { caFile: server.caFile }, request));
-    await assert.rejects(send(listener.port, stranger, request));
+    await assert.rejects(
+      send(listener.port, { caFile: server.caFile }, request),
+      /certificate required/,
+    );
+    await assert.rejects(send(listener.port, stranger, request), { code: /^(ECONNRESET|EPIPE)$/ });
   });
 
   test('TLS 1.2 is refused', async (t) => {
     const { listener } = await aMember(t, server);
     const request = { method: 'GET', path: '/v1/status', maxVersion: 'TLSv1.2' } as const;
-    await assert.rejects(send(listener.port, peer, request));
+    await assert.rejects(send(listener.port, peer, request), /protocol version/);
   });
 
   test('a wrong body is answered with everything that is wrong in it', async (t) => {

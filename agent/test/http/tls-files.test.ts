@@ -56,7 +56,7 @@ describe('TLS files', { skip: NO_OPENSSL }, () => {
   test('a file that cannot be used at the start is told at the start', () => {
     const { paths } = aRotation('bad', 'member/demo-0');
     writeFileSync(paths.keyFile, 'not a key');
-    assert.throws(() => new TlsFiles(paths));
+    assert.throws(() => new TlsFiles(paths), { code: 'ERR_OSSL_UNSUPPORTED' });
     assert.throws(() => new TlsFiles({ ...paths, certFile: '/nowhere' }), { code: 'ENOENT' });
   });
 

@@ -42,7 +42,7 @@ suite('a replica that a person fences', () => {
     const { member, server, rests } = await aMember(t);
     await rests('following');
     server.make('shut', 'fails');
-    await assert.rejects(member.fence(true));
+    await assert.rejects(member.fence(true), /shut fails/);
     server.make('shut', 'works');
     await member.fence(true);
     assert.equal(server.offline, true);

@@ -526,7 +526,7 @@ suite('an agent that stops', () => {
     await member.stop();
     raft.commit(revoke(2), elect(2, 'C', '1:1-9'), open(2, '3:1'));
     // Each question takes a turn after the loop's own.
-    for (const epoch of [2, 2, 2]) await assert.rejects(ask(epoch));
+    for (const epoch of [2, 2, 2]) await assert.rejects(ask(epoch), { name: 'SupersededError' });
     assert.deepEqual([server.state, server.generation], ['down', generation]);
     assert.equal(file.record.stoppedAndSynced, true);
   });

@@ -204,7 +204,7 @@ suite('a switchover', () => {
       if (attempts === 1) throw new Error('busy');
       await allow();
     };
-    await assert.rejects(toC(harness));
+    await assert.rejects(toC(harness), /busy/);
     await eventually('writable and open', () => !server.offline && !server.readOnly);
   });
 

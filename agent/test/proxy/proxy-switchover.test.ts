@@ -124,7 +124,7 @@ test('nobody’s password is asked for before a server has let him in', async (t
 test('a statement under way is never said again: its connection is cut with the epoch', async (t) => {
   const world = await aWorld(t);
   const { routes, client, old, next, proxy } = world;
-  const hangs = assert.rejects(client.query('HANG'));
+  const hangs = assert.rejects(client.query('HANG'), /Connection lost|ECONNRESET/);
   await until('it is said', () => old.said.includes('HANG'));
   routes.set(announced(world));
   routes.set(moved(world));

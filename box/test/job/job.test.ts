@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -95,13 +96,20 @@ describe('a Job on this machine', () => {
   });
 
   it('fails and does not run again after the machine was stopped', async (t) => {
-    const { start, create, ends, runs } = await aNode(t);
+    const { start, list, create, ends, runs } = await aNode(t);
+    const file = join(temporaryFolder(t), 'runs');
+    writeFileSync(file, '');
     const node = start();
-    await create('exec sleep 1000');
+    await create(`echo run >> ${file}; exec sleep 1000`);
     await runs();
+    await waitFor('the first run', () => readFileSync(file, 'utf8') !== '');
     await node.stop(GRACE);
-    start();
+    const restarted = start();
     await ends('Failed');
+    await restarted.stop(GRACE);
+    assert.equal(readFileSync(file, 'utf8'), 'run\n');
+    const phases = (await list(PODS)).map(({ status }) => status.phase);
+    assert.deepEqual(phases, ['Failed']);
   });
 
   it('expires with its pod, whose address becomes free', async (t) => {

@@ -69,6 +69,6 @@ suite('a compressed transaction', () => {
   });
 
   test('that cannot be read is no answer', async (t) => {
-    await assert.rejects(xaOf(t, Buffer.from([0, 1, 2, 3])));
+    await assert.rejects(xaOf(t, Buffer.from([0, 1, 2, 3])), /Unknown frame descriptor/);
   });
 });

@@ -434,6 +434,8 @@ describe('the file log', () => {
     const again = await open(directory);
     assert.deepEqual(again.recovered.entries, range(1, 2));
     await again.close();
-    await assert.rejects(stat(path.join(directory, 'wal-000000000002.log.tmp')));
+    await assert.rejects(stat(path.join(directory, 'wal-000000000002.log.tmp')), {
+      code: 'ENOENT',
+    });
   });
 });

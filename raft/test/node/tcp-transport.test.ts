@@ -198,8 +198,14 @@ describe('mutual TLS', { skip }, () => {
     const identities = issue(['1', '2']);
     const a = await end(t, 1, { tls: named(identities, '1') });
     const { key } = named(identities, '2');
-    assert.throws(() => a.transport.reloadTls({ ...named(identities, '1'), key }));
-    assert.throws(() => a.transport.reloadTls({ ...named(identities, '1'), cert: 'no PEM' }));
+    assert.throws(
+      () => a.transport.reloadTls({ ...named(identities, '1'), key }),
+      /key values mismatch/,
+    );
+    assert.throws(
+      () => a.transport.reloadTls({ ...named(identities, '1'), cert: 'no PEM' }),
+      /no start line/,
+    );
     const b = await end(t, 2, { tls: named(identities, '2') });
     introduce(a, b);
     await until('both are up', () => a.up.length === 1 && b.up.length === 1);

@@ -66,7 +66,7 @@ describe('the cache', () => {
       nowMs += 1;
     }
     answer = new Error('down');
-    await assert.rejects(ask());
+    await assert.rejects(ask(), /down/);
     assert.equal(await ask(), undefined);
   });
 });
@@ -100,7 +100,9 @@ describe('the look-up at kube-apiserver', () => {
         ['/apis/radondb.com/v1/namespaces/shop/mysqlclusters/missing', bearer, accept],
         ['/api/v1/namespaces/shop/secrets/a%2F..%2Fb', bearer, accept],
       ]);
-      await assert.rejects(lookUp.exists(secret('there'), AbortSignal.abort()));
+      await assert.rejects(lookUp.exists(secret('there'), AbortSignal.abort()), {
+        name: 'AbortError',
+      });
     } finally {
       lookUp.close();
       server.closeAllConnections();
