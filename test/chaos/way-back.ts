@@ -6,7 +6,7 @@ export function wayBack(log: string, sinceUnixMs: number): WayBack {
   for (const line of log.split('\n')) {
     const { time, msg, void: cut } = parse(line);
     if (Number(time) < sinceUnixMs) continue;
-    if (msg === 'cloned') return 'clone';
+    if (msg === 'clone completed') return 'clone';
     if (typeof msg === 'string' && msg.startsWith('rewind completed') && cut !== '') way = 'rewind';
   }
   return way;

@@ -76,13 +76,13 @@ describe('what became of the data of a former primary', () => {
   const rewound = 'rewind completed: unacknowledged transactions were rolled back';
 
   it('is read in its log, from the fault on', () => {
-    const log = [line(10, 'cloned'), line(20, rewound, { void: 'a:1-2' }), 'no JSON', ''];
+    const log = [line(10, 'clone completed'), line(20, rewound, { void: 'a:1-2' }), 'no JSON', ''];
     assert.equal(wayBack(log.join('\n'), 15), 'rewind');
     assert.equal(wayBack(log.join('\n'), 25), 'nothing to cut');
   });
 
   it('is a clone when a rewind was not enough, and nothing when none was needed', () => {
-    const clone = [line(20, rewound, { void: 'a:1-2' }), line(30, 'cloned')].join('\n');
+    const clone = [line(20, rewound, { void: 'a:1-2' }), line(30, 'clone completed')].join('\n');
     assert.equal(wayBack(clone, 15), 'clone');
     assert.equal(wayBack(line(20, rewound, { void: '' }), 15), 'nothing to cut');
   });

@@ -15,7 +15,7 @@ export async function catchUp(
       log.info({ epoch, phase }, 'caught up with the cluster log');
       cluster.markCaughtUp();
     } catch (error) {
-      log.debug({ error: String(error) }, 'not caught up yet');
+      log.debug({ error: String(error) }, 'cannot read the cluster log yet');
       await new Promise((resolve) => setTimeout(resolve, 50));
     }
   }

@@ -178,7 +178,7 @@ export class Cluster {
       return { applied: false, reason: result.reason };
     }
     // What is read again after a start was logged when it happened.
-    this.#log[this.#caughtUp ? 'info' : 'debug'](describe(entry), `cluster log: ${entry.kind}`);
+    this.#log[this.#caughtUp ? 'info' : 'debug'](...describe(entry));
     this.#become(result.state);
     return { applied: true, reason: null };
   }
@@ -198,28 +198,29 @@ export class Cluster {
   }
 }
 
-function describe(entry: ClusterEntry): object {
+function describe(entry: ClusterEntry): [fields: object, message: string] {
   switch (entry.kind) {
     case 'found':
-      return { voters: entry.voters, site: entry.site };
+      return [{ voters: entry.voters, site: entry.site }, 'cluster bootstrapped'];
     case 'site':
-      return { site: entry.site };
-    case 'revoke':
-      return { epoch: entry.epoch, cause: entry.cause, site: withoutSecrets(entry.site) };
+      return [{ site: entry.site }, 'site state updated'];
+    case 'revoke': {
+      const { epoch, cause, site } = entry;
+      return [{ epoch, cause, site: withoutSecrets(site) }, 'election started'];
+    }
     case 'elect':
-      return { epoch: entry.epoch, primary: entry.primary, base: entry.base };
+      return [{ epoch: entry.epoch, primary: entry.primary, base: entry.base }, 'primary elected'];
     case 'open':
-      return { epoch: entry.epoch, barrier: entry.barrier };
+      return [{ epoch: entry.epoch, barrier: entry.barrier }, 'promotion completed'];
     case 'members':
-      return { version: entry.version, voters: entry.voters, w: entry.w };
-    case 'settings':
-      return {
-        version: entry.version,
-        wanted: entry.members.map((m) => m.name),
-        readers: (entry.readers ?? []).map((m) => m.name),
-      };
+      return [{ version: entry.version, voters: entry.voters, w: entry.w }, 'voters changed'];
+    case 'settings': {
+      const wanted = entry.members.map((m) => m.name);
+      const readers = (entry.readers ?? []).map((m) => m.name);
+      return [{ version: entry.version, wanted, readers }, 'desired members changed'];
+    }
     default:
-      return {};
+      return [{}, 'cluster log entry applied'];
   }
 }
 

@@ -117,7 +117,7 @@ export class Coordinator {
       decision.do !== this.#said.do ||
       (decision.do === 'wait' && this.#said.do === 'wait' && decision.reason !== this.#said.reason)
     ) {
-      this.#deps.log.debug({ ...decision, choice: undefined }, 'leader decides');
+      this.#deps.log.debug({ ...decision, choice: undefined }, 'raft leader decision');
     }
     this.#said = decision;
     if (decision.do === 'wait') return;
@@ -130,10 +130,7 @@ export class Coordinator {
       .then(() => setImmediate(() => this.tick()))
       // Again at the next tick: while raft refuses it, at once would be all that this agent does.
       .catch((error: unknown) =>
-        this.#deps.log.warn(
-          { error: String(error), do: decision.do },
-          'leader: decision not carried out',
-        ),
+        this.#deps.log.warn({ error: String(error), do: decision.do }, 'raft proposal failed'),
       )
       .finally(() => {
         this.#acting = false;
@@ -260,16 +257,19 @@ export class Coordinator {
           ...(site && { site }),
         });
       }
-      case 'revoke':
-        log.warn({ epoch: epoch + 1, cause: decision.cause }, 'leader revokes');
+      case 'revoke': {
+        const { cause } = decision;
+        // The first election of a cluster is no failover.
+        log[epoch === 0 ? 'info' : 'warn']({ epoch: epoch + 1, cause }, 'starting an election');
         return await this.#propose({
           kind: 'revoke',
           epoch: epoch + 1,
-          cause: decision.cause,
+          cause,
           planned: null,
           noticedAtMs: atMs - Math.round(decision.noticedAgoMs),
           atMs,
         });
+      }
       case 'elect': {
         const { member, uuid, base } = decision.choice;
         return await this.#propose({
@@ -295,7 +295,7 @@ export class Coordinator {
     this.#transferredAtMs = now;
     raft
       .transferLeadership(peer.raftId, { timeoutMs: 1_000 })
-      .catch((error: unknown) => log.debug({ to, error: String(error) }, 'leadership stays here'));
+      .catch((error: unknown) => log.debug({ to, error: String(error) }, 'raft transfer failed'));
   }
 
   async #propose(entry: ClusterEntry): Promise<void> {
@@ -355,7 +355,7 @@ class Collection {
     const { config, cluster } = this.#deps;
     const peer = config.peers.find((p) => p.name === member);
     if (peer === undefined || cluster.memberSince(peer.raftId) !== memberSince)
-      throw new Error(`${member} answers as a member that raft has removed or taken in anew`);
+      throw new Error(`${member} answered from a pod that was removed or replaced`);
   }
 
   async #askOne(member: string): Promise<void> {
@@ -376,10 +376,8 @@ class Collection {
       this.#mustBeInRaft(answer);
       this.#slowestMs = Math.max(this.#slowestMs, clock.monotonicMs() - askedAtMs);
       this.#answers.set(member, { promised: parseAnswer(answer), atMs: clock.monotonicMs() });
-      log.debug(
-        { member, epoch: this.epoch, source: answer.source, whole: answer.whole },
-        'promise received',
-      );
+      const { source, whole } = answer;
+      log.debug({ member, epoch: this.epoch, source, whole }, 'promise received');
       this.#onAnswer();
     } catch (error) {
       if (signal.aborted) return;
@@ -393,7 +391,7 @@ function parseAnswer(answer: PromiseAnswer): Promised {
   const executed = parseGtidSet(answer.executed);
   const content = parseGtidSet(answer.content);
   if (!containsGtids(content, executed))
-    throw new Error(`${answer.member} answered less content than it executed`);
+    throw new Error(`${answer.member} reported an inconsistent GTID set`);
   return {
     member: answer.member,
     content,

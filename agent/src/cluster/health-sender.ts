@@ -71,7 +71,7 @@ export class HealthSender {
     this.#peers
       .health(name, health)
       .catch((error: unknown) =>
-        this.#log.debug({ peer: name, error: String(error) }, 'health not delivered'),
+        this.#log.debug({ peer: name, error: String(error) }, 'cannot send the health report'),
       )
       .finally(() => {
         const again = this.#busy.get(name) === true;

@@ -82,7 +82,7 @@ export class PeerWatch {
     );
     for (const { name, host } of [...this.silent(), ...hidden]) {
       book?.ask(host).catch((error: unknown) => {
-        log.debug({ peer: name, error: String(error) }, 'DNS does not know where a member is');
+        log.debug({ peer: name, error: String(error) }, 'cannot resolve the host name of a member');
       });
     }
   }

@@ -34,7 +34,7 @@ export async function openRaft(
   const checkPeer: NonNullable<TlsIdentity['checkPeer']> = (nodeId, certificate) => {
     const name = String(certificate.subject.CN);
     if (maySpeakFor(nodeId, name, config.peers)) return undefined;
-    return new Error(`certificate of ${name} may not speak for node ${nodeId}`);
+    return new Error(`the certificate of ${name} is not valid for raft node ${nodeId}`);
   };
   const transport = await TcpTransport.listen({
     host: config.listen.raft.host,
@@ -97,7 +97,7 @@ async function openLog(config: AgentConfig, logger: Logger): Promise<FileLog> {
     const folder = await setRaftAside(config.directory);
     logger.warn(
       { error: error.message, folder },
-      'the raft log was damaged: this member joins anew',
+      'the raft log is corrupt; rejoining the cluster with an empty one',
     );
     return await open();
   }

@@ -129,7 +129,7 @@ function chooseOnStandby(
   const ordered = order(able, voters, { state, preferences });
   const lead = chooseLead(site, ordered, (member) => electedInVain(state, member));
   if (lead === null) {
-    const message = `no available member has this site's data, and ${peerOf(state)} cannot provide them`;
+    const message = `no available member has this site's data, and ${peerOf(state)} cannot provide it`;
     return { kind: 'wait', reason: 'NoCandidate', message };
   }
   // M2: a copy can take days, so the source is copied again only when no voter has the first one.
@@ -171,7 +171,7 @@ function chooseAmong(
     return {
       kind: 'wait',
       reason: 'NoCandidate',
-      message: `only ${complete.map((p) => p.member).join(', ')} hold${complete.length === 1 ? 's' : ''} every write, and cannot serve now: see the member state for the cause`,
+      message: `only ${complete.map((p) => p.member).join(', ')} hold${complete.length === 1 ? 's' : ''} every write, but cannot be promoted now: see the member state for the cause`,
     };
   }
   const best = order(eligible, voters, { state, preferences })[0] as Promised;
@@ -269,7 +269,7 @@ function noFenceQuorum(state: ClusterState, voters: readonly Promised[], quorum:
   return {
     kind: 'wait',
     reason: 'NoFenceQuorum',
-    message: `${voters.length} of ${quorum} needed voters have promised epoch ${state.epoch}; missing: ${missingOf(state, voters)}. Start one of them.`,
+    message: `${voters.length} of ${quorum} needed voters have joined the election of epoch ${state.epoch}; missing: ${missingOf(state, voters)}. Start one of them.`,
   };
 }
 
@@ -279,7 +279,7 @@ function noDataQuorum(state: ClusterState, voters: readonly Promised[], quorum: 
   return {
     kind: 'wait',
     reason: 'NoDataQuorum',
-    message: `after a power loss only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the last open epoch (${disks}) has them all, unless it was cloned: start it.`,
+    message: `after a power loss only ${whole.length} of ${quorum} needed voters are known to hold every acknowledged write (${whole.join(', ') || 'none'}); missing: ${missingOf(state, voters) || 'none'}. A member that has been primary since the cluster last accepted writes (${disks}) has them all, unless it was cloned: start it.`,
   };
 }
 

@@ -250,7 +250,7 @@ export function applyEntry(state: ClusterState, entry: ClusterEntry): ApplyResul
 
 function found(state: ClusterState, entry: FoundEntry): ApplyResult {
   if (state.clusterId !== null)
-    return refused(state, `cluster ${state.clusterId} is founded already`);
+    return refused(state, `cluster ${state.clusterId} is already bootstrapped`);
   if (entry.voters.length === 0) return refused(state, 'a cluster needs at least one voter');
   const config = { version: 1, voters: entry.voters, w: acknowledgementsFor(entry.voters.length) };
   const site = entry.site && { site: foundSite(entry.site) };
@@ -271,7 +271,7 @@ function found(state: ClusterState, entry: FoundEntry): ApplyResult {
 }
 
 function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
-  if (state.clusterId === null) return refused(state, 'the cluster is not founded yet');
+  if (state.clusterId === null) return refused(state, 'the cluster is not bootstrapped yet');
   if (entry.epoch !== state.epoch + 1) {
     return refused(state, `revoke ${entry.epoch} does not follow epoch ${state.epoch}`);
   }
@@ -307,7 +307,7 @@ function elect(state: ClusterState, entry: ElectEntry): ApplyResult {
   if (state.phase !== 'revoked')
     return refused(state, `epoch ${entry.epoch} is ${state.phase}, not revoked`);
   if (!state.config.voters.includes(entry.primary))
-    return refused(state, `${entry.primary} is no voter`);
+    return refused(state, `${entry.primary} is not a voter`);
   const { primary, uuid, base, epoch } = entry;
   const site = state.site && afterElect(state.site, base);
   return {
@@ -361,7 +361,7 @@ function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {
 }
 
 function note(state: ClusterState, entry: SiteEntry): ApplyResult {
-  if (state.clusterId === null) return refused(state, 'the cluster is not founded yet');
+  if (state.clusterId === null) return refused(state, 'the cluster is not bootstrapped yet');
   const site = noteSite(state.site, entry.site, state.epoch);
   if (typeof site === 'string') return refused(state, site);
   return { applied: true, state: { ...state, site } };
@@ -399,7 +399,7 @@ function members(state: ClusterState, entry: MembersEntry): ApplyResult {
 }
 
 function settings(state: ClusterState, entry: SettingsEntry): ApplyResult {
-  if (state.clusterId === null) return refused(state, 'the cluster is not founded yet');
+  if (state.clusterId === null) return refused(state, 'the cluster is not bootstrapped yet');
   const version = state.settings?.version ?? 0;
   if (entry.version !== version + 1)
     return refused(state, `settings version ${entry.version} does not follow ${version}`);

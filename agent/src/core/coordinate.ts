@@ -101,7 +101,7 @@ const SLOW_PATIENCE_MS = 5_000;
 /** In one outage, a member is replaced by a faster one at most this often. */
 const MAX_OVERTAKES = 3;
 
-const ALL_IS_WELL: LeaderDecision = { do: 'wait', reason: 'Open', message: 'the primary serves' };
+const ALL_IS_WELL: LeaderDecision = { do: 'wait', reason: 'Open', message: 'the primary is up' };
 
 export function coordinate(
   view: LeaderView,
@@ -138,7 +138,7 @@ function firstEpoch(view: LeaderView, times: CoordinationTimes): LeaderDecision 
   return {
     do: 'wait',
     reason: 'Initialising',
-    message: `${ready.length} of ${voters.length} voters have initialised their mysqld`,
+    message: `${ready.length} of ${voters.length} voters have initialized mysqld`,
   };
 }
 
@@ -214,16 +214,16 @@ function watchElected(view: LeaderView, times: CoordinationTimes): LeaderDecisio
   const idleMs = Math.min(view.phaseForMs, view.noCloneForMs, view.noDrainForMs ?? view.phaseForMs);
   const cause =
     lost?.cause ??
-    (refusal !== null ? `${name} cannot open epoch ${view.state.epoch}: ${refusal}` : null) ??
+    (refusal !== null ? `${name} cannot be promoted: ${refusal}` : null) ??
     overtaken(view, current, times) ??
     (sinceLed(view, idleMs) > limitMs
-      ? `${name} did not open epoch ${view.state.epoch} within ${limitMs} ms`
+      ? `${name} was not promoted in epoch ${view.state.epoch} within ${limitMs} ms`
       : null);
   if (cause === null)
     return {
       do: 'wait',
       reason: 'Preparing',
-      message: `${name} prepares epoch ${view.state.epoch}`,
+      message: `${name} is being promoted for epoch ${view.state.epoch}`,
     };
   const backOffMs = view.unopenedEpochs <= 2 ? 0 : Math.min(100 * 2 ** view.unopenedEpochs, 5_000);
   if (view.phaseForMs < backOffMs) return { do: 'wait', reason: 'BackOff', message: cause };
@@ -303,7 +303,7 @@ function deadlock(
   const clones = others.find((health) => health.clones);
   const acknowledging = others.filter((health) => health.mysqld === 'up' && !health.clones);
   if (clones === undefined || acknowledging.length >= view.state.config.w) return null;
-  const cause = `commits of ${primary} wait for ${clones.member}, whose clone waits for them`;
+  const cause = `deadlock: commits on ${primary} wait for ${clones.member}, whose clone waits for those commits`;
   return { do: 'revoke', cause, noticedAgoMs: 0 };
 }
 
@@ -331,14 +331,14 @@ interface Trouble {
 
 function lossOf(view: LeaderView, name: string, times: CoordinationTimes): Trouble | null {
   const sight = view.members.get(name);
-  if (sight === undefined) return { cause: `${name} is unknown`, agoMs: 0 };
+  if (sight === undefined) return { cause: `${name} is not a known member`, agoMs: 0 };
   if (sight.disconnectedMs !== null && (sight.gone || sight.disconnectedMs >= times.brokenMs)) {
-    return { cause: `the connection to ${name} broke`, agoMs: sight.disconnectedMs };
+    return { cause: `the connection to ${name} was lost`, agoMs: sight.disconnectedMs };
   }
   // Never heard by this agent at all: it may have started just now, so its silence counts from when it began to lead.
   const silentMs = Number.isFinite(sight.silentMs) ? sight.silentMs : view.leaderForMs;
   if (silentMs >= times.silenceMs + patienceWith(sight.lateMs ?? 0))
-    return { cause: `${name} is silent`, agoMs: silentMs };
+    return { cause: `${name} stopped responding`, agoMs: silentMs };
   return null;
 }
 
@@ -364,16 +364,16 @@ function mysqldTrouble(
   }
   if (health.serving === view.state.epoch) {
     return sinceLed(view, agoMs) > times.reportMs
-      ? { cause: `${name} stopped reporting`, agoMs }
+      ? { cause: `${name} stopped reporting its health`, agoMs }
       : null;
   }
   if (sinceLed(view, agoMs) > times.openingMs)
-    return { cause: `${name} does not serve: ${health.why}`, agoMs };
+    return { cause: `${name} is not accepting clients: ${health.why}`, agoMs };
   return null;
 }
 
 function mysqldVerb(mysqld: MemberHealth['mysqld']): string {
-  return mysqld === 'exited' ? 'exited' : mysqld === 'hung' ? 'does not answer' : 'is down';
+  return mysqld === 'exited' ? 'exited' : mysqld === 'hung' ? 'is not responding' : 'is down';
 }
 
 /** A silent death of a member other than the primary then costs no write: the lease depends on no other member alone. */

@@ -49,7 +49,7 @@ export function encodeState(state: ClusterState): Uint8Array {
 export function decodeState(data: Uint8Array): ClusterState {
   const value = decode(data) as { state?: ClusterState };
   if (typeof value.state?.epoch !== 'number') {
-    throw new ClusterLogFormatError('snapshot of the cluster log without a state');
+    throw new ClusterLogFormatError('the cluster log snapshot has no state');
   }
   const { settings } = value.state as { settings?: ClusterState['settings'] };
   // Written before there were settings, or readers in them.
@@ -64,7 +64,7 @@ function decode(data: Uint8Array): unknown {
   try {
     value = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(data));
   } catch (cause) {
-    throw new ClusterLogFormatError('entry of the cluster log is not JSON', { cause });
+    throw new ClusterLogFormatError('a cluster log entry is not JSON', { cause });
   }
   const version = (value as { v?: unknown } | null)?.v;
   if (version !== VERSION && version !== SITES_VERSION) {

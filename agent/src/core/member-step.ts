@@ -86,14 +86,14 @@ export function nextMemberStep(view: MemberView): MemberStep {
   if (state.epoch > view.promise && view.caughtUp) return { do: 'promise', epoch: state.epoch };
   // Not `serving`: a switchover or a fence that could not shut clients out has ended that, and they read on.
   if (view.mayHaveClients !== null && !view.leaseValid) {
-    return { do: 'fence', why: 'no raft leader has confirmed this epoch within the lease' };
+    return { do: 'fence', why: 'the primary lost contact with the quorum' };
   }
   if (!view.hasData) return withoutData(view);
   if (!view.caughtUp) return closedUntilCaughtUp(view);
   const current = currentPrimaryship(state);
   if (current === null) return betweenEpochs(view);
   if (view.promise > state.epoch)
-    return rest('closed', `promised epoch ${view.promise}; waiting for the log to reach it`);
+    return rest('closed', `waiting for the cluster log to reach epoch ${view.promise}`);
   if (current.primary !== view.self) return asReplica(view, current);
   return isStandby(state) ? asLead(view, current) : asPrimary(view, current);
 }
@@ -111,7 +111,7 @@ function withoutData(view: MemberView): MemberStep {
     if (isStandby(view.state)) return asLead(view, current);
     return view.refused === view.state.epoch
       ? rest('failed', 'elected without data')
-      : { do: 'refuse', epoch: view.state.epoch, why: 'its data folder is gone' };
+      : { do: 'refuse', epoch: view.state.epoch, why: 'its data directory is missing' };
   }
   if (!mayClone(view))
     return rest('down', 'no data; waiting for the primary to become available for a clone');
@@ -137,7 +137,7 @@ function betweenEpochs(view: MemberView): MemberStep {
   const why =
     view.state.phase === 'none'
       ? 'waiting for the first election'
-      : `promised epoch ${view.promise}; a primary is being chosen`;
+      : `electing the primary of epoch ${view.promise}`;
   if (view.inService !== null)
     return rest('down', `was primary of epoch ${view.inService}; ${why}`);
   if (view.server === 'down') return { do: 'start' };
@@ -147,7 +147,7 @@ function betweenEpochs(view: MemberView): MemberStep {
 function asPrimary(view: MemberView, current: Primaryship): MemberStep {
   const { epoch } = current;
   if (view.refused === epoch)
-    return rest('failed', `cannot open epoch ${epoch}; another election follows`);
+    return rest('failed', `promotion failed in epoch ${epoch}; another election follows`);
   if (view.state.phase === 'elected') {
     if (view.prepared === epoch) return { do: 'propose-open', epoch };
     if (view.inService === epoch) {
@@ -159,10 +159,7 @@ function asPrimary(view: MemberView, current: Primaryship): MemberStep {
     return rest('down', `its mysqld exited in epoch ${epoch}; another election follows`);
   if (view.serving === epoch) return rest('primary', `primary of epoch ${epoch}`);
   if (view.leaseValid) return { do: 'let-clients-in', epoch };
-  return rest(
-    'fenced',
-    'no raft leader has confirmed this epoch within the lease; clients are blocked until one does',
-  );
+  return rest('fenced', 'the primary lost contact with the quorum; clients are blocked for now');
 }
 
 /** D1: a lead is a replica of the other site, and is never made writable. */
@@ -170,7 +167,7 @@ function asLead(view: MemberView, current: Primaryship): MemberStep {
   const { epoch } = current;
   const { state } = view;
   if (view.refused === epoch)
-    return rest('failed', `cannot lead in epoch ${epoch}; another election follows`);
+    return rest('failed', `cannot be the lead in epoch ${epoch}; another election follows`);
   if (view.inService !== null && view.server !== 'down')
     return { do: 'kill', why: `was primary of epoch ${view.inService} without a switchover` };
   const hasUpstream = upstreamOf(state) !== null;
@@ -188,10 +185,7 @@ function asLead(view: MemberView, current: Primaryship): MemberStep {
   if (view.amnesiaSinceEpoch !== null) return { do: 'become-whole', primaryship: current };
   if (!view.readable) return { do: 'open-for-reads', primaryship: current };
   const peer = peerOf(state);
-  return rest(
-    'following',
-    hasUpstream ? `replicating from ${peer}` : `not replicating from ${peer}`,
-  );
+  return rest('following', `${hasUpstream ? '' : 'not '}replicating from ${peer}`);
 }
 
 function asReplica(view: MemberView, current: Primaryship): MemberStep {
@@ -213,7 +207,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     view.phaseForMs < START_AFTER_ELECT_MS &&
     othersSuffice
   ) {
-    return rest('down', `will start when ${current.primary} has opened epoch ${epoch}`);
+    return rest('down', `will start when ${current.primary} is the primary of epoch ${epoch}`);
   }
   if (view.following !== epoch || view.server !== 'up' || view.followsWrongly) {
     return { do: 'follow', primaryship: current };
@@ -230,10 +224,7 @@ function asReplica(view: MemberView, current: Primaryship): MemberStep {
     );
   }
   if (view.unsound !== null)
-    return rest(
-      'catching-up',
-      `${view.unsound}; will be rebuilt as soon as no write depends on it`,
-    );
+    return rest('catching-up', `${view.unsound}; will be rebuilt when no write depends on it`);
   if (!view.readable) return { do: 'open-for-reads', primaryship: current };
   return rest('following', `replicating from ${current.primary}`);
 }

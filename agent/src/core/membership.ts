@@ -134,7 +134,7 @@ function primaryStep(view: MembershipView): MembershipStep | null {
       return { do: 'adopt', w: config.w };
     return wait(
       'AwaitingAcknowledgements',
-      `${config.voters.join(', ')} vote; commits wait for ${config.w} of them as soon as so many acknowledge`,
+      `the voters are ${config.voters.join(', ')}; waiting for ${config.w} of them to acknowledge commits`,
     );
   }
   const known = [...wantedVoters(state), ...readersOf(state).map(({ name }) => name)];
@@ -197,12 +197,12 @@ function changeStep(view: MembershipView): MembershipStep | null {
   const why = members.get(first)?.why ?? '';
   return wait(
     'JoinerCatchesUp',
-    `${first} joins when it has caught up${why === '' ? ': it does not answer yet' : `: ${why}`}`,
+    `${first} will become a voter when it has caught up${why === '' ? ': it does not answer yet' : `: ${why}`}`,
   );
 }
 
 function awaitSuccessor(self: string): MembershipStep {
-  return wait('AwaitingSuccessor', `${self} leaves when a remaining member can become primary`);
+  return wait('AwaitingSuccessor', `${self} will be removed when another voter can take over`);
 }
 
 function change(
@@ -217,12 +217,12 @@ function change(
   if (plan.waitBefore > 0 && plan.barrier && there < plan.waitBefore && plan.silence !== null)
     return wait(
       'AwaitingVoters',
-      `${plan.leaver} leaves when ${plan.waitBefore} of the voters that stay acknowledge; now ${there} do`,
+      `${plan.leaver} will be removed when ${plan.waitBefore} of the remaining voters acknowledge commits; now ${there} do`,
     );
   if (there < plan.waitBefore && plan.joiner !== null)
     return wait(
       'AwaitingVoters',
-      `${plan.joiner} joins when ${plan.waitBefore} voters acknowledge; now ${there} do`,
+      `${plan.joiner} will become a voter when ${plan.waitBefore} voters acknowledge commits; now ${there} do`,
     );
   return { do: 'change', change: plan, unreachable };
 }

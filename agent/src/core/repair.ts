@@ -27,11 +27,11 @@ export interface OtherReplica {
 export function whyNoSubstitute(other: OtherReplica, held: GtidSet): string | null {
   const { name } = other;
   if (!other.receives) return `${name} is ${other.doing}`;
-  if (other.amnesiac) return `${name} may lack what it acknowledged before it lost data`;
-  if (!other.acknowledges) return `${name} does not acknowledge`;
+  if (other.amnesiac) return `${name} may have lost transactions that it acknowledged`;
+  if (!other.acknowledges) return `${name} does not acknowledge commits`;
   return containsGtids(other.held, held)
     ? null
-    : `${name} has not yet received all that the primary has`;
+    : `${name} has not yet received all transactions of the primary`;
 }
 
 /**

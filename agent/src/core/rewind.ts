@@ -66,19 +66,19 @@ type Rule = readonly [RewindRefusal, (facts: RewindFacts) => string | null];
 const RULES_OF_STARTS: readonly Rule[] = [
   [
     'starts-unknown',
-    ({ starts }) => (starts === null ? 'no record says how often mysqld was started' : null),
+    ({ starts }) => (starts === null ? 'the start history of mysqld is unknown' : null),
   ],
   [
     'started-since-crash',
     ({ starts }) =>
       starts !== null && starts.unfinished > 0
-        ? `mysqld was started ${starts.unfinished} time(s) since and did not come up: recovery may have committed the tail without its GTIDs`
+        ? `mysqld was started ${starts.unfinished} time(s) since the crash and did not come up: recovery may have committed the transactions without their GTIDs`
         : null,
   ],
   [
     'other-boot',
     ({ starts }) =>
-      starts?.inThisBoot === false ? 'the machine was booted since: only SIGKILL was proven' : null,
+      starts?.inThisBoot === false ? 'the machine was rebooted after the crash' : null,
   ],
 ];
 
@@ -88,9 +88,9 @@ const RULES_OF_FILE: readonly (readonly [
 ])[] = [
   [
     'before-last-file',
-    (_, { isNewestFile }) => (isNewestFile ? null : 'another file was begun after it'),
+    (_, { isNewestFile }) => (isNewestFile ? null : 'it is not the last binlog file'),
   ],
-  ['file-not-in-use', ({ inUse }) => (inUse ? null : 'mysqld had closed it')],
+  ['file-not-in-use', ({ inUse }) => (inUse ? null : 'mysqld closed it cleanly')],
   ['file-ended', ({ ended }) => (ended ? 'it holds a Rotate or Stop event' : null)],
   [
     'anonymous',
@@ -101,14 +101,14 @@ const RULES_OF_FILE: readonly (readonly [
     ({ survivor }) =>
       survivor === null
         ? null
-        : `a transaction that happened stands at offset ${survivor.offset}, behind the void ones`,
+        : `a valid transaction at offset ${survivor.offset} follows the errant ones`,
   ],
   [
     'not-atomic',
     ({ notAtomic }) =>
       notAtomic === null
         ? null
-        : `the transaction at offset ${notAtomic.offset} is not InnoDB's alone: it cannot be rolled back`,
+        : `the transaction at offset ${notAtomic.offset} is not a pure InnoDB transaction and cannot be rolled back`,
   ],
 ];
 
@@ -118,7 +118,7 @@ export function decideRewind(facts: RewindFacts): RewindDecision {
   if (!isEmptyGtids(facts.earlierVoid)) {
     return refuse(
       'before-last-file',
-      `${facts.earlierVoid.toString()} stands before the last binlog file`,
+      `the errant transactions ${facts.earlierVoid.toString()} are not in the last binlog file`,
     );
   }
   // Also without a void GTID an anonymous transaction may be void: nothing tells.
@@ -166,7 +166,7 @@ export function whyNotRewound(
     return `gtid_executed is ${seen.executed.toString()}, and should be ${expected.expected.toString()}`;
   }
   if (seen.rolledBack < expected.internal) {
-    return `recovery says that it has rolled back ${seen.rolledBack} transaction(s), and should have ${expected.internal}`;
+    return `crash recovery rolled back ${seen.rolledBack} transaction(s) instead of ${expected.internal}`;
   }
   const left = expected.voidXids.filter(
     (xid) => seen.prepared.includes(xid) && !expected.preparedXids.includes(xid),

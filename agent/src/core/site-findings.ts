@@ -93,7 +93,7 @@ function ofStandby({ state, wanted, token, peer }: SiteView, site: SiteState): F
   if (site.token !== null && !(wanted.active === site.self && isForced(wanted)))
     return switching(
       'HandedOver',
-      `This site has stopped writing and waits for site ${site.peer} to open. If the link is down, copy status.sites.token to spec.sites.token there. If that site is lost, promote this one by force in term ${next}.`,
+      `This site has stopped writing and waits for site ${site.peer} to become active. If the link is down, copy status.sites.token to spec.sites.token there. If that site is lost, promote this one by force in term ${next}.`,
     );
   if (wanted.active === site.self) {
     if (!site.isSeeded && isForced(wanted))
@@ -115,6 +115,6 @@ function ofStandby({ state, wanted, token, peer }: SiteView, site: SiteState): F
   if (wanted.active !== site.self) return null;
   return switching(
     'WaitingForActiveSite',
-    `This site becomes active when site ${site.peer} has received the same spec.sites and has handed over. If that site is lost, promote this one by force.`,
+    `This site becomes active when site ${site.peer} has received the same spec.sites and has stopped writing. If that site is lost, promote this one by force.`,
   );
 }

@@ -99,7 +99,7 @@ function asStandby(view: SiteView, site: SiteState): SiteStep {
     site.isSeeded && term > site.term && (peer?.role !== 'active' || term > peer.term);
   const token = tokenOf(view, site);
   if (token !== null && isFree(token.term)) {
-    const cause = `site ${site.peer} has handed over in term ${token.term}`;
+    const cause = `site ${site.peer} has stopped writing for term ${token.term}`;
     return { do: 'revoke', change: { kind: 'take-over', token }, cause };
   }
   if (wanted.active === site.self && isForced(wanted) && isFree(wanted.term))

@@ -185,8 +185,8 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
   if (site.migrates) return `cannot ${change.kind}: this cluster is migrating`;
   switch (change.kind) {
     case 'follow':
-      if (site.writer === null && at.hasOpened) return 'its own history is not final yet';
-      if (!isNewerWriter(change.writer, site)) return 'the writer is not newer (D3)';
+      if (site.writer === null && at.hasOpened) return 'its final GTID set is not recorded yet';
+      if (!isNewerWriter(change.writer, site)) return 'that primary is not newer (D3)';
       return offer(site, change.writer);
     case 'discard':
       return discard(site, change.term, at);

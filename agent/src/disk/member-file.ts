@@ -108,7 +108,7 @@ export class MemberFile {
     const written = this.#writing.then(async () => {
       const merged = { ...this.#record, ...change };
       if (merged.promise < this.#record.promise)
-        throw new MemberFileError('a promise never shrinks (I3)');
+        throw new MemberFileError('the promised epoch must not decrease (I3)');
       await this.#file.write(JSON.stringify(merged));
       this.#record = merged;
     });
@@ -205,7 +205,7 @@ async function readRecord(path: string): Promise<MemberRecord | null> {
     record = JSON.parse(newestOf(bytes) ?? bytes.toString()) as MemberRecord;
   } catch (cause) {
     throw new MemberFileError(
-      `${path} is damaged. It holds what this member promised; without it the member must join as a new one`,
+      `${path} is damaged. It holds this member's election state; without it the member must rejoin with an empty volume`,
       { cause },
     );
   }

@@ -74,7 +74,7 @@ export class TwoSlotFile {
       SLOT_BYTES,
       (1 - this.#good) * SLOT_BYTES,
     );
-    if (bytesWritten !== SLOT_BYTES) throw new Error(`${bytesWritten} of ${SLOT_BYTES} bytes`);
+    if (bytesWritten !== SLOT_BYTES) throw new Error(`short write: ${bytesWritten} bytes`);
     await sync(this.#fd);
   }
 

@@ -62,7 +62,7 @@ export async function checkBackup(
 function requirePrimary(context: MemberContext, clusterId: string): Primaryship {
   const { cluster, config } = context;
   if (clusterId !== config.clusterId) {
-    const problem = `The cluster has left timeline ${clusterId} for ${config.clusterId}`;
+    const problem = `The cluster moved from timeline ${clusterId} to ${config.clusterId}`;
     throw new BackupError('TimelineEnded', problem);
   }
   const primaryship = currentPrimaryship(cluster.state);

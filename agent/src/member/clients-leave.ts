@@ -40,10 +40,10 @@ export async function letClientsLeave(
       await new Promise((resolve) => setTimeout(resolve, LOOK_AGAIN_MS));
     }
   } catch (error) {
-    log.warn({ error: String(error) }, 'clients were not waited for');
+    log.warn({ error: String(error) }, 'cannot wait for sessions to finish before the switchover');
   }
   took.done('clientsLeft');
-  log.info({ tookMs: took.tookMs, staying }, 'clients have left for the next primary');
+  log.info({ tookMs: took.tookMs, staying }, 'finished waiting for sessions before the switchover');
   return took;
 }
 

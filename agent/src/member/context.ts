@@ -81,7 +81,7 @@ export async function shutOut(
 
 export function peerNamed(context: Pick<MemberContext, 'config'>, name: string): PeerConfig {
   const peer = context.config.peers.find((p) => p.name === name);
-  if (peer === undefined) throw new Error(`the configuration names no member ${name}`);
+  if (peer === undefined) throw new Error(`member ${name} is not in the configuration`);
   return peer;
 }
 
@@ -147,14 +147,19 @@ export async function mustBeNewest(
   await cluster.confirm({ timeoutMs: CONFIRM_MS, signal });
   signal.throwIfAborted();
   if (cluster.state.epoch !== epoch || file.record.promise !== epoch)
-    throw new SupersededError(`epoch ${epoch} is over: the log is at ${cluster.state.epoch}`);
+    throw new SupersededError(`epoch ${epoch} has ended (now epoch ${cluster.state.epoch})`);
 }
+
+/** The reasons of findings that report normal progress. */
+const PROGRESS = new Set(['Cloning', 'Joining', 'Leaving', 'Seeding']);
 
 export function report(context: MemberContext, finding: Finding): void {
   const known = context.memory.findings.get(finding.type);
   if (known?.reason === finding.reason && known.status === finding.status) return;
   context.memory.findings.set(finding.type, finding);
-  context.log.warn({ reason: finding.reason, detail: finding.message }, 'finding');
+  const { type, status, reason, message: detail } = finding;
+  const level = PROGRESS.has(reason) ? 'info' : 'warn';
+  context.log[level]({ reason, detail }, `condition ${type} is ${status}`);
 }
 
 export function settle(context: MemberContext, type: string): void {

@@ -133,7 +133,7 @@ export function describeMember(
     voter: state.config.voters.includes(config.member),
     state: serving !== null ? 'primary' : member.state === 'primary' ? 'fenced' : member.state,
     why: memory.mysqld.hung
-      ? `its mysqld does not answer: ${member.why}`
+      ? `mysqld is not responding: ${member.why}`
       : memory.rebuild.progress !== null && member.state === 'cloning'
         ? `${member.why}: ${memory.rebuild.progress}`
         : member.why,
@@ -205,10 +205,10 @@ function unsoundness({ file, config, cluster }: MemberContext): readonly Finding
   if (typeof unsound !== 'string') return [];
   const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
   const advice = isPrimary
-    ? 'The rows are in its binlogs: save those, then switch over, and it is rebuilt'
+    ? 'The missing rows are in its binlogs. Save them, then switch over so that it is rebuilt'
     : unsound.startsWith(LOST_BY_CLONE)
-      ? 'It is cloned again later: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
-      : 'It is rebuilt as soon as no write depends on it, unless the primary has lost rows too';
+      ? 'It will be cloned again: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
+      : 'It will be rebuilt as soon as no write depends on it, unless the primary has lost rows too';
   const message = `${config.member}: ${unsound}. ${advice}`;
   const reason = unsound.startsWith('recovery')
     ? 'XaRolledBack'

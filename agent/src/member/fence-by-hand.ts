@@ -25,7 +25,7 @@ export async function fenceByHand(context: MemberContext, fenced: boolean): Prom
   }
   if (isFencedByHand(context) !== fenced) {
     await file.update({ fencedByHand: fenced });
-    log.warn({ fenced }, 'fenced by hand');
+    log.warn({ fenced }, fenced ? 'member fenced manually' : 'manual fence removed');
     memory.replica.readable = null;
   }
   // Once more when it is asked for again: the last time may have ended halfway.

@@ -49,7 +49,7 @@ export async function followPrimary(
   let { plan, superReadOnly } = await planNow(context, primaryship);
   if (plan.kind === 'trim') {
     if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
-      throw new Error('the receiver does not stop: nothing is dropped beside it');
+      throw new Error('cannot drop diverged transactions: the receiver did not stop');
     await mustBeNewest(context, primaryship.epoch, signal);
     ({ plan, superReadOnly } = await planNow(context, primaryship));
   }
@@ -130,14 +130,14 @@ async function comesUp(
     const message = messageOf(error);
     if (isDamaged(error)) return damaged(context, message);
     if (codeOf(error) === 'MYSQLD_START' && (await mayTryClone(context, primaryship))) {
-      memory.rebuild.reason = `its mysqld has not started for ${GIVE_UP_MS / 60_000} minutes (${firstLine(message)})`;
-      log.warn({ error: message }, 'mysqld does not start on these data: a clone is tried');
+      memory.rebuild.reason = `mysqld has not started for ${GIVE_UP_MS / 60_000} minutes (${firstLine(message)})`;
+      log.warn({ error: message }, 'mysqld keeps failing to start; trying a rebuild');
       return false;
     }
     // The start on a truncated binlog did not undo exactly what was removed. mysqld is down.
     if (codeOf(error) !== 'REWIND_FAILED') throw error;
-    memory.rebuild.reason = `its rewind is not exact: ${message}`;
-    log.warn({ error: message }, 'the rewind is not exact: this member must be cloned');
+    memory.rebuild.reason = `the rewind failed verification: ${message}`;
+    log.warn({ error: message }, 'the rewind failed verification; rebuilding this member');
     return false;
   }
 }
@@ -190,7 +190,7 @@ function firstLine(message: string): string {
 function damaged(context: MemberContext, message: string): false {
   const { memory, log } = context;
   memory.rebuild.reason = `its data is damaged (${firstLine(message)})`;
-  log.warn({ error: message }, 'damaged data: this member must be cloned');
+  log.warn({ error: message }, 'the data is damaged; rebuilding this member');
   return false;
 }
 
@@ -214,7 +214,7 @@ async function point(
   const { server, memory } = context;
   try {
     if (!options.superReadOnly && !(await server.sql.denyWrites(1_000)))
-      throw new Error('a statement holds up super_read_only');
+      throw new Error('a running statement blocks setting super_read_only');
     await server.sql.follow(source, options);
   } catch (error) {
     // It may still take effect after this; a promise must then not believe that the receiver is stopped.
@@ -241,10 +241,8 @@ async function admitAmnesia(
   if (when === 'next') await mustBeNewest(context, primaryship.epoch, signal);
   const since = when === 'next' ? lostIn(dropped, primaryship) : file.record.promise;
   await file.update({ amnesiaSinceEpoch: Math.max(since, file.record.amnesiaSinceEpoch ?? 0) });
-  log.warn(
-    { dropped: formatGtidSet(dropped), epoch: primaryship.epoch },
-    'the applier has stopped at an error: what it has not applied is received anew',
-  );
+  const fields = { dropped: formatGtidSet(dropped), epoch: primaryship.epoch };
+  log.warn(fields, 'the applier stopped with an error; fetching the unapplied transactions again');
 }
 
 /**
@@ -259,10 +257,8 @@ async function trimRelayLog(
 ): Promise<FollowPlan> {
   const { server, file, log, cluster, config } = context;
   const slices = delayOf(cluster.state, config.member) > 0 ? 0 : TRIM_SLICES;
-  log.warn(
-    { void: formatGtidSet(plan.void_), epoch: primaryship.epoch },
-    'the relay log ends with content that never happened: it is dropped',
-  );
+  const fields = { void: formatGtidSet(plan.void_), epoch: primaryship.epoch };
+  log.warn(fields, 'dropping diverged transactions from the relay log');
   if (slices === 0) await server.sql.stopApplier();
   // In slices, so that a promise does not wait for a long relay log.
   for (let slice = 0; slice < slices; slice += 1) {
@@ -286,7 +282,7 @@ async function trimRelayLog(
 
 export function noteErrant({ memory, log }: MemberContext, gtids: GtidSet): void {
   memory.rebuild.noteErrant(formatGtidSet(gtids));
-  log.warn({ void: memory.rebuild.errant }, 'errant: this member must be cloned');
+  log.warn({ void: memory.rebuild.errant }, 'errant transactions require a rewind or rebuild');
 }
 
 /**
@@ -319,7 +315,7 @@ export async function becomeWhole(
   signal.throwIfAborted();
   if (file.record.promise !== primaryship.epoch) return false;
   await file.update({ amnesiaSinceEpoch: null });
-  log.info({ epoch: primaryship.epoch }, 'whole again: this disk counts for elections');
+  log.info({ epoch: primaryship.epoch }, 'no longer amnesiac: counts in elections again');
   return true;
 }
 

@@ -17,9 +17,9 @@ export async function prepareToLeave(context: MemberContext, member: Member): Pr
       // During an upgrade, a failover to the newer series would follow otherwise.
       const request = { to: null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: true };
       const answer = await member.switchover(request, signal);
-      log.info({ ...answer }, 'handed over before stopping');
+      log.info({ ...answer }, 'switched over before shutdown');
     } catch (error) {
-      log.warn({ error: String(error) }, 'not handed over before stopping');
+      log.warn({ error: String(error) }, 'cannot switch over before shutdown');
     }
   };
   context.memory.leaving = true;

@@ -45,7 +45,7 @@ export async function stayWhileNeeded(
       const why = await whyNeeded(context, signal);
       if (why === null) return;
       if (!isSaid && !signal.aborted)
-        log.info({ why }, 'asked to end, and goes on for as long as commits may wait for it');
+        log.info({ why }, 'delaying shutdown until commits no longer depend on this member');
       isSaid = true;
       if (why === STILL_PRIMARY && !signal.aborted) await handOver();
       await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));

@@ -45,19 +45,19 @@ export async function makeRoom(
   const isUsable =
     rebuild.requestId !== null || rebuild.isTrial || (file.record.unsound ?? null) !== null;
   try {
-    if (isUsable) throw new Error('it can still be used');
+    if (isUsable) throw new Error('the old data is still usable');
     if (!old.isSaved) throw new Error('the transactions that only it holds could not be saved');
     if (cluster.state.phase !== 'open') throw new Error('no primary is available');
     await mustNotDependOnUs(context, old.primaryship.primary, signal);
   } catch (why) {
     signal.throwIfAborted();
     if (isUsable) rebuild.cancel();
-    const message = `there is no space for a clone beside the old data of ${config.member}, which is kept: ${messageOf(why)}. Increase the size of its volume`;
+    const message = `there is not enough disk space for a clone in addition to the old data of ${config.member}, which is kept: ${messageOf(why)}. Increase the size of its volume`;
     report(context, { type: ROOM_FINDING, status: 'False', reason: 'NoRoomForClone', message });
     throw new Error(message);
   }
   await answerForNothing(context, old.primaryship, signal);
-  log.warn({}, 'a clone does not fit beside the old data: they are removed first');
+  log.warn({}, 'not enough disk space for a clone; removing the old data first');
   await server.removeData();
   memory.mysqld.hasData = false;
   settle(context, ROOM_FINDING);

@@ -10,9 +10,9 @@ import {
 } from '@radondb/api';
 import type { RebuildRequest, SilenceRequest } from '@radondb/api/agent-protocol';
 import { assertNever, Bell, backoffMs, codeOf, messageOf, Turn } from '@radondb/runtime';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
-import { isStandby } from '../core/site.ts';
+import { isStandby, peerOf } from '../core/site.ts';
 import { letClientsLeave } from './clients-leave.ts';
 import { type MemberContext, report, servingEpoch, startServer } from './context.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';
@@ -21,7 +21,7 @@ import { judgedByLog, memberView } from './member-view.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { fencePrimary, letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import { askForRebuild } from './rebuild.ts';
-import { afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
+import { ACTIONS, afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
 import { reseed } from './reseed.ts';
 import { rewind } from './rewind.ts';
 import { fallSilent } from './silence.ts';
@@ -49,7 +49,7 @@ export class Member {
   } | null = null;
   #guarding: AbortController | null = null;
   #state: MemberState = 'starting';
-  #why = 'starts';
+  #why = 'the agent is starting';
   #failures = 0;
   #repeated: RepeatedFailure | null = null;
   #stopped = false;
@@ -96,14 +96,14 @@ export class Member {
       if (file.record.promise < epoch || memory.replica.receiverUncertain)
         await makePromise(this.#context, epoch);
       if (file.record.promise > epoch)
-        throw new SupersededError(`promised epoch ${file.record.promise}`);
+        throw new SupersededError(`already promised epoch ${file.record.promise}`);
       this.#mustBeRevoked(epoch);
       return await answerPromise(this.#context, request);
     });
     this.#turn
       .take(async () => await aimAtTarget(this.#context))
       .catch((error: unknown) =>
-        this.#context.log.debug({ error: String(error) }, 'its next source is named later'),
+        this.#context.log.debug({ error: String(error) }, 'cannot preset the replication source'),
       )
       .finally(() => this.wake());
     return answer;
@@ -175,11 +175,11 @@ export class Member {
     const { log, server } = this.#context;
     if (guard.isStanding()) {
       if (!(await server.sql.commitsStand()) || !guard.isStanding()) return;
-      log.warn({ to }, 'commits wait for room, and another has it: mysqld is killed');
+      log.warn({ to }, 'a full disk is blocking commits; killing mysqld to fail over');
       await server.kill();
       return;
     }
-    log.warn({ to }, 'the disk is full, and another has room: hands over');
+    log.warn({ to }, 'the disk is full; switching over to a member with free space');
     await this.switchover({ to, timeoutMs: REFUGE_MS }, AbortSignal.timeout(REFUGE_MS));
   }
 
@@ -187,7 +187,7 @@ export class Member {
   async mark(epoch: number): Promise<string> {
     const { server, config } = this.#context;
     if (servingEpoch(this.#context) !== epoch)
-      throw new SupersededError(`not the open primary of epoch ${epoch}`);
+      throw new SupersededError(`not the writable primary of epoch ${epoch}`);
     return formatGtidSet(await server.sql.barrier(epoch, config.times.barrierDeadlineMs));
   }
 
@@ -199,7 +199,7 @@ export class Member {
   async stop(clusterGoesOn = false): Promise<void> {
     // From here on no step begins: mysqld would be started again before the process ends.
     this.#stopped = true;
-    this.#running?.abort.abort(new Error('the agent stops'));
+    this.#running?.abort.abort(new Error('the agent is stopping'));
     const { server, file, memory, log } = this.#context;
     if (server.state === 'starting') await server.kill();
     await this.#turn.take(async () => {
@@ -233,7 +233,7 @@ export class Member {
     const { state } = this.#context.cluster;
     if (state.epoch === epoch && state.phase === 'revoked') return;
     throw new SupersededError(
-      `epoch ${epoch} is over: the log is at ${state.epoch} (${state.phase})`,
+      `epoch ${epoch} has ended (now epoch ${state.epoch}, ${state.phase})`,
     );
   }
 
@@ -245,7 +245,7 @@ export class Member {
       try {
         await file.update(judged);
       } catch (error) {
-        log.error({ error: messageOf(error) }, 'what the log says of this disk is not written yet');
+        log.error({ error: messageOf(error) }, 'cannot write member.json; retrying');
         return RETRY_MS.maxMs;
       }
     }
@@ -267,8 +267,9 @@ export class Member {
     } catch (error) {
       if (abort.signal.aborted) return 0;
       this.#failures += 1;
-      log.warn({ step: step.do, error: messageOf(error), attempt: this.#failures }, 'step failed');
       const failure = { step: step.do, code: codeOf(error), message: messageOf(error) };
+      const fields = { step: step.do, error: failure.message, attempt: this.#failures };
+      log.warn(fields, `cannot ${ACTIONS[step.do]}`);
       this.#repeated = afterFailure(this.#repeated, failure);
       this.#stepFailed(step, error);
       this.#say(this.#state, this.#why);
@@ -284,7 +285,7 @@ export class Member {
   async #perform(step: Exclude<MemberStep, { do: 'rest' }>, signal: AbortSignal): Promise<boolean> {
     const context = this.#context;
     if (step.do === 'become-whole' || step.do === 'open-for-reads')
-      this.#say('catching-up', `replicating from ${step.primaryship.primary}, catching up`);
+      this.#say('catching-up', `replicating from ${this.#source(step)}, catching up`);
     if (step.do === 'become-whole') return await becomeWhole(context, step.primaryship, signal);
     if (step.do === 'open-for-reads') return await openForReads(context, step.primaryship);
     if (step.do === 'lead') return await prepareLead(context, step.primaryship, signal);
@@ -300,7 +301,7 @@ export class Member {
     const { server, file, memory } = context;
     switch (step.do) {
       case 'promise':
-        this.#say(server.state === 'down' ? 'down' : 'fenced', `promising epoch ${step.epoch}`);
+        this.#say(server.state === 'down' ? 'down' : 'fenced', `preparing for epoch ${step.epoch}`);
         return await makePromise(context, step.epoch);
       case 'fence':
         this.#say('fenced', step.why);
@@ -327,7 +328,7 @@ export class Member {
         await letClientsIn(context, step.epoch);
         return;
       case 'follow':
-        this.#say('catching-up', `changing its replication source to ${step.primaryship.primary}`);
+        this.#say('catching-up', `changing its replication source to ${this.#source(step)}`);
         return await followPrimary(context, step.primaryship, signal);
       case 'rewind':
         this.#say('rewinding', step.why);
@@ -338,6 +339,12 @@ export class Member {
       default:
         return assertNever(step, 'step');
     }
+  }
+
+  /** The lead of a standby replicates from the other site, not from itself. */
+  #source({ primaryship: { primary } }: { readonly primaryship: Primaryship }): string {
+    const { config, cluster } = this.#context;
+    return primary === config.member ? peerOf(cluster.state) : primary;
   }
 
   #doesNotStart(message: string): void {
@@ -356,12 +363,9 @@ export class Member {
     }
     if (step.do === 'promise') {
       // A voter that cannot promise (a full disk) is missing from every election: say so (I10). A promise settles it.
-      report(this.#context, {
-        type: 'Available',
-        status: 'False',
-        reason: 'CannotPromise',
-        message: `${this.#context.config.member} cannot promise epoch ${step.epoch}: ${messageOf(error)}`,
-      });
+      const message = `${this.#context.config.member} cannot take part in the election of epoch ${step.epoch}: ${messageOf(error)}`;
+      const reason = 'CannotPromise';
+      report(this.#context, { type: 'Available', status: 'False', reason, message });
     }
     if (codeOf(error) === 'MYSQLD_START' || step.do === 'start' || step.do === 'initialise') {
       memory.mysqld.startFailure = messageOf(error);
@@ -415,7 +419,7 @@ export class Member {
     if (this.#state === state && this.#why === why) return;
     this.#state = state;
     this.#why = why;
-    this.#context.log.debug({ state, why }, 'member state');
+    this.#context.log.debug({ state, why }, 'member state changed');
     this.#onChange();
   }
 }

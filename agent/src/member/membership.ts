@@ -89,7 +89,7 @@ export class Membership {
     while (!signal.aborted) {
       const restMs = await this.#once(signal).catch((error: unknown) => {
         if (!signal.aborted)
-          this.#context.log.warn({ error: String(error) }, 'a change of the members failed');
+          this.#context.log.warn({ error: String(error) }, 'membership change failed; retrying');
         return LOOK_MS;
       });
       if (restMs > 0) await this.#bell.wait(restMs, signal);
@@ -113,7 +113,7 @@ export class Membership {
     }
     this.#context.log.info(
       { ...step, change: undefined, voters: step.do === 'change' ? step.change.voters : undefined },
-      'members: next step',
+      'changing the cluster membership',
     );
     await this.#perform(step, signal);
     return 0;
@@ -371,7 +371,7 @@ export class Membership {
     const names = voters.filter((name) => name !== config.member);
     const within = { forMs: RECEIVED_MS, signal };
     if (await areReceiving(this.#context, { set, names, count: waitBefore }, within)) return;
-    const message = `${leaver} leaves when ${waitBefore} of ${names.join(', ')} receive what is written: see radondb status`;
+    const message = `${leaver} will be removed when ${waitBefore} of ${names.join(', ')} receive new transactions: see radondb status`;
     this.#tell('AwaitingVoters', message);
     throw new Error(message);
   }
@@ -387,7 +387,8 @@ export class Membership {
         await peers.silence(leaver, word, { timeoutMs: SILENCE_MS });
         return;
       } catch (error) {
-        log.warn({ leaver, error: String(error) }, 'the leaver gives no word: it is locked out');
+        const fields = { leaver, error: String(error) };
+        log.warn(fields, 'the departing member did not respond; locking its replication account');
       }
     }
     await admitMembers(this.#context, this.#admittedWithout(leaver));
@@ -402,7 +403,7 @@ export class Membership {
       state.epoch === epoch &&
       file.record.promise === epoch &&
       state.config.version === version - 1;
-    if (!isStill) throw new Error(`epoch ${epoch} or its voters have changed meanwhile`);
+    if (!isStill) throw new Error(`epoch ${epoch} has ended, or its voters have changed`);
   }
 }
 

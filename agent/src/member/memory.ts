@@ -109,7 +109,7 @@ class RebuildMemory {
 
   noteErrant(gtids: string): void {
     this.errant = gtids;
-    this.reason = `holds ${gtids}, which the cluster does not have`;
+    this.reason = `has errant transactions ${gtids}`;
   }
 
   /** The member goes on with the data that it has. */

@@ -74,7 +74,7 @@ export class Observer {
     this.#guarding = true;
     this.#guardSpace()
       .catch((error: unknown) =>
-        this.#context.log.debug({ error: String(error) }, 'the disk could not be looked after'),
+        this.#context.log.debug({ error: String(error) }, 'the disk space check failed'),
       )
       .finally(() => {
         this.#guarding = false;
@@ -108,7 +108,7 @@ export class Observer {
     } catch (error) {
       if (server.generation !== generation || server.state !== 'up') return;
       // Whether it hangs is for the pulse to say.
-      this.#context.log.debug({ error: String(error) }, 'mysqld could not be looked at');
+      this.#context.log.debug({ error: String(error) }, 'cannot read the status of mysqld');
     }
   }
 
@@ -121,7 +121,7 @@ export class Observer {
   /** A statement that was given up may take effect after the one that undid it, and shut clients out for good; or a person has. */
   #openAgain(): void {
     const { memory, log } = this.#context;
-    log.warn({}, 'clients are shut out although this member is open: it is opened again');
+    log.warn({}, 'offline_mode is unexpectedly ON; turning it off');
     memory.stopServing();
     this.#onChange();
   }
@@ -174,7 +174,7 @@ export class Observer {
         semiSync.timeoutMs >= FOR_EVER_MS &&
         unacknowledged <= 0);
     if (!safe) {
-      log.error({ epoch, semiSync }, 'semi-sync is not in force on the primary: it is ended');
+      log.error({ epoch, semiSync }, 'semi-sync is not enforced; killing mysqld to fail over');
       // The server's own counter ends with it.
       memory.primary.unsafeCommits += Math.max(1, unacknowledged);
       report(this.#context, {
@@ -212,12 +212,11 @@ export class Observer {
     const work = async (): Promise<void> => {
       if (!(await server.sql.makeWay(places))) return;
       this.#ways = { generation, made: before + 1 };
-      log.warn(
-        { places },
-        'clients hold all connections and no replica can come: max_connections is raised',
-      );
+      log.warn({ places }, 'raised max_connections so that replicas can connect');
     };
-    work().catch((error: unknown) => log.debug({ error: String(error) }, 'no way was made'));
+    work().catch((error: unknown) =>
+      log.debug({ error: String(error) }, 'cannot raise max_connections'),
+    );
   }
 
   #judgeReplica(): void {
@@ -259,7 +258,7 @@ export class Observer {
     if (this.#receiverOffRounds < 2) return;
     this.#receiverOffRounds = 0;
     if (lacksPrepared(seen.applierError)) {
-      memory.rebuild.reason = `a prepared XA transaction of the primary's is missing here (${seen.applierError})`;
+      memory.rebuild.reason = `an XA transaction that is prepared on the primary is missing here (${seen.applierError})`;
     } else if (lacksEngine(seen.applierError)) {
       memory.rebuild.reason = `the primary has a table that this member may not create (${seen.applierError})`;
     } else if (cannotCatchUp(seen.receiverError)) {
@@ -289,7 +288,9 @@ export class Observer {
       return;
     }
     replaceUnsound(this.#context, AbortSignal.timeout(REPLACE_WITHIN_MS))
-      .catch((error: unknown) => log.info({ error: String(error) }, 'its data stay, not sound'))
+      .catch((error: unknown) =>
+        log.info({ error: String(error) }, 'cannot rebuild this member yet'),
+      )
       .finally(() => this.#onChange());
   }
 
@@ -331,9 +332,9 @@ export class Observer {
     );
     if (isEmptyGtids(skipped)) return;
     const unsound = `its source has never sent ${formatGtidSet(skipped)}`;
-    log.warn({ unsound }, 'transactions are missing between others: this member must be cloned');
+    log.warn({ unsound }, 'the GTID set has a gap; this member must be rebuilt');
     file.update({ unsound }).catch((error: unknown) => {
-      log.warn({ error: String(error) }, 'that could not be written down');
+      log.warn({ error: String(error) }, 'cannot record the GTID gap in member.json');
     });
   }
 
@@ -346,7 +347,7 @@ export class Observer {
     if (!serves || this.#cleanedGeneration === server.generation) return;
     this.#cleanedGeneration = server.generation;
     server.dropPrevious().catch((error: unknown) => {
-      log.warn({ error: String(error) }, 'the data that a clone replaced could not be removed');
+      log.warn({ error: String(error) }, 'cannot remove the old data after the clone');
     });
   }
 

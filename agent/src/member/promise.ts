@@ -40,10 +40,7 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
   memory.site.link?.closeTunnel();
   const early = shutEarly(context);
   if (server.state === 'up' && !(await stopped(context))) {
-    log.warn(
-      { epoch },
-      'no proof that the receiver has stopped: mysqld is killed, its relay log stays',
-    );
+    log.warn({ epoch }, 'the receiver did not stop; killing mysqld and keeping its relay log');
     await server.kill();
   }
   await dropSourceChannel(context);
@@ -52,7 +49,7 @@ export async function makePromise(context: MemberContext, epoch: number): Promis
   memory.enterEpoch();
   settle(context, 'Available');
   took.done('durable');
-  log.info({ epoch, tookMs: took.tookMs }, 'promised');
+  log.info({ epoch, tookMs: took.tookMs }, 'stopped replication for the election');
 }
 
 /** A primary that did not hand over is SIGKILLed, even when it looks clean: its prepared tail is in no GTID set (X1). */
@@ -74,14 +71,16 @@ async function shutEarly({ server, config, cluster, log }: MemberContext): Promi
   if (isStandby(cluster.state)) return;
   await server.sql
     .shut(1_000)
-    .catch((error: unknown) => log.debug({ error: String(error) }, 'readers are not out yet'));
+    .catch((error: unknown) =>
+      log.debug({ error: String(error) }, 'cannot disconnect clients yet'),
+    );
 }
 
 async function stopped(context: MemberContext): Promise<boolean> {
   try {
     return await context.server.sql.stopReceiver(RECEIVER_DEADLINE_MS);
   } catch (error) {
-    context.log.warn({ error: String(error) }, 'the receiver could not be stopped');
+    context.log.warn({ error: String(error) }, 'cannot stop the receiver');
     return false;
   }
 }
@@ -94,12 +93,8 @@ export async function answerPromise(
   const { file, config, memory } = context;
   const held = await readContent(context).catch((error: unknown): never => {
     // The leader only sees a voter that is missing, and asks again and again: said once, with the reason (I10). An answer, or a clone, settles it.
-    report(context, {
-      type: 'Redundant',
-      status: 'False',
-      reason: 'CannotPromise',
-      message: `${config.member} has promised epoch ${request.epoch} but cannot report its GTID set, so it does not count in this election: ${String(error)}`,
-    });
+    const message = `${config.member} cannot report its GTID set, so it does not count in the election of epoch ${request.epoch}: ${String(error)}`;
+    report(context, { type: 'Redundant', status: 'False', reason: 'CannotPromise', message });
     throw error;
   });
   settle(context, 'Redundant');
@@ -155,7 +150,7 @@ async function readContent(context: MemberContext): Promise<HeldContent> {
       return { content: unionGtids(executed, retrieved), executed, purged, uuid, source: 'live' };
     } catch (error) {
       // It would hang at every question, and this voter would be missing for ever; the files say the same.
-      log.warn({ error: String(error) }, 'mysqld does not tell its content: it is killed');
+      log.warn({ error: String(error) }, 'cannot read the GTID set; killing mysqld');
       await server.kill();
     }
   }

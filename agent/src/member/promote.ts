@@ -53,18 +53,18 @@ export async function prepareEpoch(
   }
   if (held.serverUuid !== primaryship.uuid) {
     throw new EpochRefusedError(
-      `has server_uuid ${held.serverUuid}, and was elected with ${primaryship.uuid}: its writes would count as void (I4)`,
+      `its server_uuid changed from ${primaryship.uuid} to ${held.serverUuid} after the election`,
     );
   }
   if (!containsGtids(held.executed, base)) {
     throw new EpochRefusedError(
-      `lacks ${formatGtidSet(subtractGtids(base, held.executed))} of what it was elected for`,
+      `lacks the required transactions ${formatGtidSet(subtractGtids(base, held.executed))}`,
     );
   }
   const unapplied = subtractGtids(held.retrieved, held.executed);
   if (!isEmptyGtids(unapplied)) {
     throw new EpochRefusedError(
-      `its relay log holds ${formatGtidSet(unapplied)} beyond what it was elected for`,
+      `its relay log has ${formatGtidSet(unapplied)}, which the election did not include`,
     );
   }
   await cancelRepair(context);
@@ -111,7 +111,7 @@ export async function prepareEpoch(
     cluster.state.config.w > 0 &&
     (!settled.sourceActive || settled.unacknowledgedCommits > unacknowledgedBefore)
   ) {
-    throw new EpochRefusedError('its barrier was not acknowledged: semi-sync is not active (I1)');
+    throw new EpochRefusedError('its first transaction was not acknowledged: semi-sync is off');
   }
   done('barrier');
   memory.primary.prepared = {
@@ -165,7 +165,7 @@ export async function beginBinlog(context: MemberContext): Promise<void> {
     await server.sql.beginBinlog();
     memory.primary.binlogBegun = { generation: server.generation, atMs: nowMs };
   } catch (error) {
-    log.warn({ error: String(error) }, 'no new binlog file');
+    log.warn({ error: String(error) }, 'cannot rotate the binlog');
   }
 }
 
@@ -204,7 +204,7 @@ function mustStillBe(context: MemberContext, epoch: number, signal: AbortSignal)
   signal.throwIfAborted();
   const { state } = context.cluster;
   if (context.file.record.promise !== epoch || state.epoch !== epoch || state.phase !== 'elected') {
-    throw new EpochRefusedError(`epoch ${epoch} has passed`);
+    throw new EpochRefusedError(`epoch ${epoch} has ended`);
   }
 }
 
@@ -267,19 +267,19 @@ export async function fencePrimary(
   server.letGoOn();
   // Then it opens again, and nobody was cut off.
   if (lease.valid) return;
-  log.warn({}, 'no leader confirms this epoch: clients are shut out');
+  log.warn({}, 'the primary lost contact with the quorum; disconnecting clients');
   try {
     await shutOut(context, 300);
   } catch (error) {
     if (lease.valid && server.state === 'up') {
-      log.warn({ error: String(error) }, 'clients could not be shut out, and need not be any more');
+      log.warn({ error: String(error) }, 'cannot disconnect clients, but the quorum is back');
       return;
     }
-    log.warn({ error: String(error) }, 'clients could not be shut out: mysqld is stopped');
+    log.warn({ error: String(error) }, 'cannot disconnect clients; pausing mysqld with SIGSTOP');
     if (await isConfirmedWhileHeld(context, HELD_MS.last, signal)) return;
     // Whoever ended this decides what becomes of it: the promise of another epoch kills it, an agent that stops looks first.
     if (signal.aborted) return;
-    log.warn({}, 'no leader has confirmed this epoch: mysqld is killed');
+    log.warn({}, 'the primary still has no contact with the quorum; killing mysqld');
     await server.kill();
   }
 }

@@ -23,6 +23,8 @@ const BROKEN_AGAIN_MS = 350;
 /** A hung primary is replaced within seconds; a replica that hangs costs nothing until another one is lost. */
 const RESTART_AFTER_MS = 60_000;
 
+type Heard = 'done' | 'late' | 'broken' | null;
+
 export class Pulse {
   readonly #context: MemberContext;
   readonly #onChange: () => void;
@@ -63,7 +65,7 @@ export class Pulse {
     if (serving === null || exiting === serving || servingEpoch(this.#context) === null) return;
     if (!server.isEnding()) return;
     memory.primary.exiting = serving;
-    log.info({ epoch: serving.epoch }, 'mysqld was killed');
+    log.info({ epoch: serving.epoch }, 'mysqld of the primary is exiting');
     this.#onChange();
   }
 
@@ -73,7 +75,7 @@ export class Pulse {
     // Clients may still be in when it serves no longer: it is being fenced, or hands over.
     const epoch = holdsNow(memory.primary.mayHaveClients, this.#context);
     if (epoch === null || !(await server.isClosing())) return;
-    log.warn({}, 'somebody has asked mysqld to end: it is killed');
+    log.warn({}, 'unexpected shutdown of the primary; killing mysqld to protect pending commits');
     await server.kill();
   }
 
@@ -108,10 +110,10 @@ export class Pulse {
     if (nowMs - this.#silentSinceMs < RESTART_AFTER_MS * (turn + 1) * 2 ** this.#restarts) return;
     this.#silentSinceMs = null;
     this.#restarts += 1;
-    log.warn({}, 'mysqld of this replica has not answered for minutes: it is started again');
+    log.warn({}, 'mysqld of this replica has not responded for minutes; restarting it');
     server
       .kill()
-      .catch((error: unknown) => log.warn({ error: String(error) }, 'mysqld does not end'));
+      .catch((error: unknown) => log.warn({ error: String(error) }, 'cannot kill mysqld'));
   }
 
   async #writes(): Promise<boolean | null> {
@@ -119,22 +121,8 @@ export class Pulse {
     return written === null ? null : written === 'done';
   }
 
-  async #asked(
-    what: 'answer' | 'ping',
-    deadlineMs: number,
-  ): Promise<'done' | 'late' | 'broken' | null> {
-    const heard = await this.#askedOnce(what, deadlineMs);
-    const serves = servingEpoch(this.#context) !== null;
-    if (heard !== 'broken' || serves) return heard;
-    await new Promise((resolve) => setTimeout(resolve, BROKEN_AGAIN_MS));
-    return await this.#askedOnce(what, deadlineMs);
-  }
-
-  async #askedOnce(
-    what: 'answer' | 'ping',
-    deadlineMs: number,
-  ): Promise<'done' | 'late' | 'broken' | null> {
-    const { server, clock, log } = this.#context;
+  async #asked(what: 'answer' | 'ping', deadlineMs: number, isRetry = false): Promise<Heard> {
+    const { server, clock, log, memory } = this.#context;
     const { generation } = server;
     const beganAtMs = clock.monotonicMs();
     try {
@@ -142,9 +130,14 @@ export class Pulse {
       return server.generation === generation && server.state === 'up' ? 'done' : null;
     } catch (error) {
       if (server.generation !== generation || server.state !== 'up') return null;
-      if (this.#context.memory.mysqld.isSuspended) return null;
-      log.warn({ error: String(error) }, 'mysqld does not answer');
-      return clock.monotonicMs() - beganAtMs < deadlineMs - EARLY_MS ? 'broken' : 'late';
+      if (memory.mysqld.isSuspended) return null;
+      const heard = clock.monotonicMs() - beganAtMs < deadlineMs - EARLY_MS ? 'broken' : 'late';
+      if (heard === 'broken' && !isRetry && servingEpoch(this.#context) === null) {
+        await new Promise((resolve) => setTimeout(resolve, BROKEN_AGAIN_MS));
+        return await this.#asked(what, deadlineMs, true);
+      }
+      log.warn({ error: String(error) }, 'mysqld failed a liveness check');
+      return heard;
     }
   }
 

@@ -51,7 +51,7 @@ export async function replaceUnsound(context: MemberContext, signal: AbortSignal
   const why = file.record.unsound ?? null;
   if (why === null || memory.rebuild.reason !== null) return;
   memory.rebuild.reason = why;
-  log.info({ why, donor }, 'its data are not sound: it takes a clone');
+  log.info({ why, donor }, 'the data may be inconsistent; rebuilding this member');
 }
 
 /** Why a member's rows may not be what its GTIDs say, by its own report. */

@@ -1,6 +1,25 @@
 /** A step that keeps failing is reported as failed, also while it is being retried. Pure. */
 import type { MemberStep } from '../core/member-step.ts';
 
+/** What each step does, in the words of the log. */
+export const ACTIONS: Readonly<Record<Exclude<MemberStep['do'], 'rest'>, string>> = {
+  promise: 'stop replication for the election',
+  fence: 'fence the primary',
+  kill: 'kill mysqld',
+  initialise: 'initialize the data directory',
+  start: 'start mysqld',
+  refuse: 'decline the promotion',
+  promote: 'promote this member',
+  lead: 'become the lead',
+  'propose-open': 'record the promotion in the cluster log',
+  'let-clients-in': 'accept clients on the primary',
+  follow: 'start replication',
+  'become-whole': 'recover the acknowledged transactions',
+  'open-for-reads': 'accept read-only clients',
+  rewind: 'rewind this member',
+  reseed: 'rebuild this member',
+};
+
 /** Consecutive failures of one kind of step. */
 export interface RepeatedFailure {
   readonly step: MemberStep['do'];

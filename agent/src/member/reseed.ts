@@ -56,13 +56,9 @@ async function clone(
     !memory.mysqld.hasData ||
     file.record.outdated === true ||
     (await keepEvidence(context, reason, signal));
-  log.info({ donor, why }, 'cloning');
-  report(context, {
-    type: 'Redundant',
-    status: 'False',
-    reason: 'Cloning',
-    message: `${config.member} is cloning ${donor} (${why}); no action is required`,
-  });
+  log.info({ donor, why }, 'clone started');
+  const message = `${config.member} is cloning from ${donor} (${why}); no action is required`;
+  report(context, { type: 'Redundant', status: 'False', reason: 'Cloning', message });
   const source = await upstreamSource(context, primaryship);
   if (source === null) throw new Error(`this pod has no link to ${donor}`);
   memory.rebuild.isCloning = true;
@@ -106,7 +102,7 @@ async function clone(
   memory.mysqld.forgetStartFailure();
   settle(context, 'Redundant');
   settle(context, ROOM_FINDING);
-  log.info({ donor }, 'cloned');
+  log.info({ donor }, 'clone completed');
 }
 
 /**
@@ -146,15 +142,12 @@ async function keepEvidence(
       epoch: reason.primaryship.epoch,
       signal,
     });
-    log.warn(
-      { folder, content: formatGtidSet(content) },
-      'content that the cluster does not have was saved',
-    );
+    log.warn({ folder, content: formatGtidSet(content) }, 'saved the errant transactions');
     return true;
   } catch (error) {
     signal.throwIfAborted();
     // Unreadable files are no reason to stay down: the old folder is kept until the clone serves, if there is room for both.
-    log.warn({ error: String(error) }, 'the old files could not be read for evidence');
+    log.warn({ error: String(error) }, 'cannot save the errant transactions as evidence');
     return codeOf(error) !== 'ENOSPC';
   }
 }

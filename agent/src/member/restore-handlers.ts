@@ -57,12 +57,12 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
   const { serving } = memory.primary;
   const isServing = (): boolean =>
     holdsNow(serving, context) !== null && memory.primary.serving === serving;
-  if (!isServing()) throw new SupersededError('it is not the open primary');
+  if (!isServing()) throw new SupersededError('it is not the writable primary');
   if (await server.sql.denyWrites(DENY_MS, signal)) {
     // Only a new epoch may make a server writable again, so this one is ended.
     const giveUp = (): void => {
       if (!isServing() || memory.leaving) return;
-      log.warn({}, 'the cutover of a restore did not follow; restarting mysqld to accept writes');
+      log.warn({}, 'the cutover of a restore timed out; restarting mysqld to accept writes');
       server.kill().catch(() => {});
     };
     setTimeout(giveUp, DRAINED_FOR_MS).unref();
@@ -75,5 +75,5 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
     };
     await waitFor(isArchived, { deadlineMs: ARCHIVE_MS, everyMs: 100, signal });
   }
-  if (!isServing()) throw new SupersededError('it is no longer the open primary');
+  if (!isServing()) throw new SupersededError('it is no longer the writable primary');
 }

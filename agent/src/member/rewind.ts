@@ -25,18 +25,18 @@ export async function rewind(
     if (outcome.kind === 'cut') {
       log.warn(
         { epoch, void: formatGtidSet(outcome.void_), evidence: outcome.evidence },
-        'what never happened was saved and cut off the binlog; the next start rolls it back',
+        'saved unacknowledged transactions and removed them from the binlog; crash recovery will roll them back',
       );
       memory.rebuild.reason = null;
       memory.rebuild.errant = null;
       return;
     }
     const rule = outcome.kind === 'refuse' ? outcome.rule : 'nothing-to-cut';
-    const because = outcome.kind === 'refuse' ? outcome.why : 'nothing in its binlog is void';
-    log.warn({ epoch, rule, why: because }, 'no rewind: this member must be cloned');
+    const because = outcome.kind === 'refuse' ? outcome.why : 'its binlog has no errant tail';
+    log.warn({ epoch, rule, why: because }, 'cannot rewind; rebuilding this member');
     memory.rebuild.reason = `${why}; it cannot be rewound (${rule}: ${because})`;
   } catch (error) {
-    log.warn({ epoch, error: String(error) }, 'the rewind failed: this member must be cloned');
+    log.warn({ epoch, error: String(error) }, 'the rewind failed; rebuilding this member');
     memory.rebuild.reason = `${why}; its rewind failed (${String(error)})`;
   }
 }

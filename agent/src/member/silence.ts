@@ -15,11 +15,11 @@ export async function fallSilent(context: MemberContext, word: Silence): Promise
   const fits =
     state.epoch === word.epoch && state.phase === 'open' && state.config.version < word.version;
   if (!fits || current === null || current.primary === context.config.member)
-    throw new SupersededError(`epoch ${word.epoch} is over here, or its voters have changed`);
+    throw new SupersededError(`epoch ${word.epoch} has ended, or its voters have changed`);
   await file.update({ silence: word });
   if (server.state === 'down') return;
   if (memory.replica.receiverUncertain || memory.replica.following === null)
-    throw new SupersededError('its receiver is being turned: it cannot say that it is silent');
+    throw new SupersededError('cannot stop acknowledging while the replication source changes');
   await server.sql.follow(sourceOf(context, current), { acknowledge: false });
   memory.replica.following = { ...memory.replica.following, acknowledging: false };
   for (let look = 0; look < LOOKS; look += 1) {
@@ -27,5 +27,5 @@ export async function fallSilent(context: MemberContext, word: Silence): Promise
     if (!semiSync.replicaEnabled && !semiSync.replicaActive) return;
     await new Promise((resolve) => setTimeout(resolve, LOOK_MS));
   }
-  throw new SupersededError('its receiver goes on acknowledging');
+  throw new SupersededError('its receiver is still acknowledging commits');
 }

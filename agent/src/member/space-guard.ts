@@ -61,19 +61,19 @@ export class SpaceGuard {
       if (await server.sql.denyWrites(DENY_MS, signal)) {
         this.#stopped = now;
         this.#standing = null;
-        log.warn({ epoch }, 'the disk is full: no more writes');
+        log.warn({ epoch }, 'the disk is full; rejecting writes with super_read_only');
         return;
       }
     } else if (this.#isStopped()) {
       await server.sql.allowWrites();
       this.#stopped = null;
-      log.info({ epoch }, 'there is room again: writes go on');
+      log.info({ epoch }, 'disk space is available; accepting writes again');
       return;
     }
     if (signal?.aborted === true) return;
     const was = this.isStanding();
     this.#standing = (await server.sql.commitsStand()) ? now : null;
-    if (!was && this.#standing !== null) log.warn({ epoch }, 'commits wait for room on the disk');
+    if (!was && this.#standing !== null) log.warn({ epoch }, 'a full disk is blocking commits');
   }
 
   /**

@@ -50,7 +50,7 @@ export async function planSwitchover(
 ): Promise<string> {
   const { cluster, config, peers, server } = context;
   if (cluster.state.phase !== 'open' || !isElected(context) || servingEpoch(context) === null)
-    throw new SwitchoverRefusedError('this member is not the open primary');
+    throw new SwitchoverRefusedError('this member is not the writable primary');
   const { voters } = cluster.state.config;
   if (request.to !== null && !voters.includes(request.to)) {
     throw new SwitchoverRefusedError(
@@ -130,7 +130,7 @@ async function prepareWhileOpen(
     const { executed } = await server.sql.content();
     if (!(await appliesAll(context, { to, executed }, untilMs)))
       throw new SwitchoverRefusedError(
-        `${to} lags: it has not applied what this primary had ${Math.round(clock.monotonicMs() - askedAtMs)} ms ago; wait until it has caught up (radondb status)`,
+        `${to} lags: it has not applied the transactions committed ${Math.round(clock.monotonicMs() - askedAtMs)} ms ago; wait until it has caught up (radondb status)`,
       );
     // Less and less is asked for: on a busy machine a question alone takes that long.
     const waitedMs = clock.monotonicMs() - beganAtMs;
@@ -159,7 +159,7 @@ export async function handOver(
     await stopWrites(context, took);
     await targetHasAll(context, { to, epoch }, shutAtMs + 2 * QUIET_DEADLINE_MS);
     took.done('targetHasAll');
-    context.log.info({ to, epoch, tookMs: took.tookMs }, 'hands over');
+    context.log.info({ to, epoch, tookMs: took.tookMs }, 'writes stopped; switching over');
     mustStillBe(context, epoch);
     memory.primary.quiesced = { epoch, generation: server.generation };
     const entry = {
@@ -197,7 +197,7 @@ export async function stopWrites(context: MemberContext, took: Stopwatch): Promi
 /** A promise waits for this member's turn: whatever waits here ends with the epoch. */
 function mustStillBe(context: MemberContext, epoch: number): void {
   if (context.file.record.promise !== epoch || context.cluster.state.epoch !== epoch)
-    throw new SwitchoverRefusedError('another epoch began meanwhile');
+    throw new SwitchoverRefusedError('another election has begun');
 }
 
 async function readOnly({ server }: MemberContext): Promise<void> {
@@ -280,7 +280,7 @@ export async function waitUntilApplied(
   const { server, config } = context;
   const set = parseGtidSet(executed);
   if (!(await server.sql.waitExecuted(set, { deadlineMs: timeoutMs, signal })))
-    throw new SwitchoverRefusedError(`${config.member} has not applied everything in time`);
+    throw new SwitchoverRefusedError(`${config.member} did not apply all transactions in time`);
   if (isNext) await beginBinlog(context);
 }
 
@@ -289,7 +289,7 @@ export async function revert(context: MemberContext, epoch: number): Promise<voi
   const { server, cluster, file, memory, log } = context;
   if (file.record.promise !== epoch || cluster.state.epoch !== epoch) return;
   memory.primary.quiesced = null;
-  log.warn({ epoch }, 'switchover taken back: this member serves on');
+  log.warn({ epoch }, 'switchover aborted; this member remains the primary');
   await server.sql.allowWrites();
 }
 

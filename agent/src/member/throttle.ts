@@ -32,7 +32,7 @@ export async function controlFlow(context: MemberContext, signal: AbortSignal): 
             });
       steppedAtMs = nowMs;
       if (memory.primary.flow.isActive !== wasActive)
-        log.info({}, wasActive ? 'flow control stopped throttling' : 'flow control is throttling');
+        log.info({}, `flow control ${wasActive ? 'stopped' : 'started'} delaying commits`);
       await applyDelay(context);
       await sleep(INTERVAL_MS, undefined, { signal });
     }

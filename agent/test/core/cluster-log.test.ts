@@ -33,7 +33,7 @@ suite('the cluster log', () => {
     const state = anOpenCluster();
     assert.match(refusal(state, revoke(1)), /does not follow/);
     assert.match(refusal(state, revoke(3)), /does not follow/);
-    assert.match(refusal(EMPTY_CLUSTER, revoke(1)), /not founded/);
+    assert.match(refusal(EMPTY_CLUSTER, revoke(1)), /not bootstrapped/);
   });
 
   test('the first elect of an epoch wins (X11)', () => {
@@ -45,7 +45,7 @@ suite('the cluster log', () => {
   test('an elect for another epoch, without a revoke, or of a stranger is refused', () => {
     assert.match(refusal(anOpenCluster(revoke(2)), elect(1, 'B')), /epoch 2/);
     assert.match(refusal(anOpenCluster(), elect(1, 'B')), /not revoked/);
-    assert.match(refusal(anOpenCluster(revoke(2)), elect(2, 'X')), /no voter/);
+    assert.match(refusal(anOpenCluster(revoke(2)), elect(2, 'X')), /not a voter/);
   });
 
   test('only the elected epoch opens, and once', () => {
@@ -117,7 +117,7 @@ suite('the cluster log', () => {
   });
 
   test('a cluster is founded once', () => {
-    assert.match(refusal(anOpenCluster(), found('X')), /founded already/);
+    assert.match(refusal(anOpenCluster(), found('X')), /already bootstrapped/);
     assert.match(refusal(EMPTY_CLUSTER, found()), /at least one/);
   });
 

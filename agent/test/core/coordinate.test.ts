@@ -55,14 +55,18 @@ suite('the leader of an open cluster', () => {
   for (const [what, sight, cause] of [
     ['its mysqld has exited', { health: aHealth({ mysqld: 'exited' }) }, /mysqld of A exited/],
     ['its mysqld is down', { health: aHealth({ mysqld: 'down' }) }, /is down/],
-    ['its connection broke', { disconnectedMs: 100 }, /connection to A broke/],
-    ['nobody listens there any more', { disconnectedMs: 0, gone: true }, /to A broke/],
-    ['it is silent', { silentMs: 1_200 }, /silent/],
-    ['it is silent, though it was late before', { silentMs: 1_700, lateMs: 5_000 }, /silent/],
+    ['its connection broke', { disconnectedMs: 100 }, /connection to A was lost/],
+    ['nobody listens there any more', { disconnectedMs: 0, gone: true }, /to A was lost/],
+    ['it is silent', { silentMs: 1_200 }, /stopped responding/],
+    [
+      'it is silent, though it was late before',
+      { silentMs: 1_700, lateMs: 5_000 },
+      /stopped responding/,
+    ],
     [
       'it does not let clients in',
       { notServingMs: COORDINATION_TIMES.openingMs + 1 },
-      /does not serve/,
+      /not accepting clients/,
     ],
   ] as const) {
     test(`revokes when ${what}`, () => {
@@ -81,7 +85,7 @@ suite('the leader of an open cluster', () => {
       return because(coordinate({ ...view, members: new Map(sights) }));
     };
     const gone = { disconnectedMs: 60_000, health: null };
-    assert.match(decide({ hangs: true }, { clones: true }, gone), /commits of A wait for B/);
+    assert.match(decide({ hangs: true }, { clones: true }, gone), /commits on A wait for B/);
     assert.equal(decide({}, { clones: true }, gone), 'Open');
     assert.equal(decide({ hangs: true }, {}, gone), 'Open');
     const there = { health: aHealth({ member: 'C' }) };
@@ -90,13 +94,13 @@ suite('the leader of an open cluster', () => {
 
   test('is patient with a silent primary that was late before: a busy machine is no loss', () => {
     const decide = (lateMs: number) => coordinate(whenA({ silentMs: 1_200, lateMs }));
-    assert.match(because(decide(200)), /silent/);
+    assert.match(because(decide(200)), /stopped responding/);
     assert.notEqual(decide(400).do, 'revoke');
   });
 
   test('revokes when its mysqld hangs, though clients are still connected to it', () => {
     const health = aHealth({ mysqld: 'hung', serving: 1 });
-    assert.match(because(coordinate(whenA({ health }))), /does not answer/);
+    assert.match(because(coordinate(whenA({ health }))), /is not responding/);
   });
 
   test('revokes when its reports stay away while raft still hears its agent', () => {
@@ -112,7 +116,10 @@ suite('the leader of an open cluster', () => {
       const sight = { health: aHealth({ serving }), notServingMs: 30_000 };
       const decide = (leaderForMs: number) => because(coordinate(whenA(sight, { leaderForMs })));
       assert.equal(decide(50), 'Open');
-      assert.match(decide(COORDINATION_TIMES.openingMs + 1), /does not serve|stopped reporting/);
+      assert.match(
+        decide(COORDINATION_TIMES.openingMs + 1),
+        /not accepting clients|stopped reporting/,
+      );
     }
   });
 
@@ -124,7 +131,7 @@ suite('the leader of an open cluster', () => {
   test('a leader that has never heard the primary gives it time', () => {
     const sight = { health: null, silentMs: Number.POSITIVE_INFINITY, notServingMs: 50 };
     assert.equal(because(coordinate(whenA(sight, { leaderForMs: 5 }))), 'Open');
-    assert.match(because(coordinate(whenA(sight, { leaderForMs: 1_000 }))), /silent/);
+    assert.match(because(coordinate(whenA(sight, { leaderForMs: 1_000 }))), /stopped responding/);
   });
 
   test('a report of an earlier epoch does not end this one', () => {
@@ -223,14 +230,17 @@ suite('the leader of an elected epoch', () => {
     const preparing = { health: aHealth({ epoch: 2 }) };
     assert.equal(because(coordinate(whenA(preparing, { state, phaseForMs: 100 }))), 'Preparing');
     const refusing = { health: aHealth({ epoch: 2, candidate: false, why: 'applier stopped' }) };
-    assert.match(because(coordinate(whenA(refusing, { state }))), /cannot open.*applier stopped/);
-    assert.match(because(coordinate(whenA({ disconnectedMs: 90 }, { state }))), /broke/);
+    assert.match(
+      because(coordinate(whenA(refusing, { state }))),
+      /cannot be promoted.*applier stopped/,
+    );
+    assert.match(because(coordinate(whenA({ disconnectedMs: 90 }, { state }))), /was lost/);
     const slow = whenA(preparing, { state, phaseForMs: COORDINATION_TIMES.prepareMs + 1 });
-    assert.match(because(coordinate(slow)), /did not open/);
+    assert.match(because(coordinate(slow)), /was not promoted/);
     assert.equal(because(coordinate({ ...slow, leaderForMs: 50 })), 'Preparing', 'nobody led');
     const recovers = { health: aHealth({ epoch: 2, mysqld: 'starting' }) };
     const { phaseForMs } = slow;
-    assert.match(because(coordinate(whenA(recovers, { state, phaseForMs }))), /did not open/);
+    assert.match(because(coordinate(whenA(recovers, { state, phaseForMs }))), /was not promoted/);
     const config = { ...state.config, voters: ['A'] };
     const alone = whenA(recovers, { state: { ...state, config }, phaseForMs });
     assert.equal(because(coordinate(alone)), 'Preparing', 'nobody else could');
@@ -247,14 +257,14 @@ suite('the leader of an elected epoch', () => {
     const said = (toldAgoMs: number) =>
       because(coordinate(whenA({ health, toldAgoMs }, { state, phaseForMs: 100 })));
     assert.equal(said(150), 'Preparing');
-    assert.match(said(50), /cannot open/);
+    assert.match(said(50), /cannot be promoted/);
   });
 
   test('epochs that do not open come ever more slowly, and each may take longer', () => {
     const refusing = { health: aHealth({ epoch: 2, candidate: false }) };
     const soon = whenA(refusing, { state, phaseForMs: 100, unopenedEpochs: 4 });
     assert.equal(because(coordinate(soon)), 'BackOff');
-    assert.match(because(coordinate({ ...soon, phaseForMs: 2_000 })), /cannot open/);
+    assert.match(because(coordinate({ ...soon, phaseForMs: 2_000 })), /cannot be promoted/);
     const slow = whenA(
       { health: aHealth({ epoch: 2 }) },
       { state, unopenedEpochs: 1, phaseForMs: COORDINATION_TIMES.prepareMs + 1 },

@@ -167,18 +167,14 @@ suite('the elected', () => {
     [
       'holds more in its relay log than base',
       { retrieved: gtids('1:10') },
-      /beyond what it was elected for/,
+      /which the election did not include/,
     ],
     [
       'has an applier that stopped',
       { executed: gtids('1:1-5'), retrieved: gtids('1:6-9'), applierError: 'duplicate key' },
       /duplicate key/,
     ],
-    [
-      'finds semi-sync inactive after its barrier',
-      { sourceActive: false },
-      /semi-sync is not active/,
-    ],
+    ['finds semi-sync inactive after its barrier', { sourceActive: false }, /semi-sync is off/],
   ] as const) {
     test(`refuses when it ${what}, says why, and never lets clients in`, async (t) => {
       const { raft, rests, health, server } = await aMember(t, {

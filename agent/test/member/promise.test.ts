@@ -131,7 +131,7 @@ suite('a promise', () => {
     const { raft, ask, rests } = await aMember(t);
     await rests('following');
     raft.commit(revoke(2), elect(2, 'C', '1:1-9'), open(2, '3:1'), revoke(3));
-    await assert.rejects(ask(2), /epoch 2 is over/);
+    await assert.rejects(ask(2), /epoch 2 has ended/);
     assert.equal((await ask(3)).epoch, 3);
   });
 
@@ -144,7 +144,7 @@ suite('a promise', () => {
       return await stop(deadlineMs);
     };
     raft.commit(revoke(2));
-    await assert.rejects(ask(2), /epoch 2 is over/);
+    await assert.rejects(ask(2), /epoch 2 has ended/);
     assert.equal((await ask(3)).epoch, 3);
     assert.equal(file.record.promise, 3);
   });
@@ -180,7 +180,7 @@ suite('a promise', () => {
     await rests('following');
     raft.commit(revoke(2), elect(2, 'C', '1:1-9'));
     await eventually('errant', () => health().candidate === false);
-    assert.match(health().why, /holds .*:10-12/);
+    assert.match(health().why, /errant transactions .*:10-12/);
     raft.commit(revoke(3));
     const answer = await ask(3);
     assert.deepEqual([answer.candidate, answer.content], [true, gtids('1:1-12').toString()]);
@@ -213,11 +213,15 @@ suite('a promise', () => {
       server: (s) => s.make('scan', 'fails'),
     });
     const warned = t.mock.method(context.log, 'warn');
-    const said = () => warned.mock.calls.filter(({ arguments: [, text] }) => text === 'finding');
+    const said = () =>
+      warned.mock.calls.filter(({ arguments: [, text] }) => /^condition /.test(text));
     await rests('down');
     raft.commit(revoke(2));
     for (let asked = 0; asked < 3; asked += 1) await assert.rejects(ask(2), /scan fails/);
-    assert.match(JSON.stringify(said()), /CannotPromise.*A has promised epoch 2.*scan fails/);
+    assert.match(
+      JSON.stringify(said()),
+      /CannotPromise.*A cannot report its GTID set.*epoch 2.*scan fails/,
+    );
     assert.equal(said().length, 1);
     assert.deepEqual([server.said('clone'), server.said('start')], [0, 0]);
     server.make('scan', 'works');

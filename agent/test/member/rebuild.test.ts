@@ -131,7 +131,7 @@ suite('a rebuild that a person asks for', () => {
     ['does not answer', null, /C does not answer/],
     ['clones itself', but({ state: 'cloning', why: 'no data' }), /C is cloning: no data/],
     ['does not acknowledge', but({ semiSyncReplica: false }), /C does not acknowledge/],
-    ['may have forgotten', but({ amnesiac: true }), /C may lack what it acknowledged/],
+    ['may have forgotten', but({ amnesiac: true }), /C may have lost transactions/],
     ['lags', but({ gtidRetrieved: '' }), /C has not yet received all/],
   ] as const) {
     test(`is refused while the other voter ${why}: a write would depend on this one`, async (t) => {

@@ -245,7 +245,7 @@ suite('a switchover', () => {
     server.waiting = 1;
     const denied = server.said('denyWrites');
     const done = toC(harness);
-    const refused = assert.rejects(done, /another epoch/);
+    const refused = assert.rejects(done, /another election/);
     // Quiet is asked for while it prepares, too: only the hand-over itself denies writes.
     await eventually('waits for quiet', () => server.said('denyWrites') > denied);
     raft.commit(revoke(3));

@@ -79,7 +79,7 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
     await demo.eventually('demo-0 hands over', async () => Boolean((await leaving())?.to));
     const { to, cause = '' } = (await leaving()) ?? {};
     // On a starved machine, a failover can come first.
-    assert.match(cause, /^switchover from demo-0|^demo-0 is silent/);
+    assert.match(cause, /^switchover from demo-0|^demo-0 stopped responding/);
     assert.notEqual(to, 'demo-0');
   });
 

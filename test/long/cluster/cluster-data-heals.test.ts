@@ -76,7 +76,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
     );
     await demo.eventually(
       'it is cloned',
-      async () => count(agentLog(local.dataDir), '"cloned"') > 0,
+      async () => count(agentLog(local.dataDir), '"clone completed"') > 0,
       120_000,
     );
     await mustBeEqual();
@@ -145,7 +145,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
   it('a replica that needs binary logs which the others have purged takes a clone', async () => {
     const [name = ''] = await demo.replicas();
     const { local } = await demo.member(name);
-    const cloned = count(agentLog(local.dataDir), '"cloned"');
+    const cloned = count(agentLog(local.dataDir), '"clone completed"');
     // Nobody starts its mysqld meanwhile.
     process.kill(local.agentPid, 'SIGSTOP');
     try {
@@ -157,7 +157,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
     } finally {
       process.kill(local.agentPid, 'SIGCONT');
     }
-    const isCloned = async () => count(agentLog(local.dataDir), '"cloned"') > cloned;
+    const isCloned = async () => count(agentLog(local.dataDir), '"clone completed"') > cloned;
     await demo.eventually('it is cloned', isCloned, 120_000);
     await mustBeEqual();
   });
@@ -189,7 +189,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
   /** Its mysqld dies, and cannot go on with the files that it had. */
   async function takesCloneAfter(name: string, damage: (local: Local) => Promise<void>) {
     const { local } = await demo.member(name);
-    const cloned = count(agentLog(local.dataDir), '"cloned"');
+    const cloned = count(agentLog(local.dataDir), '"clone completed"');
     assert.ok(local.mysqldPid !== undefined);
     process.kill(local.mysqldPid, 'SIGSTOP');
     await damage(local);
@@ -198,7 +198,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
       await demo.sql('update shop.big set n = n + 1');
       return true;
     });
-    const isCloned = async () => count(agentLog(local.dataDir), '"cloned"') > cloned;
+    const isCloned = async () => count(agentLog(local.dataDir), '"clone completed"') > cloned;
     await demo.eventually('it is cloned', isCloned, 180_000);
     await mustBeEqual();
   }

@@ -89,7 +89,7 @@ describe('a cluster of three heals by itself', { skip }, () => {
     const [kept] = readdirSync(join(member, 'evidence')).filter((name) => name.startsWith('raft-'));
     assert.ok(readdirSync(join(member, 'evidence', kept ?? '')).includes(log));
     const said = readFileSync(join(member, 'logs/agent.log'), 'utf8');
-    assert.match(said, /the raft log was damaged/);
+    assert.match(said, /the raft log is corrupt/);
     assert.match(said, /wal-\d+\.log/);
     assert.match(said, /offset|byte/);
   });

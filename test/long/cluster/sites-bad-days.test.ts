@@ -222,7 +222,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   }
 
   it('applies the archive instead of cloning when binlogs were purged', async (t) => {
-    const clones = await counter(west, 'logs/agent.log', '"msg":"cloning"');
+    const clones = await counter(west, 'logs/agent.log', '"msg":"clone started"');
     const refusals = await counter(west, 'logs/agent.log', 'purged required binary logs');
     await purgeUnsentRow();
     sites.mendLink();
@@ -234,7 +234,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   let token: string;
 
   it('loses nothing when the link is cut at each step of a switch', async (t) => {
-    const clones = await counter(east, 'logs/agent.log', '"msg":"cloning"');
+    const clones = await counter(east, 'logs/agent.log', '"msg":"clone started"');
     sites.cutLink();
     for (const site of [west, east]) await setSites(site, { active: 'west', term: 2 });
     await reports(east, 'WaitingForStandby');
@@ -310,7 +310,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   });
 
   it('clones again when neither the binlog nor the archive has what it lacks', async () => {
-    const clones = await counter(west, 'logs/agent.log', '"msg":"cloned"');
+    const clones = await counter(west, 'logs/agent.log', '"msg":"clone completed"');
     // A stopped agent cannot apply the archive before it is deleted.
     const { agentPid } = await firstMember(west);
     process.kill(agentPid, 'SIGSTOP');

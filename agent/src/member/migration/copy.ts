@@ -54,7 +54,7 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
     let waitMs = CHECK_AGAIN_MS;
     try {
       if (settings !== null && (await passesCheck(context, settings, signal))) {
-        log.info({ host: settings.source.host }, 'copying the source of the migration');
+        log.info({ host: settings.source.host }, 'copying the data of the migration source');
         return await server.load((sql) => copy(context, { settings, sql }, signal), signal);
       }
     } catch (error) {
@@ -64,7 +64,7 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
       const message = `The copy failed and starts again after ${waitMs / 1_000} s: ${messageOf(error)}`;
       migration.problem = { reason: 'CopyFailed', message };
       migration.activity.progress = undefined;
-      log.warn({ error: messageOf(error) }, 'the copy of the source failed');
+      log.warn({ error: messageOf(error) }, 'cannot copy the migration source; retrying');
     }
     await migration.changed.wait(waitMs, signal);
   }

@@ -52,7 +52,7 @@ export async function cutOver(
   if (prepared.length > 0)
     return `the source has ${prepared.length} prepared XA transaction(s): commit or roll them back there`;
   return await inTurn(async () => {
-    if (!(await server.sql.stopReceiver(STATEMENT_MS))) return 'the receiver does not stop';
+    if (!(await server.sql.stopReceiver(STATEMENT_MS))) return 'the receiver did not stop';
     const { executed, retrieved } = await server.sql.content();
     const held = unionGtids(executed, retrieved);
     const why = whyNotFinal({ before, after: await reader.facts(signal), held, acceptReadOnly });

@@ -34,7 +34,7 @@ export async function leadMigration(
   let ended = new AbortController();
   const leads = (): boolean => isMigrating(cluster.state) && isLeading(context);
   const unsubscribe = cluster.subscribe(() => {
-    if (!leads()) ended.abort(new SupersededError('this member no longer leads'));
+    if (!leads()) ended.abort(new SupersededError('this member is no longer the lead'));
     bell.ring();
   });
   try {
@@ -97,7 +97,7 @@ class Lead {
   /** A promise ends the channel, so nothing may touch it in a later epoch (I3). */
   #inTurn<T>(work: () => Promise<T>): Promise<T> {
     return this.#member.inTurn(async () => {
-      if (!this.#leads()) throw new SupersededError('this member no longer leads');
+      if (!this.#leads()) throw new SupersededError('this member is no longer the lead');
       return await work();
     });
   }
@@ -210,5 +210,6 @@ function differing([first]: readonly string[]): MigrationProblem {
 }
 
 function failed(error: unknown): MigrationProblem {
-  return { reason: 'ReceiveFailed', message: `Cannot follow the source: ${messageOf(error)}` };
+  const message = `Cannot replicate from the source: ${messageOf(error)}`;
+  return { reason: 'ReceiveFailed', message };
 }

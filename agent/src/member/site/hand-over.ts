@@ -56,7 +56,7 @@ export async function handSiteOver(
     throw error;
   }
   took.done('standbyHasAll');
-  log.info({ term, epoch, tookMs: took.tookMs }, 'handing over to the other site');
+  log.info({ term, epoch, tookMs: took.tookMs }, 'writes stopped; switching to the other site');
   // D5: the entry declares `gtids` final, and it may be committed long after a timeout. So this
   // epoch never opens again, whatever becomes of the proposal.
   memory.primary.prepared = null;

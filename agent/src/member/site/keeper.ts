@@ -127,7 +127,7 @@ export class SiteKeeper implements SiteHost {
       try {
         if (step !== null) await this.#perform(step, signal);
       } catch (error) {
-        log.warn({ step: step?.do, error: String(error) }, 'a change of the site failed');
+        log.warn({ step: step?.do, error: String(error) }, 'cannot change the site role; retrying');
         await pause(POLL_MS, signal);
       }
       await this.#look.wait(config.sites === undefined ? POLL_MS : LOOK_MS, signal);
@@ -141,7 +141,7 @@ export class SiteKeeper implements SiteHost {
         .then(() => this.#useNewPassword())
         .then(() => this.#useArchive(signal))
         .catch((error: unknown) =>
-          this.#context.log.warn({ error: String(error) }, "the standby's upkeep failed"),
+          this.#context.log.warn({ error: String(error) }, 'a standby maintenance task failed'),
         );
       await pause(POLL_MS, signal);
     }

@@ -48,7 +48,7 @@ export async function stopReceiving({ server, memory }: MemberContext): Promise<
   memory.replica.following = null;
   memory.site.link?.closeTunnel();
   if (!(await server.sql.stopReceiver(RECEIVER_DEADLINE_MS)))
-    throw new Error('the receiver does not stop');
+    throw new Error('the receiver did not stop');
   const { executed, retrieved } = await server.sql.content();
   return formatGtidSet(unionGtids(executed, retrieved));
 }

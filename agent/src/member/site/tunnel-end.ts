@@ -25,7 +25,7 @@ export class TunnelEnds {
     const { cluster, config, memory } = this.#context;
     const refusal = {
       kind: 'refuse',
-      why: `epoch ${writer.epoch} of term ${writer.term} is not open at this site`,
+      why: `this site has no primary in epoch ${writer.epoch} of term ${writer.term}`,
     } as const;
     const primary = currentPrimaryship(cluster.state)?.primary;
     if (primary === undefined || !this.#isCurrent(writer)) return refusal;
