@@ -177,8 +177,6 @@ export interface MysqldServer {
   saveBinlogs(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
   /** The next start has a server_uuid that it never had (I11). Only while down. */
   renewServerUuid(): Promise<void>;
-  /** Whether a start since the last one that came up has failed or died: it may have died inside recovery, which forbids a rewind (rewind.md, trap 1). */
-  startedSinceCrash(): Promise<boolean>;
   /**
    * Cuts what never happened (`beyond` of a content) off the end of the binlog, if that is sure to undo it, with evidence saved first and a
    * new server_uuid; otherwise refuses and changes nothing. Only while down, before any start. The next start verifies it, and rejects

@@ -27,12 +27,6 @@ export * from './agent-protocol/events.ts';
 export * from './agent-protocol/force-apply.ts';
 export * from './agent-protocol/init-sql.ts';
 export * from './agent-protocol/link.ts';
-export {
-  type MarkAnswer,
-  type MarkRequest,
-  parseMarkAnswer,
-  parseMarkRequest,
-} from './agent-protocol/mark.ts';
 export * from './agent-protocol/member-report.ts';
 export * from './agent-protocol/members.ts';
 export * from './agent-protocol/migration.ts';
@@ -44,16 +38,7 @@ export * from './agent-protocol/roles.ts';
 export { parseRoute, type Route, type RouteTarget } from './agent-protocol/route.ts';
 export * from './agent-protocol/site-settings.ts';
 export * from './agent-protocol/sites.ts';
-export {
-  type ApiError,
-  type AppliedRequest,
-  parseApiError,
-  parseAppliedRequest,
-  parseSwitchoverAnswer,
-  parseSwitchoverRequest,
-  type SwitchoverAnswer,
-  type SwitchoverRequest,
-} from './agent-protocol/switchover.ts';
+export { type ApiError, type AppliedRequest, parseApiError, parseSwitchoverAnswer, parseSwitchoverRequest, type SwitchoverAnswer, type SwitchoverRequest } from './agent-protocol/switchover.ts';
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';
 export * from './agent-protocol/volume.ts';

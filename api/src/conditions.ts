@@ -79,4 +79,3 @@ export const CONDITION_REASONS = Object.freeze({
   errantTransactions: 'ErrantTransactions',
 });
 
-export type ConditionReason = (typeof CONDITION_REASONS)[keyof typeof CONDITION_REASONS];

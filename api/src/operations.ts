@@ -1,9 +1,5 @@
 /** Planned operations that are asked for by annotation. */
-export {
-  DEFAULT_SWITCHOVER_MS,
-  OPERATION_ANNOTATIONS,
-  REMEMBERED_OPERATIONS,
-} from './operations/annotations.ts';
+export { OPERATION_ANNOTATIONS, REMEMBERED_OPERATIONS } from './operations/annotations.ts';
 export { readFencedMembers, writeFencedMembers } from './operations/fenced-members.ts';
 export {
   ANNOTATION_OF,

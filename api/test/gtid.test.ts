@@ -19,8 +19,6 @@ import {
   singleGtid,
   subtractGtids,
   unionGtids,
-  uuidsOfGtids,
-  withoutUuid,
 } from '../src/gtid.ts';
 import { cpuSeconds } from './cpu-time.ts';
 
@@ -123,9 +121,7 @@ describe('a GTID set', () => {
 
   it('knows its servers', () => {
     const set = parseGtidSet(`${A}:1-3:tag:4,${B}:1`);
-    assert.deepEqual(uuidsOfGtids(set), [A, B]);
     assert.equal(`${gtidsOfUuid(set, A.toUpperCase())}`, `${A}:1-3:tag:4`);
-    assert.equal(`${withoutUuid(set, A.toUpperCase())}`, `${B}:1`);
     assert.ok(isEmptyGtids(gtidsOfUuid(set, '00000000-0000-0000-0000-000000000000')));
   });
 });
@@ -165,7 +161,8 @@ describe('the set operations agree with sets of single transactions', () => {
         const rest = subtractGtids(a, b);
         assert.deepEqual(unionGtids(rest, intersectGtids(a, b)), a);
         assert.deepEqual(collectGtids(left.filter((gtid) => !asModel(right).has(key(gtid)))), rest);
-        assert.ok(equalGtids(unionGtids(gtidsOfUuid(a, A), withoutUuid(a, A)), a));
+        assert.ok(containsGtids(a, gtidsOfUuid(a, A)));
+        assert.ok(isEmptyGtids(gtidsOfUuid(subtractGtids(a, gtidsOfUuid(a, A)), A)));
       }),
     );
   });

@@ -1,4 +1,4 @@
-export type { Box, BoxOptions } from './box.ts';
+export type { Box } from './box.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
 export { clientCnf, type Login } from './cluster/client-cnf.ts';
 export { readLastStatus } from './cluster/cluster-files.ts';
@@ -8,32 +8,14 @@ export {
   type MemberView,
   reasonsNotReady,
 } from './cluster/cluster-view.ts';
-export { type ApplicationCredentials, readCredentials } from './cluster/credentials.ts';
+export { readCredentials } from './cluster/credentials.ts';
 export { readLocalState } from './cluster/local-state.ts';
 export * from './command-name.ts';
 export { type BoxClient, connectBox } from './control/client.ts';
-export type { BoxInfo } from './control/server.ts';
-export {
-  type BoxLayout,
-  boxLayout,
-  type ClusterLayout,
-  clusterLayout,
-  defaultDataFolder,
-  memberLayout,
-} from './data-folder/layout.ts';
-export { findHolder, type LockHolder } from './data-folder/lock.ts';
+export { type BoxLayout, boxLayout, clusterLayout, defaultDataFolder, memberLayout } from './data-folder/layout.ts';
+export { findHolder } from './data-folder/lock.ts';
 export { isDataFolder, openDataFolder } from './data-folder/open.ts';
-export {
-  BoxError,
-  BoxFailedError,
-  DataRefusedError,
-  HeldError,
-  MachineError,
-  NotFoundError,
-  PortInUseError,
-  SpecRefusedError,
-} from './errors.ts';
-export { writeFileAtomic } from './files/write-file-atomic.ts';
+export { BoxFailedError, DataRefusedError, HeldError, MachineError, NotFoundError, PortInUseError, SpecRefusedError } from './errors.ts';
 export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
 export { LOOPBACK } from './ports/free-port.ts';

@@ -1,4 +1,4 @@
-export { type ControllersOptions, runControllers } from './controller.ts';
+export { runControllers } from './controller.ts';
 export * from './kinds/cluster/generate.ts';
 export * from './kinds/cluster/resources/secrets.ts';
-export { createSources, type Sources } from './sources.ts';
+export { createSources } from './sources.ts';

@@ -392,10 +392,6 @@ class MysqldServerAdapter implements MysqldServer {
     );
   }
 
-  async startedSinceCrash(): Promise<boolean> {
-    return (await this.#marker.unfinishedStarts()) > 0;
-  }
-
   async rewind(request: {
     readonly beyond: (content: GtidSet) => GtidSet;
     readonly epoch: number;

@@ -17,9 +17,6 @@ export function timelineFolder(timeline: Timeline): string {
   return `${clusterFolder(timeline)}${timeline.clusterId}/`;
 }
 
-export function binlogFolder(timeline: Timeline): string {
-  return `${timelineFolder(timeline)}binlog/`;
-}
 
 export function backupsFolder(timeline: Timeline): string {
   return `${timelineFolder(timeline)}backups/`;

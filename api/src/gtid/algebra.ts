@@ -82,16 +82,7 @@ export function gapsOfUuid(set: GtidSet, uuid: string, base: GtidSet): GtidSet {
   });
 }
 
-/** Everything but what is of that server uuid (either case), whatever its tag. */
-export function withoutUuid(set: GtidSet, uuid: string): GtidSet {
-  const unwanted = uuid.toLowerCase();
-  return mapSources(set, (tsid, list) => (uuidOf(tsid) === unwanted ? [] : list));
-}
 
-/** The server uuids that occur, in order, lower case. */
-export function uuidsOfGtids(set: GtidSet): readonly string[] {
-  return [...new Set([...intervalsOf(set).keys()].map(uuidOf))].sort();
-}
 
 function mapSources(set: GtidSet, change: (tsid: Tsid, list: Intervals) => Intervals): GtidSet {
   const result = new Map<Tsid, Intervals>();

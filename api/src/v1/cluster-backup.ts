@@ -10,8 +10,6 @@ import { DURATION_PATTERN } from './values.ts';
 export const DEFAULT_ARCHIVE_INTERVAL = '500ms';
 /** A daily backup, with two hours to finish. */
 export const DEFAULT_BACKUP_MAX_AGE = '26h';
-/** Key of the Secret that holds an age private key. */
-export const IDENTITY_SECRET_KEY = 'identity';
 
 const archiveSchema = Type.Object(
   {

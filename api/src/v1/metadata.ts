@@ -24,4 +24,3 @@ export function metadataOf(name: TString) {
 
 export const metadataSchema = metadataOf(nameSchema);
 
-export type ObjectMetadata = Static<typeof metadataSchema>;

@@ -72,7 +72,6 @@ export const migrationStatusSchema = Type.Object(
 
 export type MigrationProgress = Static<typeof migrationProgressSchema>;
 export type MigrationVerification = Static<typeof verificationSchema>;
-export type MigrationCompleted = Static<typeof completedSchema>;
 export type MigrationStatus = Static<typeof migrationStatusSchema>;
 
 export function isMigrationOver(status: Pick<MigrationStatus, 'phase'> | undefined): boolean {

@@ -91,5 +91,4 @@ export const MIGRATION_WITHOUT_SITES: CelRule = {
   fieldPath: '.sites',
 };
 
-export type MigrationSource = Static<typeof migrateSchema>;
 export type MigrationSpec = Static<typeof migrationSchema>;

@@ -38,7 +38,6 @@ export type MysqlCluster = Static<typeof mysqlClusterSchema>;
 
 export type { Condition } from './condition.ts';
 export { API_VERSION } from './group.ts';
-export type { ObjectMetadata } from './metadata.ts';
 export type { MysqlClusterSpec } from './mysql-cluster-spec.ts';
 export type {
   FailoverStatus,

@@ -116,4 +116,3 @@ export const mysqlDatabaseSchema = Type.Object(
 /** A schema as a person writes it. */
 export type MysqlDatabase = Static<typeof mysqlDatabaseSchema>;
 export type MysqlDatabaseSpec = Static<typeof mysqlDatabaseSpecSchema>;
-export type MysqlDatabaseStatus = Static<typeof mysqlDatabaseStatusSchema>;

@@ -88,6 +88,5 @@ export const mysqlUserSchema = Type.Object(
 
 /** An account as a person writes it. */
 export type MysqlUser = Static<typeof mysqlUserSchema>;
-export type MysqlUserStatus = Static<typeof mysqlUserStatusSchema>;
 export type { Grant } from './grants.ts';
 export type { MysqlUserSpec } from './mysql-user-spec.ts';

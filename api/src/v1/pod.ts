@@ -133,6 +133,5 @@ export const podSchema = Type.Object(
   { ...closed, description: 'Settings for the member pods. A change causes a rolling restart.' },
 );
 
-export type PodShape = Static<typeof podSchema>;
 export type Toleration = Static<typeof tolerationSchema>;
 export type TopologySpread = Static<typeof spreadSchema>;

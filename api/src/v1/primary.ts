@@ -103,5 +103,4 @@ export const placementStatusSchema = Type.Object(
 );
 
 export type PrimarySpec = Static<typeof primarySchema>;
-export type VoterSelector = NonNullable<PrimarySpec['preferred']>;
 export type PlacementStatus = Static<typeof placementStatusSchema>;

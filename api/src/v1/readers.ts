@@ -49,4 +49,3 @@ export const readersSchema = Type.Object(
   },
 );
 
-export type Readers = Static<typeof readersSchema>;

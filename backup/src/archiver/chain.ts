@@ -121,10 +121,3 @@ export function extendWindow(window: RecoverableWindow, archive: Archive): Recov
   return { fromMs: window.fromMs, toMs: Math.max(window.toMs, completeUntilMs ?? 0), reached };
 }
 
-/** The periods that can be restored, oldest first. */
-export function recoverableWindows(
-  backups: readonly BackupPoint[],
-  archive: Archive,
-): readonly RecoverableWindow[] {
-  return windowsOf(backups, archive).filter(({ fromMs, toMs }) => toMs >= fromMs);
-}

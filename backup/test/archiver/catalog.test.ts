@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { EMPTY_GTIDS } from '@radondb/api/gtid';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { deleteSegmentsWithin, listSegments, readArchive } from '../../src/archiver/catalog.ts';
-import { followArchive, recoverableWindows } from '../../src/archiver/chain.ts';
+import { followArchive, windowsOf } from '../../src/archiver/chain.ts';
 import { archiveGtids } from '../../src/archiver/fill.ts';
 import { readMarker, writeMarker } from '../../src/archiver/markers.ts';
 import { StoreError } from '../../src/store/store.ts';
@@ -143,7 +143,7 @@ test('a gap ends a window, the next backup begins one, and a marker extends it',
   await aMember(t).commit(1, 2, 3, 4, 5, 6, 7).archive(store, '1-3:5-7');
   const backups = [1, 2, 5].map((n) => ({ gtids: gtids(`1-${n}`), consistentAtMs: commitMsOf(n) }));
   const windows = async () =>
-    recoverableWindows(backups, await readArchive(store, FOLDER)).map((it) => [it.fromMs, it.toMs]);
+    windowsOf(backups, await readArchive(store, FOLDER)).map((it) => [it.fromMs, it.toMs]);
   const expected = (end) => [[1, 3].map(commitMsOf), [5, end].map(commitMsOf)];
   assert.deepEqual(await windows(), expected(7));
   await writeMarker(store, FOLDER, { writer: WRITER, atMs: commitMsOf(60), gtids: gtids('1-7') });

@@ -1,2 +1,1 @@
-export type { UserInfo } from './admission/request.ts';
-export { type ApiServer, type ApiServerOptions, startApiServer } from './server.ts';
+export { type ApiServer, startApiServer } from './server.ts';

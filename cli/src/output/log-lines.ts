@@ -11,10 +11,6 @@ export class LogLines {
     this.#member = member;
   }
 
-  get lastTimeMs(): number {
-    return this.#lastTimeMs;
-  }
-
   /** The whole lines that are complete now. */
   push(text: string): readonly LogEntry[] {
     const lines = (this.#rest + text).split('\n');

@@ -2,7 +2,7 @@
 
 export { isMissing } from '@radondb/runtime/files';
 export * from './binlog-files.ts';
-export { BinlogTail, type TailContent } from './binlog-tail.ts';
+export { BinlogTail } from './binlog-tail.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';
 export * from './event-reader.ts';
 export { EVENT_TYPE } from './event-types.ts';
@@ -12,13 +12,9 @@ export { xaInPayload } from './payload.ts';
 export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';
 export { type BinlogScan, scanBinlog, scanRelayLogs } from './scan.ts';
-export { contentOfFile, type LogFileScan, readPreviousGtids, scanLogFile } from './scan-file.ts';
+export { readPreviousGtids, scanLogFile } from './scan-file.ts';
 export { BinlogTailCollector, type BinlogTailSummary } from './tail.ts';
 export * from './transaction-scanner.ts';
-export {
-  type BinlogTransaction,
-  type TransactionKind,
-  TransactionTracker,
-} from './transactions.ts';
+export { type BinlogTransaction, TransactionTracker } from './transactions.ts';
 export { type XaChange, xidOf } from './xa.ts';
 export { XidOrder } from './xid-order.ts';

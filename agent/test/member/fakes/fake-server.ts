@@ -281,10 +281,6 @@ export class FakeServer implements MysqldServer {
     return { kind: 'cut', void_, evidence: '/evidence/1' };
   }
 
-  async startedSinceCrash(): Promise<boolean> {
-    return false;
-  }
-
   async #do(verb: Verb, detail = '', signal?: AbortSignal): Promise<void> {
     this.journal.push(detail === '' ? verb : `${verb} ${detail}`);
     signal?.throwIfAborted();

@@ -30,11 +30,6 @@ export function insert(set: FieldSet, path: readonly string[]): void {
   node.member = true;
 }
 
-export function has(set: FieldSet, path: readonly string[]): boolean {
-  let node: FieldSet | undefined = set;
-  for (const element of path) node = node?.children.get(element);
-  return node?.member === true;
-}
 
 type Combine = (a: boolean, b: boolean) => boolean;
 

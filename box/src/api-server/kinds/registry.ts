@@ -29,13 +29,6 @@ export class Registry {
     );
   }
 
-  findKind(apiVersion: string, kind: string): Resource | undefined {
-    const [version, group = ''] = apiVersion.split('/').reverse();
-    return this.all().find(
-      (one) => one.group === group && one.version === version && one.kind === kind,
-    );
-  }
-
   /** @throws StatusError 404 */
   get(group: string, version: string, plural: string): Resource {
     const found = this.find(group, version, plural);

@@ -85,6 +85,3 @@ const OPTIONS: Readonly<Record<Operation, string>> = {
   CONNECT: 'Connect',
 };
 
-export function describeKind(resource: Resource): string {
-  return `${apiVersionOf(resource)}, Kind=${resource.kind}`;
-}
