@@ -217,6 +217,14 @@ export interface ProxiedSessions {
   readonly events: number;
 }
 
+export interface ServerContent {
+  readonly superReadOnly: boolean;
+  readonly executed: GtidSet;
+  readonly retrieved: GtidSet;
+  readonly purged: GtidSet;
+  readonly serverUuid: string;
+}
+
 /** What the agent says to a running server. All reject with MysqlUnreachableError when it does not answer within the deadline. */
 export interface MysqldSql {
   observe(deadlineMs?: number): Promise<MysqlObservation>;
@@ -229,13 +237,7 @@ export interface MysqldSql {
   /** Stops the receiver (IO thread) and proves it by performance_schema. False: no proof within the deadline. */
   stopReceiver(deadlineMs: number): Promise<boolean>;
   /** executed ∪ retrieved etc. in one reading; the caller has stopped the receiver. */
-  content(): Promise<{
-    superReadOnly: boolean;
-    executed: GtidSet;
-    retrieved: GtidSet;
-    purged: GtidSet;
-    serverUuid: string;
-  }>;
+  content(): Promise<ServerContent>;
   /**
    * Points the receiver at a source with SOURCE_AUTO_POSITION=1 and starts it, acknowledging or not. Stops only the receiver and keeps the applier
    * running, so that the relay log stays (fact 3, I5). Unchanged sources are left alone except for a stopped receiver. The receiver is restarted when `acknowledge` changes.

@@ -38,7 +38,15 @@ export * from './agent-protocol/roles.ts';
 export { parseRoute, type Route, type RouteTarget } from './agent-protocol/route.ts';
 export * from './agent-protocol/site-settings.ts';
 export * from './agent-protocol/sites.ts';
-export { type ApiError, type AppliedRequest, parseApiError, parseSwitchoverAnswer, parseSwitchoverRequest, type SwitchoverAnswer, type SwitchoverRequest } from './agent-protocol/switchover.ts';
+export {
+  type ApiError,
+  type AppliedRequest,
+  parseApiError,
+  parseSwitchoverAnswer,
+  parseSwitchoverRequest,
+  type SwitchoverAnswer,
+  type SwitchoverRequest,
+} from './agent-protocol/switchover.ts';
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';
 export * from './agent-protocol/volume.ts';

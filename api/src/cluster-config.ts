@@ -4,16 +4,12 @@
  */
 
 import { Type } from 'typebox';
-import { type BinlogRetention, binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
-import {
-  type AutoscaleSettings,
-  autoscaleSettingsSchema,
-  type ElectionSettings,
-  electionSettingsSchema,
-} from './agent-protocol/roles.ts';
+import { binlogRetentionSchema } from './agent-protocol/binlog-retention.ts';
+import type { HaSettings } from './agent-protocol/configure.ts';
+import { autoscaleSettingsSchema, electionSettingsSchema } from './agent-protocol/roles.ts';
 import { type SiteSettings, siteSettingsSchema } from './agent-protocol/site-settings.ts';
 import { type BackupConfig, backupConfigSchema } from './backup-config.ts';
-import { type LogSettings, logSettingsSchema } from './logs/settings.ts';
+import { logSettingsSchema } from './logs/settings.ts';
 import { makeParser } from './schema/checker.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
 import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
@@ -81,7 +77,7 @@ function incarnationOf(clusterId: string): { readonly root: string; readonly num
   return { root, number: Number(number) };
 }
 
-export interface ClusterConfig {
+export interface ClusterConfig extends Omit<HaSettings, 'maxLagMs'> {
   readonly formatVersion: 1;
   /** Identity of the data and of their history: a recovery gives another one. */
   readonly clusterId: string;
@@ -101,22 +97,9 @@ export interface ClusterConfig {
     readonly memoryBytes: number | null;
   };
   readonly ports: Readonly<Record<MemberPortName, number>>;
-  readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   readonly durability: 'standard' | 'strict';
   /** A member that is further behind is not read from. Absent: written by an earlier operator. */
   readonly maxLagMs?: number;
-  /** Absent: writes are never throttled. */
-  readonly flowControl?: { readonly maxCatchUpMs: number };
-  /** Absent: the default log settings. */
-  readonly logs?: LogSettings;
-  /** Absent: clients may connect without TLS. */
-  readonly requireTls?: boolean;
-  /** Absent: binlogs are never purged. */
-  readonly binlogRetention?: BinlogRetention;
-  /** Absent: the cluster has no `spec.primary`. */
-  readonly election?: ElectionSettings;
-  /** Absent: the readers are not scaled by load. */
-  readonly autoscale?: AutoscaleSettings;
   /** Absent: the cluster has no `spec.sites`. */
   readonly sites?: SiteSettings;
   /** A cluster log that is begun now is that of a migration. Absent: no. */

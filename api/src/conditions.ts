@@ -78,4 +78,3 @@ export const CONDITION_REASONS = Object.freeze({
   /** ReplicationHealthy: some member has transactions that the cluster does not have. */
   errantTransactions: 'ErrantTransactions',
 });
-

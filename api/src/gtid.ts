@@ -1,5 +1,15 @@
 /** Sets of MySQL transactions. Numbers are intervals: 10⁹ transactions in a row cost two numbers. */
-export { containsGtids, countGtids, equalGtids, gapsOfUuid, gtidsOfUuid, intersectGtids, isEmptyGtids, subtractGtids, unionGtids } from './gtid/algebra.ts';
+export {
+  containsGtids,
+  countGtids,
+  equalGtids,
+  gapsOfUuid,
+  gtidsOfUuid,
+  intersectGtids,
+  isEmptyGtids,
+  subtractGtids,
+  unionGtids,
+} from './gtid/algebra.ts';
 export { collectGtids, GtidSetBuilder, singleGtid } from './gtid/builder.ts';
 export { EMPTY_GTIDS, type Gtid, type GtidSet, GtidSyntaxError } from './gtid/set.ts';
 export { formatGtidSet, parseGtidSet } from './gtid/text.ts';

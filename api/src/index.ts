@@ -1,4 +1,39 @@
-export { type AccountGrant, type AccountLimits, type AccountOwner, type AccountProblem, type AccountsAnswer, type AccountsRequest, type AccountTls, type ApiError, type AppliedRequest, type EnsureAccountRequest, type EnsureSchemaRequest, type FailoverRecord, type Finding, type LogReport, type MemberHealth, type MemberReport, type MemberState, type MysqlReport, type PromiseAnswer, type PromiseRequest, ProtocolError, parseAccountsRequest, parseApiError, parseFailoverRecord, parseMemberReport, parseRoute, parseSwitchoverAnswer, parseSwitchoverRequest, type ReleaseAccountRequest, type ReleaseSchemaRequest, type Route, type RouteTarget, type SwitchoverAnswer, type SwitchoverRequest } from './agent-protocol.ts';
+export {
+  type AccountGrant,
+  type AccountLimits,
+  type AccountOwner,
+  type AccountProblem,
+  type AccountsAnswer,
+  type AccountsRequest,
+  type AccountTls,
+  type ApiError,
+  type AppliedRequest,
+  type EnsureAccountRequest,
+  type EnsureSchemaRequest,
+  type FailoverRecord,
+  type Finding,
+  type LogReport,
+  type MemberHealth,
+  type MemberReport,
+  type MemberState,
+  type MysqlReport,
+  type PromiseAnswer,
+  type PromiseRequest,
+  ProtocolError,
+  parseAccountsRequest,
+  parseApiError,
+  parseFailoverRecord,
+  parseMemberReport,
+  parseRoute,
+  parseSwitchoverAnswer,
+  parseSwitchoverRequest,
+  type ReleaseAccountRequest,
+  type ReleaseSchemaRequest,
+  type Route,
+  type RouteTarget,
+  type SwitchoverAnswer,
+  type SwitchoverRequest,
+} from './agent-protocol.ts';
 export * from './backup-config.ts';
 export * from './binlog-retention.ts';
 export * from './cluster-config.ts';
@@ -13,7 +48,25 @@ export { applyDatabaseDefaults, type CompleteMysqlDatabase } from './defaults/my
 export { applyUserDefaults, type CompleteMysqlUser } from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';
-export { collectGtids, containsGtids, countGtids, EMPTY_GTIDS, equalGtids, formatGtidSet, type Gtid, type GtidSet, GtidSetBuilder, gapsOfUuid, gtidsOfUuid, intersectGtids, isEmptyGtids, parseGtidSet, singleGtid, subtractGtids, unionGtids } from './gtid.ts';
+export {
+  collectGtids,
+  containsGtids,
+  countGtids,
+  EMPTY_GTIDS,
+  equalGtids,
+  formatGtidSet,
+  type Gtid,
+  type GtidSet,
+  GtidSetBuilder,
+  gapsOfUuid,
+  gtidsOfUuid,
+  intersectGtids,
+  isEmptyGtids,
+  parseGtidSet,
+  singleGtid,
+  subtractGtids,
+  unionGtids,
+} from './gtid.ts';
 export * from './images.ts';
 export * from './ip.ts';
 export * from './local-store.ts';
@@ -24,7 +77,19 @@ export { checkConfig } from './my-cnf/check-config.ts';
 export { withoutRefusedLater } from './my-cnf/refused-later.ts';
 export * from './names.ts';
 export * from './operations/annotations.ts';
-export { ANNOTATION_OF, type BadRequest, OPERATION_ANNOTATIONS, OPERATIONS, type OperationName, type OperationRequest, REMEMBERED_OPERATIONS, readFencedMembers, readRequest, writeFencedMembers, writeRequest } from './operations.ts';
+export {
+  ANNOTATION_OF,
+  type BadRequest,
+  OPERATION_ANNOTATIONS,
+  OPERATIONS,
+  type OperationName,
+  type OperationRequest,
+  REMEMBERED_OPERATIONS,
+  readFencedMembers,
+  readRequest,
+  writeFencedMembers,
+  writeRequest,
+} from './operations.ts';
 export * from './quantity.ts';
 export * from './reader-count.ts';
 export * from './record.ts';
@@ -37,8 +102,24 @@ export * from './series.ts';
 export * from './sites.ts';
 export { computeStatus } from './status.ts';
 export * from './tls.ts';
-export { API_VERSION, type Condition, type ConfigValue, type FailoverStatus, type MemberStatus, MYSQL_CLUSTER_KIND, type MysqlCluster, type MysqlClusterSpec, type MysqlClusterStatus, mysqlClusterSchema, type OperationStatus } from './v1/mysql-cluster.ts';
-export { MYSQL_DATABASE_KIND, type MysqlDatabase, mysqlDatabaseSchema } from './v1/mysql-database.ts';
+export {
+  API_VERSION,
+  type Condition,
+  type ConfigValue,
+  type FailoverStatus,
+  type MemberStatus,
+  MYSQL_CLUSTER_KIND,
+  type MysqlCluster,
+  type MysqlClusterSpec,
+  type MysqlClusterStatus,
+  mysqlClusterSchema,
+  type OperationStatus,
+} from './v1/mysql-cluster.ts';
+export {
+  MYSQL_DATABASE_KIND,
+  type MysqlDatabase,
+  mysqlDatabaseSchema,
+} from './v1/mysql-database.ts';
 export { type Grant, MYSQL_USER_KIND, type MysqlUser, mysqlUserSchema } from './v1/mysql-user.ts';
 export { checkLocal } from './validate/local.ts';
 export { type Manifest, parseManifest } from './validate/manifest.ts';

@@ -12,10 +12,24 @@ export { readCredentials } from './cluster/credentials.ts';
 export { readLocalState } from './cluster/local-state.ts';
 export * from './command-name.ts';
 export { type BoxClient, connectBox } from './control/client.ts';
-export { type BoxLayout, boxLayout, clusterLayout, defaultDataFolder, memberLayout } from './data-folder/layout.ts';
+export {
+  type BoxLayout,
+  boxLayout,
+  clusterLayout,
+  defaultDataFolder,
+  memberLayout,
+} from './data-folder/layout.ts';
 export { findHolder } from './data-folder/lock.ts';
 export { isDataFolder, openDataFolder } from './data-folder/open.ts';
-export { BoxFailedError, DataRefusedError, HeldError, MachineError, NotFoundError, PortInUseError, SpecRefusedError } from './errors.ts';
+export {
+  BoxFailedError,
+  DataRefusedError,
+  HeldError,
+  MachineError,
+  NotFoundError,
+  PortInUseError,
+  SpecRefusedError,
+} from './errors.ts';
 export { lastLines } from './kubelet/agent-log.ts';
 export { type LogLine, parseLogLine } from './kubelet/plain-log-line.ts';
 export { LOOPBACK } from './ports/free-port.ts';

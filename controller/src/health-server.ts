@@ -1,5 +1,6 @@
 /** Plain HTTP for probes and Prometheus: read-only, nothing secret in it. */
-import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:http';
+import { listen } from '@radondb/runtime/http';
 import express from 'express';
 import type { Registry } from 'prom-client';
 
@@ -32,20 +33,15 @@ export async function startHealthServer(options: {
   app.get('/metrics', async (_request, response) => {
     response.set('content-type', registry.contentType).send(await registry.metrics());
   });
-  return await new Promise((resolve, reject) => {
-    const server = app.listen(port, host);
-    server.once('error', reject);
-    server.once('listening', () => {
-      server.headersTimeout = 10_000;
-      server.requestTimeout = 30_000;
-      resolve({
-        port: (server.address() as AddressInfo).port,
-        close: () =>
-          new Promise((closed) => {
-            server.close(() => closed());
-            server.closeAllConnections();
-          }),
-      });
-    });
-  });
+  const server = createServer(app);
+  server.headersTimeout = 10_000;
+  server.requestTimeout = 30_000;
+  return {
+    port: await listen(server, { host, port }),
+    close: () =>
+      new Promise((closed) => {
+        server.close(() => closed());
+        server.closeAllConnections();
+      }),
+  };
 }

@@ -1,5 +1,6 @@
 /** The webhook's certificates are looked after by the controller that leads: the webhook itself writes nothing. */
 
+import { tryParseJson } from '@radondb/api';
 import type { Transport, WriteGuard } from '@radondb/kube';
 import {
   CERTIFICATE_NAMES,
@@ -48,15 +49,6 @@ function kubeCall(transport: Transport, guard: WriteGuard): KubeCall {
         : { body: JSON.stringify(body), contentType: contentType ?? 'application/json' }),
       ...(method === 'GET' ? {} : { beforeSend: () => guard.assertHeld() }),
     });
-    return { status, body: parse(text) };
+    return { status, body: tryParseJson(text) ?? null };
   };
-}
-
-/** What is no JSON is a proxy's page: its status says enough. */
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return null;
-  }
 }

@@ -4,6 +4,7 @@ export * from './client/api-error.ts';
 export { createKubeClient } from './client/kube-client.ts';
 export * from './client/paths.ts';
 export { createTransport, type Transport } from './client/transport.ts';
+export { refusal } from './client/watch.ts';
 export type { WriteGuard } from './client/write-guard.ts';
 export { createEventRecorder } from './events/event-recorder.ts';
 export * from './gate.ts';

@@ -1,6 +1,6 @@
 /** Runs one reconcile function over the keys that its sources name. */
 import { randomUUID } from 'node:crypto';
-import type { Backoff } from '@radondb/runtime';
+import { aborted, type Backoff } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { ApiError, isConflict } from './client/api-error.ts';
 import { type Clock, systemClock } from './clock.ts';
@@ -129,7 +129,7 @@ class Controller implements RunningController {
       cancelResync = this.#resyncLater();
       this.#pool.start();
       logger.info({ controller: name }, 'controller started');
-      await whenAborted(ended);
+      await aborted(ended);
     } catch {
       // Ended before the sources had synced: there is nothing to drain.
     } finally {
@@ -244,11 +244,4 @@ function failedWith(
   }
   logger.error({ err: error, failures }, 'reconcile failed; tries again');
   return { result: 'error', work };
-}
-
-function whenAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }

@@ -1,8 +1,19 @@
-/** The steps that every HTTP client here repeats. Deadlines and error classes are the caller's. */
+/** The steps that every HTTP client and server here repeats. Deadlines and error classes are the caller's. */
+import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
+import type { ListenOptions, Server } from 'node:net';
 import { text } from 'node:stream/consumers';
+
+/** @returns the port that it listens on, or 0 for a Unix socket. @throws EADDRINUSE, EACCES, … */
+export async function listen(server: Server, options: ListenOptions): Promise<number> {
+  await once(server.listen(options), 'listening');
+  // Running out of file descriptors refuses a client, and must not end the process.
+  server.on('error', () => {});
+  const address = server.address();
+  return typeof address === 'object' && address !== null ? address.port : 0;
+}
 
 /** Sends the request, and resolves when the head of the response has arrived. */
 export function responseOf(outgoing: ClientRequest, body?: string): Promise<IncomingMessage> {

@@ -12,8 +12,9 @@ import {
   MysqldStartError,
   MysqldStateError,
 } from '../../agent/src/mysqld/index.ts';
-import { BASE_FILE } from '../../agent/src/mysqld/layout.ts';
+import { BASE_FILE, mysqldLayout } from '../../agent/src/mysqld/layout.ts';
 import { RelayWriteback } from '../../agent/src/mysqld/relay-writeback.ts';
+import { StartMarker } from '../../agent/src/mysqld/start-marker.ts';
 import {
   eventually,
   findRealMysqld,
@@ -242,7 +243,8 @@ describe('the life of a mysqld', { skip }, () => {
   it('says why a start failed, and forbids a rewind from then on until a start has come up', async () => {
     const { server, config } = await sandbox.running('blocked');
     await server.kill();
-    assert.equal(await server.startedSinceCrash(), false);
+    const marker = new StartMarker(mysqldLayout(config.directory).startsFile);
+    assert.equal(await marker.unfinishedStarts(), 0);
     const squatter = createServer();
     await new Promise<void>((resolve) =>
       squatter.listen(config.listen.mysql.port, '127.0.0.1', resolve),
@@ -257,9 +259,9 @@ describe('the life of a mysqld', { skip }, () => {
       await new Promise((resolve) => squatter.close(resolve));
     }
     assert.equal(server.state, 'down');
-    assert.equal(await server.startedSinceCrash(), true);
+    assert.ok((await marker.unfinishedStarts()) > 0);
     await server.start(NEVER);
-    assert.equal(await server.startedSinceCrash(), false);
+    assert.equal(await marker.unfinishedStarts(), 0);
     await server.kill();
   });
 

@@ -1,12 +1,14 @@
 /** The webhook on a socket: HTTPS whose certificate can change under way, bounds against slow clients, and an orderly end. */
+
 import { createServer, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
 import { type KeyAndCertificate, readCertificate } from '@radondb/kube/x509';
+import { listen } from '@radondb/runtime/http';
 import type { TlsSource } from './certificates/tls-source.ts';
 import { createWebhookHandler, type WebhookHandlerOptions } from './handler.ts';
+import { type Address, close } from './http/close.ts';
 import { guardConnections } from './http/connection-guard.ts';
 import { createHealthApp } from './http/health-app.ts';
-import { type Address, close, listen } from './http/listen.ts';
 import { SILENT } from './log.ts';
 import { createWebhookMetrics } from './metrics.ts';
 import { KINDS } from './review/kinds/table.ts';

@@ -6,6 +6,7 @@ import type {
   BinlogRetention,
   ElectionSettings,
   SiteSettings,
+  WantedMember,
 } from '@radondb/api/agent-protocol';
 import type { LogSettings } from '@radondb/api/logs';
 
@@ -21,15 +22,7 @@ export interface ListenAddress {
 }
 
 /** A member as its peers see it. Addresses are what a peer connects to. */
-export interface PeerConfig {
-  /** Pod name, such as `demo-0`. */
-  readonly name: string;
-  /** Positive and never used again for another disk. */
-  readonly raftId: number;
-  readonly host: string;
-  readonly raftPort: number;
-  readonly apiPort: number;
-  readonly mysqlPort: number;
+export interface PeerConfig extends WantedMember {
   /** Higher is preferred among equals when a primary is chosen. */
   readonly priority: number;
 }

@@ -3,11 +3,13 @@
  * fdatasync, where a file that is renamed over another waits for the file system's journal, several times (measured: 25 to 35 ms in a failover).
  * A line a slot, so that a person can read it: number, checksum, text.
  */
+
 import { createHash } from 'node:crypto';
 import { close, fdatasync, open as openDescriptor, write } from 'node:fs';
 import { open, readFile, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
+import { nullIfMissing } from '@radondb/runtime/files';
 
 const SLOT_BYTES = 4096;
 const LINE = /^(\d+) ([0-9a-f]{16}) (.*?) *\n$/s;
@@ -94,10 +96,7 @@ export function newestOf(bytes: Buffer): string | null {
 
 /** @returns null when there is no file */
 export async function readBytes(path: string): Promise<Buffer | null> {
-  return await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return null;
-    throw error;
-  });
+  return await readFile(path).catch(nullIfMissing);
 }
 
 function encode({ number, text }: Slot): Buffer {

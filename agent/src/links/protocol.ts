@@ -1,5 +1,7 @@
 /** The two requests of the link port: a control request in JSON, and an upgrade to a tunnel. */
+
 import type { IncomingMessage } from 'node:http';
+import { readLimited } from '@radondb/runtime/http';
 
 export const CONTROL_PATH = '/v1/control';
 export const TUNNEL_PATH = '/v1/tunnel';
@@ -23,12 +25,7 @@ export class LinkError extends Error {
 }
 
 export async function readJsonBody(message: IncomingMessage): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of message as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > MAX_BODY_BYTES) throw new RangeError('the message is larger than 1 MiB');
-    chunks.push(chunk);
-  }
-  return JSON.parse(Buffer.concat(chunks).toString());
+  const body = await readLimited(message, MAX_BODY_BYTES);
+  if (body === null) throw new RangeError('the message is larger than 1 MiB');
+  return JSON.parse(body.toString());
 }

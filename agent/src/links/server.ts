@@ -1,11 +1,12 @@
 /** The link port: mutual TLS, and then a control request or a tunnel. */
-import { once } from 'node:events';
+
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import { LINK_REASONS, parseWriterId } from '@radondb/api/agent-protocol';
 import { type Logger, messageOf } from '@radondb/runtime';
+import { listen } from '@radondb/runtime/http';
 import type { ListenAddress } from '../config/agent-config.ts';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
@@ -71,12 +72,9 @@ export async function listenForPeer(parts: LinkServerParts): Promise<LinkServer>
     track(tunnels, socket);
     void serveTunnel(parts, request, socket, tunnels.size);
   });
-  await once(server.listen(parts.listen), 'listening');
-  // Running out of file descriptors must not end the agent.
-  server.on('error', () => {});
-  const address = server.address();
+  const port = await listen(server, parts.listen);
   return {
-    port: typeof address === 'object' && address !== null ? address.port : parts.listen.port,
+    port,
     close: async () => {
       const closed = new Promise((resolve) => server.close(resolve));
       for (const socket of [...tunnels, ...connections]) socket.destroy();

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import { INNODB_NOW } from '@radondb/mysql/sql';
 import type { Logger } from '@radondb/runtime';
-import { isMissing, spaceOf } from '@radondb/runtime/files';
+import { nullIfMissing, spaceOf } from '@radondb/runtime/files';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { MysqldSql } from '../ports.ts';
@@ -109,12 +109,7 @@ function sampleOf(key: MetricKey, value: number): Sample {
 
 /** A binlog can be purged after the index was read. */
 async function sizeOf(file: string): Promise<number> {
-  try {
-    return (await stat(file)).size;
-  } catch (error) {
-    if (isMissing(error)) return 0;
-    throw error;
-  }
+  return (await stat(file).catch(nullIfMissing))?.size ?? 0;
 }
 
 /** Concurrent scrapes share one reading, so that they cannot pile up on a slow server or disk. */

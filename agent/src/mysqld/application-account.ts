@@ -1,4 +1,4 @@
-import { randomBytes, scrypt, timingSafeEqual } from 'node:crypto';
+import { fingerprintOf, isPasswordOf } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
 
@@ -7,7 +7,6 @@ const GRANTS_VERSION = 1;
 const PRIVILEGES =
   'SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, ' +
   'CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, EVENT, TRIGGER';
-const KEY_BYTES = 32;
 
 export interface ApplicationAccount {
   readonly user: string;
@@ -29,12 +28,12 @@ export async function ensureApplicationAccount(
     before !== null &&
     before.grants === GRANTS_VERSION &&
     before.database === account.database &&
-    (await isPassword(account.password, before.password));
+    (await isPasswordOf(account.password, before.password));
   if (isSame) return;
   await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
   const name = quoteAccount(account.user, '%');
   const applied = {
-    password: await hashPassword(account.password),
+    password: await fingerprintOf(account.password),
     grants: GRANTS_VERSION,
     database: account.database,
   };
@@ -95,20 +94,4 @@ function withoutReading(privileges: string): string {
     .split(', ')
     .filter((privilege) => !['SELECT', 'EXECUTE', 'SHOW VIEW'].includes(privilege))
     .join(', ');
-}
-
-async function hashPassword(password: string, salt: Buffer = randomBytes(16)): Promise<string> {
-  const key = await new Promise<Buffer>((resolve, reject) => {
-    scrypt(password, salt, KEY_BYTES, (error, derived) =>
-      error === null ? resolve(derived) : reject(error),
-    );
-  });
-  return `${salt.toString('base64')}:${key.toString('base64')}`;
-}
-
-async function isPassword(password: string, stored: string): Promise<boolean> {
-  const [salt = '', key = ''] = stored.split(':');
-  const [, wanted = ''] = (await hashPassword(password, Buffer.from(salt, 'base64'))).split(':');
-  const [a, b] = [Buffer.from(key, 'base64'), Buffer.from(wanted, 'base64')];
-  return a.length === b.length && timingSafeEqual(a, b);
 }

@@ -1,4 +1,4 @@
-import { mkdir, open, rm } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import {
   logSize,
@@ -53,10 +53,5 @@ export async function createEmptyServer(options: {
 
 export async function writeSecret(file: string, content: string): Promise<void> {
   await rm(file, { force: true });
-  const handle = await open(file, 'wx', 0o600);
-  try {
-    await handle.writeFile(content);
-  } finally {
-    await handle.close();
-  }
+  await writeFile(file, content, { flag: 'wx', mode: 0o600 });
 }

@@ -308,12 +308,7 @@ class MysqldServerAdapter implements MysqldServer {
 
   async clone(
     donor: ReplicationSource,
-    options: {
-      readonly signal: AbortSignal;
-      readonly beforeSwap: (unsound: string | null) => Promise<void>;
-      readonly isForeign?: boolean;
-      readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
-    },
+    options: Parameters<MysqldServer['clone']>[1],
   ): Promise<string | null> {
     return await this.#whileDown('clone', async () => {
       const began = performance.now();

@@ -7,6 +7,7 @@ import type {
   ProxiedSessions,
   ReplicaAccount,
   ReplicationSource,
+  ServerContent,
   SettingChange,
 } from '../ports.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
@@ -116,13 +117,7 @@ export class MysqldSqlAdapter implements MysqldSql {
     await this.#replication.aim(source, onDrop);
   }
 
-  async content(): Promise<{
-    superReadOnly: boolean;
-    executed: GtidSet;
-    retrieved: GtidSet;
-    purged: GtidSet;
-    serverUuid: string;
-  }> {
+  async content(): Promise<ServerContent> {
     return await this.#replication.content();
   }
 

@@ -15,7 +15,7 @@ import {
   type Session,
   type Sessions,
 } from '@radondb/mysql/client';
-import type { ReplicationSource } from '../ports.ts';
+import type { ReplicationSource, ServerContent } from '../ports.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
 import { UnsafeServerError } from './errors.ts';
@@ -95,13 +95,7 @@ export class Replication {
     }
   }
 
-  async content(): Promise<{
-    superReadOnly: boolean;
-    executed: GtidSet;
-    retrieved: GtidSet;
-    purged: GtidSet;
-    serverUuid: string;
-  }> {
+  async content(): Promise<ServerContent> {
     return await this.#use('read the GTID sets', async (session) => {
       const row = only(
         await session.rows(`SELECT @@server_uuid AS uuid, @@GLOBAL.super_read_only AS read_only, @@GLOBAL.gtid_purged AS purged,

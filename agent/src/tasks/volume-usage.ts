@@ -2,7 +2,7 @@
 import { lstat, opendir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { isMissing, spaceOf } from '@radondb/runtime/files';
+import { nullIfMissing, spaceOf } from '@radondb/runtime/files';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import type { BackgroundTask, TaskContext } from './task.ts';
 
@@ -52,15 +52,12 @@ async function followData(
 export async function dataBytesIn(folder: string, signal: AbortSignal): Promise<number> {
   let bytes = 0;
   // A table or a schema can be dropped at any moment.
-  const orGone = (error: unknown): null => {
-    if (isMissing(error)) return null;
-    throw error;
-  };
-  for await (const entry of (await opendir(folder).catch(orGone)) ?? []) {
+  for await (const entry of (await opendir(folder).catch(nullIfMissing)) ?? []) {
     signal.throwIfAborted();
     const path = join(folder, entry.name);
     if (entry.isDirectory()) bytes += await dataBytesIn(path, signal);
-    else if (!LOG_FILE.test(entry.name)) bytes += (await lstat(path).catch(orGone))?.size ?? 0;
+    else if (!LOG_FILE.test(entry.name))
+      bytes += (await lstat(path).catch(nullIfMissing))?.size ?? 0;
   }
   return bytes;
 }

@@ -17,7 +17,6 @@ export function timelineFolder(timeline: Timeline): string {
   return `${clusterFolder(timeline)}${timeline.clusterId}/`;
 }
 
-
 export function backupsFolder(timeline: Timeline): string {
   return `${timelineFolder(timeline)}backups/`;
 }

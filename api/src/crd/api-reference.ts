@@ -1,3 +1,4 @@
+import { textOf } from '../record.ts';
 import type { KindDescription } from './custom-resource.ts';
 import { isSchema, type JsonSchema } from './structural-schema.ts';
 
@@ -23,7 +24,7 @@ function kindSection(kind: KindDescription): string[] {
   const lines = [
     `## ${kind.kind}`,
     '',
-    `Short name \`${kind.shortName}\`. ${text(schema['description'])}`,
+    `Short name \`${kind.shortName}\`. ${textOf(schema['description'])}`,
     '',
     ...rulesOf(schema),
   ];
@@ -47,7 +48,7 @@ function objectSection(path: string, schema: JsonSchema): string[] {
   return [
     `### ${path}`,
     '',
-    text(schema['description']),
+    textOf(schema['description']),
     '',
     '| field | type | default | description |',
     '| --- | --- | --- | --- |',
@@ -62,7 +63,7 @@ function row(name: string, schema: JsonSchema, isRequired: boolean): string {
   const standard = 'default' in schema ? `\`${JSON.stringify(schema['default'])}\`` : '';
   const words = [
     isRequired ? '**Required.**' : '',
-    text(schema['description']),
+    textOf(schema['description']),
     boundsOf(schema),
     ...validations(schema),
     ...validations(isSchema(schema['items']) ? leafOnly(schema['items']) : {}),
@@ -127,10 +128,6 @@ function typeOf(schema: JsonSchema): string {
 function propertiesOf(schema: JsonSchema): Record<string, JsonSchema> {
   const properties = schema['properties'];
   return isSchema(properties) ? (properties as Record<string, JsonSchema>) : {};
-}
-
-function text(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }
 
 function cell(words: string): string {

@@ -82,8 +82,6 @@ export function gapsOfUuid(set: GtidSet, uuid: string, base: GtidSet): GtidSet {
   });
 }
 
-
-
 function mapSources(set: GtidSet, change: (tsid: Tsid, list: Intervals) => Intervals): GtidSet {
   const result = new Map<Tsid, Intervals>();
   for (const [tsid, list] of intervalsOf(set)) {

@@ -1,4 +1,4 @@
-import { type Static, type TString, Type } from 'typebox';
+import { type TString, Type } from 'typebox';
 import { nameSchema } from './values.ts';
 
 const text = Type.Unsafe<Readonly<Record<string, string>>>({
@@ -23,4 +23,3 @@ export function metadataOf(name: TString) {
 }
 
 export const metadataSchema = metadataOf(nameSchema);
-

@@ -1,4 +1,4 @@
-import { type Static, Type } from 'typebox';
+import { Type } from 'typebox';
 import { MOST_READERS } from '../names.ts';
 import { autoscaleSchema } from './autoscale.ts';
 import { resourcesSchema } from './resources.ts';
@@ -48,4 +48,3 @@ export const readersSchema = Type.Object(
       'or delayed replication.',
   },
 );
-

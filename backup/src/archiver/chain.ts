@@ -120,4 +120,3 @@ export function extendWindow(window: RecoverableWindow, archive: Archive): Recov
   const { reached, completeUntilMs } = followArchive(window.reached, archive);
   return { fromMs: window.fromMs, toMs: Math.max(window.toMs, completeUntilMs ?? 0), reached };
 }
-

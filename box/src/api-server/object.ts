@@ -1,16 +1,8 @@
 import { isRecord as isObject } from '@radondb/api';
+import type { OwnerReference } from '@radondb/kube';
 
 /** Any JSON object. Values come from the network: narrow before use. */
 export type JsonObject = Record<string, unknown>;
-
-export interface OwnerReference {
-  apiVersion: string;
-  kind: string;
-  name: string;
-  uid: string;
-  controller?: boolean;
-  blockOwnerDeletion?: boolean;
-}
 
 export interface ManagedFieldsEntry {
   manager: string;

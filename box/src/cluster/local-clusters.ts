@@ -11,7 +11,7 @@ import {
   parseClusterConfig,
   tlsSecretName,
 } from '@radondb/api';
-import { type KubeClient, type KubeObject, keyOf, Reflector } from '@radondb/kube';
+import { type KubeClient, type KubeObject, keyOf, nameOfKey, Reflector } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { messageOf, Turn } from '@radondb/runtime';
 import type { Logger } from 'pino';
@@ -96,7 +96,7 @@ export class LocalClusters {
     const { layout, log } = this.#options;
     const before = this.#turns.get(key) ?? Promise.resolve();
     const turn = before
-      .then(async () => await forgetAppliedSpec(layout, localName(nameOf(key))))
+      .then(async () => await forgetAppliedSpec(layout, localName(nameOfKey(key))))
       .catch((error: unknown) =>
         log.warn({ cluster: key, reason: messageOf(error) }, 'it still counts as applied'),
       );
@@ -119,7 +119,7 @@ export class LocalClusters {
 
   async #step(key: string): Promise<void> {
     const object = this.#clusters.store.get(key);
-    const name = localName(nameOf(key));
+    const name = localName(nameOfKey(key));
     const open = this.#open.get(name);
     if (object === undefined) {
       this.#open.delete(name);
@@ -188,9 +188,4 @@ export class LocalClusters {
     await writeLocalState(files.stateFile, state);
     return state;
   }
-}
-
-function nameOf(key: string): { readonly namespace?: string; readonly name: string } {
-  const slash = key.indexOf('/');
-  return slash < 0 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
 }

@@ -3,7 +3,7 @@
  * again. Its parent hears over the channel where it listens.
  */
 import { parseArgs } from 'node:util';
-import { codeOf, messageOf } from '@radondb/runtime';
+import { aborted, codeOf, messageOf } from '@radondb/runtime';
 import type { ControlPlanePrograms } from '../kube/control-plane.ts';
 import { createBoxLog } from '../log.ts';
 import { type ControlPlane, startControlPlane } from './start.ts';
@@ -32,9 +32,7 @@ if (
 }
 const logger = createBoxLog(logFile, { sync: true });
 const stop = new AbortController();
-const ended = new Promise<void>((resolve) => {
-  stop.signal.addEventListener('abort', () => resolve(), { once: true });
-});
+const ended = aborted(stop.signal);
 for (const name of ['SIGTERM', 'SIGINT'] as const)
   process.once(name, () => stop.abort(new Error(`${name} was received`)));
 process.once('disconnect', () => stop.abort(new Error('the box has ended')));

@@ -9,6 +9,7 @@ import {
   type SwitchoverRequest,
 } from '@radondb/api';
 import { messageOf } from '@radondb/runtime';
+import { listen } from '@radondb/runtime/http';
 import express, { type ErrorRequestHandler, type Express, type RequestHandler } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import type { BoxLayout } from '../data-folder/layout.ts';
@@ -52,7 +53,7 @@ export async function serveControl(layout: BoxLayout, control: BoxControl): Prom
   const app = controlApp(control, useSocket ? null : token);
   const server = createServer(app);
   await removeControlAddress(layout);
-  const address = await listen(server, useSocket ? layout.controlSocket : null, token);
+  const address = await openAddress(server, useSocket ? layout.controlSocket : null, token);
   await writeControlAddress(layout, address);
   return {
     close: async () => {
@@ -123,22 +124,15 @@ function requireToken(token: string): RequestHandler {
   };
 }
 
-async function listen(
+async function openAddress(
   server: Server,
   socket: string | null,
   token: string,
 ): Promise<ControlAddress> {
-  if (socket !== null) await rm(socket, { force: true });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    if (socket === null) server.listen({ host: LOOPBACK, port: 0 }, resolve);
-    else server.listen(socket, resolve);
-  });
-  if (socket !== null) {
-    await chmod(socket, 0o600);
-    return { kind: 'socket', path: socket };
-  }
-  const address = server.address();
-  const port = typeof address === 'object' && address !== null ? address.port : 0;
-  return { kind: 'port', port, token };
+  if (socket === null)
+    return { kind: 'port', port: await listen(server, { host: LOOPBACK, port: 0 }), token };
+  await rm(socket, { force: true });
+  await listen(server, { path: socket });
+  await chmod(socket, 0o600);
+  return { kind: 'socket', path: socket };
 }

@@ -4,6 +4,7 @@ import { createServer, type Server } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isRecord } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
+import { listen } from '@radondb/runtime/http';
 import { commandName } from '../command-name.ts';
 import { HeldError } from '../errors.ts';
 import { readJson } from '../files/read-json.ts';
@@ -97,9 +98,6 @@ async function takeGuard(layout: BoxLayout): Promise<Server> {
 
 async function listenAbstract(path: string): Promise<Server> {
   const server = createServer();
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(path, resolve);
-  });
+  await listen(server, { path });
   return server;
 }

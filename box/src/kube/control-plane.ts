@@ -1,10 +1,11 @@
 /** A real Kubernetes API: etcd and kube-apiserver as processes of this machine, and no nodes. */
+
 import { randomInt } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { issueLeaf } from '@radondb/kube/x509';
+import { isFreePort } from '../ports/free-port.ts';
 import {
   apiServerArguments,
   controllerManagerArguments,
@@ -271,14 +272,7 @@ function socketIn(directory: string): string {
 async function freePort(): Promise<number> {
   for (let tries = 0; tries < PORT_TRIES; tries += 1) {
     const port = randomInt(FIRST_PORT, LAST_PORT);
-    const server = createServer();
-    const isFree = await new Promise<boolean>((resolve) => {
-      server.once('error', () => resolve(false));
-      server.listen({ host: LOOPBACK, port, exclusive: true }, () => resolve(true));
-    });
-    if (!isFree) continue;
-    await new Promise((resolve) => server.close(resolve));
-    return port;
+    if (await isFreePort(port)) return port;
   }
   throw new Error(`no free port found from ${FIRST_PORT} to ${LAST_PORT}`);
 }

@@ -1,4 +1,5 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { open, readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findOnPath } from '@radondb/tools';
@@ -38,10 +39,7 @@ export async function startProcess(parts: {
   try {
     const child = spawn(file, args, { detached: true, stdio: ['ignore', log.fd, log.fd] });
     const exited = new Promise<void>((resolve) => child.once('exit', () => resolve()));
-    await new Promise<void>((resolve, reject) => {
-      child.once('error', reject);
-      child.once('spawn', resolve);
-    });
+    await once(child, 'spawn');
     const isRunning = () => child.exitCode === null && child.signalCode === null;
     return {
       ...{ name, ended: exited },

@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '@radondb/runtime';
 import type { AgentCommand } from './agent-command.ts';
 import { lastLines, openAgentLog, rotateAgentLog } from './agent-log.ts';
@@ -99,7 +100,7 @@ export class AgentSupervisor {
       const backoffMs = this.#backoff.next(performance.now() - started);
       const waitMs = gaveUp ? (this.#options.retryFailedMs ?? 30_000) : backoffMs;
       this.#set({ phase: gaveUp ? 'failed' : 'waiting', why, restarts });
-      await this.#pause(waitMs);
+      if (waitMs > 0) await sleep(waitMs, undefined, { signal: this.#stop.signal }).catch(() => {});
     }
     this.#set({ phase: 'stopped' });
   }
@@ -141,20 +142,6 @@ export class AgentSupervisor {
     const lines = exit.signal === null ? await lastLines(this.#options.logFile, 3) : [];
     const said = [...new Set(lines.map(plainLogLine))].join(' | ');
     return `the agent ended ${how}${said === '' ? '' : `: ${said}`}`;
-  }
-
-  async #pause(ms: number): Promise<void> {
-    const { signal } = this.#stop;
-    if (ms <= 0 || signal.aborted) return;
-    await new Promise<void>((resolve) => {
-      const done = (): void => {
-        clearTimeout(timer);
-        signal.removeEventListener('abort', done);
-        resolve();
-      };
-      const timer = setTimeout(done, ms);
-      signal.addEventListener('abort', done, { once: true });
-    });
   }
 
   #set(state: AgentState): void {

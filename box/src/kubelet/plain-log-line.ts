@@ -1,4 +1,4 @@
-import { isRecord } from '@radondb/api';
+import { isRecord, tryParseJson } from '@radondb/api';
 
 const LEVELS: Readonly<Record<number, string>> = Object.freeze({
   10: 'trace',
@@ -56,10 +56,6 @@ function show(field: unknown): string {
 
 function parseObject(line: string): Record<string, unknown> | null {
   if (!line.startsWith('{')) return null;
-  try {
-    const value: unknown = JSON.parse(line);
-    return isRecord(value) ? value : null;
-  } catch {
-    return null;
-  }
+  const value = tryParseJson(line);
+  return isRecord(value) ? value : null;
 }

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { createServer, type Server } from 'node:http';
+import { createServer } from 'node:http';
+import { listen } from '@radondb/runtime/http';
 import express, { type Express, type RequestHandler, type Response } from 'express';
 import type { ClusterView } from '../cluster/cluster-view.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
@@ -30,7 +31,7 @@ export async function serveStatusPage(
   const sampler = new LoadSampler(source);
   const render = (): string => renderClusters(views(), sampler.loads, source);
   const server = createServer(pageApp(render, readers, source));
-  await listen(server, port);
+  await listen(server, { host: LOOPBACK, port });
   const address = server.address();
   const taken = typeof address === 'object' && address !== null ? address.port : port;
   let last = '';
@@ -112,11 +113,4 @@ const refuseForeignHosts: RequestHandler = (request, response, next) => {
 
 function updateEvent(body: string): string {
   return `event: update\ndata: ${JSON.stringify(body)}\n\n`;
-}
-
-async function listen(server: Server, port: number): Promise<void> {
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ host: LOOPBACK, port }, resolve);
-  });
 }

@@ -1,5 +1,6 @@
 /** One container of a pod: its process is kept running and probed. */
 
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 import { type AgentState, AgentSupervisor } from '../kubelet/agent-supervisor.ts';
 import type { ContainerProcess } from './container-process.ts';
@@ -114,7 +115,7 @@ export class ContainerRunner {
     const { container, podIp, onChange } = this.#options;
     if (probe === undefined) return;
     while (!signal.aborted) {
-      await pause((probe.periodSeconds ?? 10) * 1_000, signal);
+      await sleep((probe.periodSeconds ?? 10) * 1_000, undefined, { signal }).catch(() => {});
       if (signal.aborted || this.#supervisor.state.phase !== 'running') continue;
       answered(await ask(probe, container, podIp, signal), probe);
       onChange();
@@ -126,17 +127,4 @@ function whyWaiting(state: AgentState): { readonly reason: string; readonly mess
   return state.phase === 'waiting' || state.phase === 'failed'
     ? { reason: 'CrashLoopBackOff', message: state.why }
     : { reason: 'ContainerCreating', message: '' };
-}
-
-async function pause(ms: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', done);
-      resolve();
-    };
-    const timer = setTimeout(done, ms);
-    signal.addEventListener('abort', done, { once: true });
-  });
 }

@@ -1,4 +1,5 @@
 import { createServer } from 'node:net';
+import { listen } from '@radondb/runtime/http';
 import { BoxFailedError } from '../errors.ts';
 
 /** Everything of the box is here and nowhere else. */
@@ -8,10 +9,7 @@ export const LOOPBACK = '127.0.0.1';
 export async function isFreePort(port: number, host = LOOPBACK): Promise<boolean> {
   const server = createServer();
   try {
-    await new Promise<void>((resolve, reject) => {
-      server.once('error', reject);
-      server.listen({ host, port, exclusive: true }, resolve);
-    });
+    await listen(server, { host, port, exclusive: true });
     return true;
   } catch {
     return false;

@@ -1,4 +1,5 @@
 /** `backup create`, `verify` and `delete`. Each waits, and returns what to print. */
+
 import { API_VERSION, formatBytes } from '@radondb/api';
 import {
   BACKUP_FINALIZER,
@@ -11,12 +12,12 @@ import { ApiError } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
 import { printable } from '@radondb/mysql/sql';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { FIELD_MANAGER, mergePatch } from '../kube/field-manager.ts';
 import { newRequestId } from '../kube/operation.ts';
 import type { Terminal } from '../terminal.ts';
-import { conditionOf } from './describe.ts';
 import { findBackup, listBackups, noSuchBackup } from './objects.ts';
 import { waitForBackup } from './wait.ts';
 
@@ -78,7 +79,9 @@ export async function verifyBackup(call: Call, target: string): Promise<string> 
   if (found.status?.id === undefined)
     throw new NotDoneError(`${name} cannot be verified, because it is not stored`);
   const request = newRequestId();
-  await patch(access, name, { metadata: { annotations: { [VERIFY_ANNOTATION]: request } } });
+  await mergePatch(access, BACKUPS, name, {
+    metadata: { annotations: { [VERIFY_ANNOTATION]: request } },
+  });
   const until = ({ status }: Backup): boolean => status?.verification?.request === request;
   const backup = existing(name, await waitForBackup(access, terminal, { name, waitMs, until }));
   return verdict(backup, `${name}:`, ['Verified']);
@@ -89,7 +92,7 @@ export async function deleteBackup(call: Call, name: string): Promise<string> {
   const { client, namespace } = access;
   const found = await findBackup(access, name);
   if (found === null) throw noSuchBackup(access, name);
-  await patch(access, name, { spec: { reclaimPolicy: 'Delete' } });
+  await mergePatch(access, BACKUPS, name, { spec: { reclaimPolicy: 'Delete' } });
   // Without the finalizer, the object would go and leave its data in the store.
   const isHeld = ({ metadata }: Backup) => metadata.finalizers?.includes(BACKUP_FINALIZER) === true;
   if ((await waitForBackup(access, terminal, { name, waitMs, until: isHeld })) !== null)
@@ -98,12 +101,6 @@ export async function deleteBackup(call: Call, name: string): Promise<string> {
   const left = await waitForBackup(access, terminal, { name, waitMs, until });
   if (left !== null) throw failure(left);
   return `${name}: deleted${found.status?.id === undefined ? '' : ' from the store'}.`;
-}
-
-async function patch(access: KubeAccess, name: string, value: object): Promise<void> {
-  const { client, namespace, call } = access;
-  const options = { ...call, fieldManager: FIELD_MANAGER };
-  await client.patch(BACKUPS, { namespace, name }, { type: 'merge', value }, options);
 }
 
 function holds(backup: Backup, type: string): boolean {

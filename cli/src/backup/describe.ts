@@ -1,14 +1,10 @@
 /** Backups in words and as a table. Pure. */
 
-import type { Condition } from '@radondb/api';
 import { formatBytes } from '@radondb/api';
 import type { Backup } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
+import { conditionOf } from '../kube/await-spec.ts';
 import { renderTable } from '../output/table.ts';
-
-export function conditionOf({ status }: Backup, type: string): Condition | undefined {
-  return status?.conditions?.find((it) => it.type === type);
-}
 
 /** Such as `Uploading: 120.0 MiB of 480.0 MiB, 36 s left`. */
 export function progressOf(backup: Backup): string {

@@ -50,7 +50,7 @@ function outcomeOf(cluster: MysqlCluster, replicas: number): string | null {
       `spec.replicas is now ${replicas}, but the cluster is stalled: ${stalled.message}`,
     );
   const ready = conditionOf(cluster, 'Ready');
-  if (ready === null) return null;
+  if (ready === undefined) return null;
   if (replicas === 0) return ready.reason === 'Hibernated' ? ready.message : null;
   const all = replicas + readerCount(cluster);
   if (ready.status !== 'True' || cluster.status?.readyMembers !== `${all}/${all}`) return null;

@@ -1,8 +1,7 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
-import { API_VERSION, type ConfigValue, checkConfig, readQuantity } from '@radondb/api';
+import { API_VERSION, type ConfigValue, checkConfig, readQuantity, recordOf } from '@radondb/api';
 import { checkWorkable } from '@radondb/api/my-cnf';
 import { isReservedSchema, RESERVED_USER_PREFIXES, RESERVED_USERS } from '@radondb/api/v1';
-import { fieldsOf } from '../kube/fields.ts';
 import { schedulesOfCluster } from './convert-backup.ts';
 import { type OldObject, textsOf } from './old-object.ts';
 
@@ -90,7 +89,7 @@ function numberOf(value: unknown): unknown {
 function configOf(old: OldObject, { config }: Places): Plain {
   const kept: Record<string, ConfigValue> = {};
   for (const place of config)
-    for (const [setting, value] of Object.entries(fieldsOf(old.take(place)))) {
+    for (const [setting, value] of Object.entries(recordOf(old.take(place)))) {
       const text = (value ?? '') as ConfigValue;
       const [problem] = checkConfig({ [setting]: text }, SERIES);
       if (problem === undefined) kept[setting] = text;
@@ -105,10 +104,10 @@ function configOf(old: OldObject, { config }: Places): Plain {
 }
 
 function resourcesOf(old: OldObject, path: string): Plain {
-  const given = fieldsOf(old.take(path));
+  const given = recordOf(old.take(path));
   const kept: Plain = {};
   for (const part of ['requests', 'limits']) {
-    const { cpu, memory: asked, ...others } = fieldsOf(given[part]);
+    const { cpu, memory: asked, ...others } = recordOf(given[part]);
     const isLow = asked !== undefined && (readQuantity(String(asked)) ?? LEAST_BYTES) < LEAST_BYTES;
     const memory = isLow ? LEAST_MEMORY : asked;
     if (isLow)

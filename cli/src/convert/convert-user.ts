@@ -1,7 +1,6 @@
 /** A MysqlUser of RadonDB as one of ours. Pure. */
-import { API_VERSION } from '@radondb/api';
+import { API_VERSION, recordOf } from '@radondb/api';
 import { FORBIDDEN_PRIVILEGES, HOST_PATTERN, privilegeName, USAGE } from '@radondb/api/v1';
-import { fieldsOf } from '../kube/fields.ts';
 import type { OldObject } from './old-object.ts';
 
 type Plain = Record<string, unknown>;
@@ -63,7 +62,7 @@ function grantsOf(old: OldObject): readonly Plain[] {
   const withGrantOption = old.take('withGrantOption') === true;
   const given = old.take('permissions');
   const grants = (Array.isArray(given) ? given : []).flatMap((it, index) => {
-    const { database, tables, privileges } = fieldsOf(it);
+    const { database, tables, privileges } = recordOf(it);
     const schema = String(database ?? '*');
     // RadonDB joined the items with commas, so one item may hold several privileges.
     const wanted = Array.isArray(privileges) ? privileges.join(',').split(',') : [];

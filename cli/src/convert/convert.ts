@@ -2,12 +2,13 @@
 
 import {
   type FieldProblem,
+  recordOf,
+  textOf,
   validateMysqlCluster,
   validateMysqlDatabase,
   validateMysqlUser,
 } from '@radondb/api';
 import { validateBackup, validateBackupSchedule } from '@radondb/api/validate';
-import { fieldsOf, textOf } from '../kube/fields.ts';
 import { convertBackup } from './convert-backup.ts';
 import { convertCluster } from './convert-cluster.ts';
 import { convertUser } from './convert-user.ts';
@@ -38,7 +39,7 @@ export function convert(
 ): readonly Converted[] {
   return documents
     .flatMap((value): readonly unknown[] => {
-      const { kind, items } = fieldsOf(value);
+      const { kind, items } = recordOf(value);
       return textOf(kind).endsWith('List') && Array.isArray(items) ? items : [value];
     })
     .filter((value) => value !== null && value !== undefined)

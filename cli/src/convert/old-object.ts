@@ -1,5 +1,5 @@
 /** An object of RadonDB, read field by field: what nobody has taken in the end has not been carried over, and is told. */
-import { fieldsOf, textOf } from '../kube/fields.ts';
+import { recordOf, textOf } from '@radondb/api';
 
 /** What a person should know about one field of an old object. */
 export interface Note {
@@ -24,10 +24,10 @@ export class OldObject {
   readonly #taken = new Set<string>();
 
   constructor(value: unknown) {
-    const object = fieldsOf(value);
+    const object = recordOf(value);
     this.apiVersion = textOf(object['apiVersion']);
     this.kind = textOf(object['kind']);
-    this.#metadata = fieldsOf(object['metadata']);
+    this.#metadata = recordOf(object['metadata']);
     this.#spec = object['spec'];
   }
 
@@ -56,7 +56,7 @@ export class OldObject {
   take(path: string): unknown {
     this.#taken.add(path);
     let value: unknown = this.#spec;
-    for (const key of path.split('.')) value = fieldsOf(value)[key];
+    for (const key of path.split('.')) value = recordOf(value)[key];
     return value ?? undefined;
   }
 
@@ -74,7 +74,7 @@ export class OldObject {
     const found: { path: string; value: unknown }[] = [];
     const visit = (value: unknown, path: string): void => {
       if (this.#taken.has(path) || value === null || value === undefined) return;
-      const entries = Object.entries(fieldsOf(value));
+      const entries = Object.entries(recordOf(value));
       // An empty map or list has nothing to carry over.
       if (typeof value === 'object' && Object.keys(value).length === 0) return;
       if (entries.length > 0)
@@ -89,7 +89,7 @@ export class OldObject {
 /** Labels or annotations. A key without a value has the empty text, as in Kubernetes. */
 export function textsOf(value: unknown): Record<string, string> {
   return Object.fromEntries(
-    Object.entries(fieldsOf(value)).map(([key, text]) => [key, String(text ?? '')]),
+    Object.entries(recordOf(value)).map(([key, text]) => [key, String(text ?? '')]),
   );
 }
 

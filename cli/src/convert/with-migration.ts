@@ -1,5 +1,5 @@
 /** Makes converted clusters copy and follow the RadonDB clusters that they come from. Pure. */
-import { fieldsOf, textOf } from '../kube/fields.ts';
+import { recordOf, textOf } from '@radondb/api';
 import type { Note } from './old-object.ts';
 
 /** Both clusters run at once, and their Services and StatefulSets would have the same names. */
@@ -14,7 +14,7 @@ interface Conversion {
 
 export function withMigration({ objects, notes }: Conversion): Conversion {
   const cluster = objects.find(({ kind }) => kind === 'MysqlCluster');
-  const name = textOf(fieldsOf(cluster?.['metadata'])['name']);
+  const name = textOf(recordOf(cluster?.['metadata'])['name']);
   const steps = [
     `the new cluster is ${name}${SUFFIX}, and migrates from the Service ${name}-leader. Create the account and the Secret ${name}-migration first: see docs/guides/migrate-from-radondb.md`,
     'spec.bootstrap.migrate.tls is Required: set it to Disabled if the source has no TLS',
@@ -35,14 +35,14 @@ function migrating(cluster: Plain, name: string): Plain {
   };
   return {
     ...cluster,
-    metadata: { ...fieldsOf(cluster['metadata']), name: `${name}${SUFFIX}` },
-    spec: { ...fieldsOf(cluster['spec']), bootstrap: { migrate }, migration: { cutOver: false } },
+    metadata: { ...recordOf(cluster['metadata']), name: `${name}${SUFFIX}` },
+    spec: { ...recordOf(cluster['spec']), bootstrap: { migrate }, migration: { cutOver: false } },
   };
 }
 
 function moved(object: Plain): Plain {
-  const spec = fieldsOf(object['spec']);
-  const reference = fieldsOf(spec['clusterRef']);
+  const spec = recordOf(object['spec']);
+  const reference = recordOf(spec['clusterRef']);
   if (reference['name'] === undefined) return object;
   const clusterRef = { ...reference, name: `${textOf(reference['name'])}${SUFFIX}` };
   return { ...object, spec: { ...spec, clusterRef } };

@@ -1,9 +1,9 @@
 /** Do members run the agent that the operator would install today? Its upgrade restarts nobody (ADR 50), so somebody has to ask for it. */
-import { CLUSTER_LABEL, isInDefaultRegistry } from '@radondb/api';
+import { CLUSTER_LABEL, isInDefaultRegistry, recordOf, textOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, listOf, textOf } from '../kube/fields.ts';
+import { listOf } from '../kube/fields.ts';
 import { type Finding, ok, warning } from './finding.ts';
 import { readList } from './reading.ts';
 
@@ -72,5 +72,5 @@ function installedFrom(pod: KubeObject): string {
 }
 
 function containersOf(pod: KubeObject, list: 'containers' | 'initContainers') {
-  return listOf(fieldsOf(pod['spec'])[list]);
+  return listOf(recordOf(pod['spec'])[list]);
 }

@@ -1,8 +1,8 @@
 /** Is somebody in charge, and do its pods run? */
+import { recordOf, textOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { LEASES, PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, textOf } from '../kube/fields.ts';
 import { troubleOf } from '../status/surroundings.ts';
 import { type Finding, ok, problem } from './finding.ts';
 import { readList, readObject } from './reading.ts';
@@ -32,7 +32,7 @@ export async function checkController(
 }
 
 export function judgeLease(lease: KubeObject, nowMs: number, look: string): Finding {
-  const spec = fieldsOf(lease['spec']);
+  const spec = recordOf(lease['spec']);
   const holder = textOf(spec['holderIdentity']);
   const agoMs = nowMs - Date.parse(textOf(spec['renewTime']));
   const seconds = Number(spec['leaseDurationSeconds'] ?? 15);

@@ -1,6 +1,6 @@
 /** Which of the commands the person may use here. Everybody may ask about themselves. */
+import { recordOf } from '@radondb/api';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf } from '../kube/fields.ts';
 import { post } from '../kube/post.ts';
 import { describeRight, RIGHTS, type Right } from '../kube/rights.ts';
 import { type Finding, ok, warning } from './finding.ts';
@@ -46,5 +46,5 @@ async function mayI(
     spec: { resourceAttributes: { group, resource, subresource, verb, namespace } },
   };
   const answer = await post(access, REVIEWS, review);
-  return fieldsOf(answer['status'])['allowed'] === true;
+  return recordOf(answer['status'])['allowed'] === true;
 }

@@ -1,9 +1,8 @@
 /** Can volumes be made, and have those that were asked for been made? */
-import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
+import { CLUSTER_LABEL, type MysqlCluster, recordOf, textOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, textOf } from '../kube/fields.ts';
 import { type Finding, ok, problem, warning } from './finding.ts';
 import { clusterScoped, readList } from './reading.ts';
 
@@ -34,7 +33,7 @@ export async function checkStorage(
 }
 
 function judgeClaim({ metadata, ...claim }: KubeObject): readonly Finding[] {
-  const phase = textOf(fieldsOf(claim['status'])['phase']);
+  const phase = textOf(recordOf(claim['status'])['phase']);
   if (phase === 'Bound' || phase === '') return [];
   const message = `The volume claim ${metadata.namespace}/${metadata.name} is ${phase}.`;
   const todo = `kubectl describe pvc -n ${metadata.namespace} ${metadata.name}`;

@@ -1,9 +1,11 @@
 /** Does the API server ask the webhook, does it answer, and for how long will its certificate be believed? */
+
 import { X509Certificate } from 'node:crypto';
+import { recordOf, textOf } from '@radondb/api';
 import { ApiError, type KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, listOf, textOf } from '../kube/fields.ts';
+import { listOf } from '../kube/fields.ts';
 import { post } from '../kube/post.ts';
 import { type Finding, ok, problem, warning } from './finding.ts';
 import { clusterScoped, readObject } from './reading.ts';
@@ -45,7 +47,7 @@ export function judgeBundle(configuration: KubeObject, nowMs: number): readonly 
   const { kind, metadata } = configuration;
   const of = `${kind} ${metadata.name}`;
   return listOf(configuration['webhooks']).flatMap((webhook) => {
-    const text = textOf(fieldsOf(webhook['clientConfig'])['caBundle']);
+    const text = textOf(recordOf(webhook['clientConfig'])['caBundle']);
     if (text === '')
       return [
         problem(

@@ -63,6 +63,9 @@ export async function changeSpec(
   }
 }
 
-export function conditionOf(cluster: MysqlCluster, type: string): Condition | null {
-  return cluster.status?.conditions?.find((it) => it.type === type) ?? null;
+export function conditionOf(
+  { status }: { readonly status?: { readonly conditions?: readonly Condition[] } },
+  type: string,
+): Condition | undefined {
+  return status?.conditions?.find((it) => it.type === type);
 }

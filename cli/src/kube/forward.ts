@@ -1,8 +1,10 @@
 /** A port of this machine that leads to one of a pod, through the API server, as `kubectl port-forward` makes it. */
-import { type AddressInfo, createServer, type Socket } from 'node:net';
+
+import { createServer, type Socket } from 'node:net';
 import { type Duplex, PassThrough, Writable } from 'node:stream';
 import { LOOPBACK } from '@radondb/box';
 import { messageOf } from '@radondb/runtime';
+import { listen } from '@radondb/runtime/http';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from './connect.ts';
 
@@ -32,13 +34,10 @@ export async function forwardPort(access: KubeAccess, target: ForwardTarget): Pr
       socket.destroy();
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ host: LOOPBACK, port: 0 }, resolve);
-  });
+  const port = await listen(server, { host: LOOPBACK, port: 0 });
   return {
     host: LOOPBACK,
-    port: (server.address() as AddressInfo).port,
+    port,
     failure: () => failure,
     close: async () => {
       for (const socket of sockets) socket.destroy();

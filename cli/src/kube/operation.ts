@@ -14,7 +14,7 @@ import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';
-import { FIELD_MANAGER } from './field-manager.ts';
+import { mergePatch } from './field-manager.ts';
 import { patientLook } from './patient-look.ts';
 
 const LOOK_EVERY_MS = 250;
@@ -67,13 +67,10 @@ export async function annotate(
   name: string,
   annotations: Readonly<Record<string, string | null>>,
 ): Promise<void> {
-  const { client, namespace, call } = access;
   // It says who is missing in words of its own.
   await getCluster(access, name);
-  const patch = { type: 'merge', value: { metadata: { annotations } } } as const;
   try {
-    const options = { ...call, fieldManager: FIELD_MANAGER };
-    await client.patch(MYSQL_CLUSTERS, { namespace, name }, patch, options);
+    await mergePatch(access, MYSQL_CLUSTERS, name, { metadata: { annotations } });
   } catch (error) {
     throw explainKubeError(error);
   }

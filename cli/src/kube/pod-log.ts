@@ -1,7 +1,5 @@
-/** `pods/log`: what the agents of members print, straight from the API server. */
-import type { IncomingMessage } from 'node:http';
 import { StringDecoder } from 'node:string_decoder';
-import { objectPath, parseStatus, withQuery } from '@radondb/kube';
+import { objectPath, refusal, withQuery } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
 import type { LogEntry } from '../output/log-file.ts';
 import { LogLines } from '../output/log-lines.ts';
@@ -57,21 +55,4 @@ export async function* memberLog(
   const lines = new LogLines(query.pod);
   for await (const text of podLog(access, namespace, query)) yield lines.push(text);
   yield lines.end();
-}
-
-const REFUSAL_LIMIT_BYTES = 64 * 1024;
-
-async function refusal(response: IncomingMessage): Promise<Error> {
-  let text = '';
-  for await (const chunk of response) {
-    text += String(chunk);
-    if (text.length > REFUSAL_LIMIT_BYTES) break;
-  }
-  let body: unknown;
-  try {
-    body = JSON.parse(text);
-  } catch {
-    body = undefined;
-  }
-  return parseStatus(response.statusCode ?? 0, body);
 }

@@ -1,7 +1,8 @@
 /** Creates what is not stored: a review that is answered, a dry run. Such answers have no resource version, which objects of the client must have. */
+import { recordOf, tryParseJson } from '@radondb/api';
 import { collectionPath, parseStatus, type Resource, withQuery } from '@radondb/kube';
 import type { KubeAccess } from './connect.ts';
-import { type Fields, fieldsOf } from './fields.ts';
+import type { Fields } from './fields.ts';
 
 /** @throws ApiError with what the API server says against it */
 export async function post(
@@ -19,15 +20,7 @@ export async function post(
     body: JSON.stringify(body),
     ...{ signals: [signal], timeoutMs, idempotent: true },
   });
-  const parsed = parseJson(answer.text);
-  if (answer.status < 300) return fieldsOf(parsed);
+  const parsed = tryParseJson(answer.text);
+  if (answer.status < 300) return recordOf(parsed);
   throw parseStatus(answer.status, parsed);
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
 }

@@ -11,7 +11,7 @@ import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { mergePatch } from '../kube/field-manager.ts';
 import { patientLook } from '../kube/patient-look.ts';
 import { oneLine, verificationLines } from '../output/migration-lines.ts';
 import type { Terminal } from '../terminal.ts';
@@ -107,9 +107,7 @@ function requireEqual({ name }: Call, { reason, verification }: MigrationStatus)
 }
 
 async function patch({ access, name }: Call, value: object): Promise<void> {
-  const { client, namespace, call } = access;
-  const options = { ...call, fieldManager: FIELD_MANAGER };
-  await client.patch(MYSQL_CLUSTERS, { namespace, name }, { type: 'merge', value }, options);
+  await mergePatch(access, MYSQL_CLUSTERS, name, value);
 }
 
 /** Prints each new message, and the progress every few seconds. @returns null at the timeout */

@@ -1,7 +1,7 @@
 /** Everything that helps somebody else to understand a cluster from afar: objects, events, statuses, logs. Nothing leaves here unredacted. */
 
 import { readFile } from 'node:fs/promises';
-import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
+import { CLUSTER_LABEL, type MysqlCluster, recordOf, textOf } from '@radondb/api';
 import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
 import { type BoxLayout, clusterLayout, memberLayout } from '@radondb/box';
 import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
@@ -10,7 +10,6 @@ import { messageOf } from '@radondb/runtime';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, textOf } from '../kube/fields.ts';
 import { listAll } from '../kube/list-all.ts';
 import { memberLog } from '../kube/pod-log.ts';
 import { LogLines } from '../output/log-lines.ts';
@@ -141,7 +140,7 @@ async function statusFiles(
 function eventFiles(events: readonly KubeObject[], redact: Redactor): readonly ReportFile[] {
   const lines = events
     .map((event) => {
-      const { kind, name } = fieldsOf(event['regarding']);
+      const { kind, name } = recordOf(event['regarding']);
       const at = textOf(event['eventTime']) || textOf(event['deprecatedLastTimestamp']);
       return `${at}\t${textOf(event['type'])}\t${textOf(event['reason'])}\t${textOf(kind)}/${textOf(name)}\t${textOf(event['note'])}`;
     })

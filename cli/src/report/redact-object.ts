@@ -1,6 +1,6 @@
 /** A Kubernetes object without what could be a secret. Whatever its kind is. Pure. */
+import { recordOf } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
-import { fieldsOf } from '../kube/fields.ts';
 import { REDACTED, type Redactor } from './redact-text.ts';
 
 /** Copies of the whole object, and who wrote which field: the first may hold anything, the second is of no use to a reader. */
@@ -35,7 +35,7 @@ function withoutData(secret: KubeObject): KubeObject {
   const hide = (value: unknown): unknown =>
     value === undefined
       ? undefined
-      : Object.fromEntries(Object.keys(fieldsOf(value)).map((key) => [key, REDACTED]));
+      : Object.fromEntries(Object.keys(recordOf(value)).map((key) => [key, REDACTED]));
   const { data, stringData, ...rest } = secret;
   return {
     ...(rest as KubeObject),
@@ -55,8 +55,8 @@ function walk(value: unknown, name: string, redact: Redactor): unknown {
 
 /** `env: [{name: MYSQL_PASSWORD, value: …}]` */
 function withoutVariable(item: unknown): unknown {
-  const { name, value } = fieldsOf(item);
+  const { name, value } = recordOf(item);
   const isSecret =
     typeof name === 'string' && typeof value === 'string' && SECRET_VARIABLE.test(name);
-  return isSecret ? { ...fieldsOf(item), value: REDACTED } : item;
+  return isSecret ? { ...recordOf(item), value: REDACTED } : item;
 }

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Condition } from '@radondb/api';
 import type { KubeObject, Resource } from '@radondb/kube';
 import { NotDoneError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { isPassing } from '../kube/patient-look.ts';
 import type { Terminal } from '../terminal.ts';
@@ -18,10 +19,6 @@ export interface Call {
 interface Reconciled {
   readonly metadata: { readonly generation?: number };
   readonly status?: { readonly observedGeneration?: number; readonly conditions?: Condition[] };
-}
-
-export function conditionOf({ status }: Reconciled, type: string): Condition | undefined {
-  return status?.conditions?.find((it) => it.type === type);
 }
 
 /** Shows the message of the condition Ready until `isOver` accepts a current status. */

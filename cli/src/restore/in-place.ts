@@ -1,13 +1,15 @@
 /** `restore --in-place`, `--undo` and `--confirm`: creates a Restore, and sets its outcome. */
+
 import { API_VERSION, type MysqlCluster } from '@radondb/api';
 import { isFinished } from '@radondb/api/status';
 import { RESTORE_KIND, type Restore, timeInName } from '@radondb/api/v1';
 import { RESTORES } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
+import { conditionOf } from '../kube/await-spec.ts';
 import type { KubeAccess } from '../kube/connect.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { FIELD_MANAGER, mergePatch } from '../kube/field-manager.ts';
 import { listAll } from '../kube/list-all.ts';
-import { type Call, conditionOf, follow } from './follow.ts';
+import { type Call, follow } from './follow.ts';
 
 export async function restoreInPlace(
   call: Call,
@@ -48,10 +50,7 @@ export async function setOutcome(
   { metadata: { name } }: Restore,
   outcome: 'Confirm' | 'Undo',
 ): Promise<string> {
-  const { client, namespace } = call.access;
-  const patch = { type: 'merge', value: { spec: { outcome } } } as const;
-  const options = { ...call.access.call, fieldManager: FIELD_MANAGER };
-  await client.patch(RESTORES, { namespace, name }, patch, options);
+  await mergePatch(call.access, RESTORES, name, { spec: { outcome } });
   return await untilSettled(call, name);
 }
 

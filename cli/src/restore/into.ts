@@ -1,4 +1,5 @@
 /** `restore --into`: creates a cluster with `spec.bootstrap.restore`. */
+
 import {
   API_VERSION,
   claimName,
@@ -13,8 +14,9 @@ import type { Bootstrap } from '@radondb/api/v1';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { getIfExists } from '../kube/agent.ts';
+import { conditionOf } from '../kube/await-spec.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
-import { type Call, conditionOf, follow } from './follow.ts';
+import { type Call, follow } from './follow.ts';
 import type { Source } from './source.ts';
 
 const NOT_COPIED = [

@@ -5,7 +5,7 @@ import { isSiteCondition, needsAttention } from '@radondb/api/status';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
-import { FIELD_MANAGER } from '../kube/field-manager.ts';
+import { mergePatch } from '../kube/field-manager.ts';
 import { patientLook } from '../kube/patient-look.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Site } from './peer.ts';
@@ -20,13 +20,7 @@ export async function patchSites(
   { access, cluster }: Pick<Site, 'access' | 'cluster'>,
   sites: object,
 ): Promise<void> {
-  const { client, namespace, call } = access;
-  await client.patch(
-    MYSQL_CLUSTERS,
-    { namespace, name: cluster.metadata.name },
-    { type: 'merge', value: { spec: { sites } } },
-    { ...call, fieldManager: FIELD_MANAGER },
-  );
+  await mergePatch(access, MYSQL_CLUSTERS, cluster.metadata.name, { spec: { sites } });
 }
 
 /** The highest term that a site's spec, its members or its peer have mentioned. */

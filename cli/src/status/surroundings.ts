@@ -1,9 +1,9 @@
 /** What stands around a cluster that is not well: pods that do not start, events that warn. Whoever may not read them is told that only. */
-import { CLUSTER_LABEL, type MysqlCluster } from '@radondb/api';
+import { CLUSTER_LABEL, type MysqlCluster, recordOf, textOf } from '@radondb/api';
 import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
 import { EVENTS, PODS } from '@radondb/kube/resources';
 import type { KubeAccess } from '../kube/connect.ts';
-import { fieldsOf, listOf, textOf } from '../kube/fields.ts';
+import { listOf } from '../kube/fields.ts';
 import { listAll } from '../kube/list-all.ts';
 
 /** A pod or container that waits, and for what. */
@@ -64,10 +64,10 @@ export async function lookAround(
 }
 
 export function troubleOf({ metadata, ...pod }: KubeObject): PodTrouble | null {
-  const status = fieldsOf(pod['status']);
+  const status = recordOf(pod['status']);
   const waiting = ['initContainerStatuses', 'containerStatuses']
     .flatMap((list) => listOf(status[list]))
-    .map((container) => fieldsOf(fieldsOf(container['state'])['waiting']))
+    .map((container) => recordOf(recordOf(container['state'])['waiting']))
     .find((it) => !['', 'PodInitializing', 'ContainerCreating'].includes(textOf(it['reason'])));
   if (waiting !== undefined)
     return {
@@ -95,7 +95,7 @@ export function warningsAbout(
   const isOurs = new RegExp(`^(data-)?${cluster}(-\\d+)?$`);
   const found = events
     .filter((event) => event['type'] === 'Warning')
-    .filter((event) => isOurs.test(textOf(fieldsOf(event['regarding'])['name'])))
+    .filter((event) => isOurs.test(textOf(recordOf(event['regarding'])['name'])))
     .map(toWarning)
     .toSorted((a, b) => (a.at < b.at ? 1 : -1));
   const seen = new Set<string>();
@@ -108,8 +108,8 @@ export function warningsAbout(
 }
 
 function toWarning(event: KubeObject): WarningEvent {
-  const { kind, name } = fieldsOf(event['regarding']);
-  const series = fieldsOf(event['series']);
+  const { kind, name } = recordOf(event['regarding']);
+  const series = recordOf(event['series']);
   const times = [
     series['lastObservedTime'],
     event['deprecatedLastTimestamp'],

@@ -1,5 +1,7 @@
 /** Kubeconfigs as kubectl reads them, made into the one that client-node reads. Pure. */
+
 import { isAbsolute, join } from 'node:path';
+import { isRecord, recordsIn } from '@radondb/api';
 import { parse } from 'yaml';
 
 export interface KubeconfigText {
@@ -30,7 +32,7 @@ export function mergeKubeconfigs(files: readonly KubeconfigText[]): string {
     const config = parsed(file);
     current ||= config['current-context'];
     for (const list of LISTS)
-      for (const entry of entriesOf(config[list])) {
+      for (const entry of recordsIn(config[list])) {
         const { name } = entry;
         if (!merged[list].has(name)) merged[list].set(name, ready(list, entry, absoluteIn(file)));
       }
@@ -43,7 +45,7 @@ function parsed({ name, text }: KubeconfigText): Fields {
   try {
     // An empty file is one that says nothing yet.
     const config: unknown = parse(text) ?? {};
-    if (isFields(config)) return config;
+    if (isRecord(config)) return config;
   } catch (error) {
     throw new Error(`${name} is not a kubeconfig`, { cause: error });
   }
@@ -51,9 +53,9 @@ function parsed({ name, text }: KubeconfigText): Fields {
 }
 
 function ready(list: (typeof LISTS)[number], entry: Fields, absolute: Absolute): Fields {
-  if (list === 'clusters' && isFields(entry['cluster']))
+  if (list === 'clusters' && isRecord(entry['cluster']))
     return { ...entry, cluster: withPaths(entry['cluster'], ['certificate-authority'], absolute) };
-  if (list === 'users' && isFields(entry['user']))
+  if (list === 'users' && isRecord(entry['user']))
     return { ...entry, user: userOf(entry['user'], absolute) };
   return entry;
 }
@@ -66,7 +68,7 @@ function userOf(user: Fields, absolute: Absolute): Fields {
     const { token: _older, ...unsigned } = rest;
     return { ...unsigned, 'auth-provider': aProvider(TOKEN_FILE, { path: absolute(tokenFile) }) };
   }
-  if (!isFields(exec)) return rest;
+  if (!isRecord(exec)) return rest;
   const { command } = exec;
   // A mere name is looked for on PATH.
   const isPath = typeof command === 'string' && command.includes('/');
@@ -88,12 +90,4 @@ function absoluteIn({ folder }: KubeconfigText): Absolute {
     folder === undefined || typeof path !== 'string' || isAbsolute(path)
       ? path
       : join(folder, path);
-}
-
-function entriesOf(value: unknown): readonly Fields[] {
-  return Array.isArray(value) ? value.filter(isFields) : [];
-}
-
-function isFields(value: unknown): value is Fields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,5 +1,8 @@
 /** One watch: a connection that carries one JSON document a line. */
+
 import type { IncomingMessage } from 'node:http';
+import { tryParseJson } from '@radondb/api';
+import { readLimited } from '@radondb/runtime/http';
 import type { WatchEvent } from '../ports.ts';
 import { parseStatus, parseWatchEvent } from './answers.ts';
 import { ApiError, ApiUnreachableError, WatchSilentError } from './api-error.ts';
@@ -67,18 +70,8 @@ export async function* readWatch(
   }
 }
 
-async function refusal(response: IncomingMessage): Promise<ApiError> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response) {
-    size += chunk.length;
-    if (size > REFUSAL_LIMIT_BYTES) break;
-    chunks.push(chunk);
-  }
-  const status = response.statusCode ?? 0;
-  try {
-    return parseStatus(status, JSON.parse(Buffer.concat(chunks).toString('utf8')));
-  } catch {
-    return parseStatus(status, undefined);
-  }
+/** The error that a streamed response with a failure status stands for. */
+export async function refusal(response: IncomingMessage): Promise<ApiError> {
+  const body = await readLimited(response, REFUSAL_LIMIT_BYTES);
+  return parseStatus(response.statusCode ?? 0, tryParseJson(body?.toString() ?? ''));
 }

@@ -6,5 +6,6 @@ export * from './grant-set.ts';
 export * from './migrated-owner.ts';
 export * from './observe.ts';
 export * from './parse-rows.ts';
+export * from './password.ts';
 export * from './render.ts';
 export * from './types.ts';

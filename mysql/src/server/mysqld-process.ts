@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { open } from 'node:fs/promises';
 import { setPriority } from 'node:os';
 
@@ -74,10 +75,7 @@ async function watch(child: ChildProcess): Promise<MysqldProcess> {
       resolve({ code, signal });
     });
   });
-  await new Promise<void>((resolve, reject) => {
-    child.once('spawn', () => resolve());
-    child.once('error', reject);
-  });
+  await once(child, 'spawn');
   // A failing kill() reports here too; without a listener it would end the agent.
   child.on('error', () => {});
   const pid = child.pid;

@@ -1,5 +1,5 @@
 /** `admission.k8s.io/v1` AdmissionReview: the part that we read, and what we answer. */
-import { isRecord } from '@radondb/api';
+import { isRecord, textOf } from '@radondb/api';
 import type { ObjectAddress, Status } from './status.ts';
 
 export type { ObjectAddress };
@@ -111,8 +111,4 @@ export function fieldOf(value: unknown, name: string): unknown {
 
 function nameOf(object: unknown): string {
   return textOf(fieldOf(fieldOf(object, 'metadata'), 'name'));
-}
-
-function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
 }

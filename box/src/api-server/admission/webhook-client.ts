@@ -1,5 +1,6 @@
 import { request as httpsRequest } from 'node:https';
 import { isIP } from 'node:net';
+import { recordsIn } from '@radondb/api';
 import { isObject, type JsonObject, type KubeObject, valueAt } from '../object.ts';
 import type { Store } from '../store/store.ts';
 
@@ -98,22 +99,18 @@ function targetOf(store: Store, { url, service }: ClientConfig): Target {
   return { url: new URL(`https://${endpoint}${path}`), serverName };
 }
 
-function objects(value: unknown): JsonObject[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
-}
-
 function endpointOf(store: Store, service: KubeObject, port: number): string | null {
   const { namespace, name } = service.metadata;
-  const wanted = objects(valueAt(service, ['spec', 'ports'])).find((one) => one['port'] === port);
+  const wanted = recordsIn(valueAt(service, ['spec', 'ports'])).find((one) => one['port'] === port);
   const slices = (store.list(`discovery.k8s.io/endpointslices/${namespace}/`) ?? [])
     .map(([, slice]) => slice)
     .filter((slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === name);
   for (const slice of slices) {
-    const ready = objects(slice['endpoints']).find(
+    const ready = recordsIn(slice['endpoints']).find(
       (one) => valueAt(one, ['conditions', 'ready']) !== false,
     );
     const address = Array.isArray(ready?.['addresses']) ? ready['addresses'][0] : undefined;
-    const target = objects(slice['ports']).find(
+    const target = recordsIn(slice['ports']).find(
       (one) => (one['name'] ?? '') === (wanted?.['name'] ?? ''),
     );
     if (address !== undefined && target !== undefined)

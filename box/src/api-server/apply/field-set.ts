@@ -30,7 +30,6 @@ export function insert(set: FieldSet, path: readonly string[]): void {
   node.member = true;
 }
 
-
 type Combine = (a: boolean, b: boolean) => boolean;
 
 function combine(a: FieldSet | undefined, b: FieldSet | undefined, rule: Combine): FieldSet {

@@ -1,3 +1,4 @@
+import { tryParseJson } from '@radondb/api';
 import { canonicalJson, isObject, type KubeObject } from '../object.ts';
 import type { Schema } from '../schema/schema.ts';
 import { difference, emptySet, type FieldSet } from './field-set.ts';
@@ -29,13 +30,9 @@ export function appliedByClient(
 }
 
 function parse(text: string): unknown {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isObject(value) ? value : null;
-  } catch {
-    // Anybody may write the annotation: what cannot be read says nothing.
-    return null;
-  }
+  // Anybody may write the annotation: what cannot be read says nothing.
+  const value = tryParseJson(text);
+  return isObject(value) ? value : null;
 }
 
 /** Keeps the annotation true when kubectl applies on the server, so that it can go back to the client's side. */

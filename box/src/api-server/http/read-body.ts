@@ -1,3 +1,4 @@
+import { readLimited } from '@radondb/runtime/http';
 import type { Request } from 'express';
 import { parse as parseYaml } from 'yaml';
 import { badRequest, StatusError, unsupportedMediaType } from '../status-error.ts';
@@ -21,21 +22,12 @@ export function contentTypeOf(request: Request): string {
 
 /** Reads a JSON or YAML body; undefined when there is none. @throws StatusError 400, 413, 415 */
 export async function readBody(request: Request): Promise<unknown> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > MAX_BODY_BYTES) {
-      throw new StatusError(
-        413,
-        'RequestEntityTooLarge',
-        `Request entity too large: limit is ${MAX_BODY_BYTES}`,
-      );
-    }
-    chunks.push(chunk);
+  const body = await readLimited(request, MAX_BODY_BYTES);
+  if (body === null) {
+    const message = `Request entity too large: limit is ${MAX_BODY_BYTES}`;
+    throw new StatusError(413, 'RequestEntityTooLarge', message);
   }
-  if (size === 0) return undefined;
-  const body = Buffer.concat(chunks);
+  if (body.length === 0) return undefined;
   const type = contentTypeOf(request);
   if (type === PROTOBUF) return decodeProtobuf(body);
   const text = body.toString();

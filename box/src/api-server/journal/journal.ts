@@ -1,6 +1,6 @@
 import { type FileHandle, mkdir, open, readdir, readFile, rm, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { syncFolder } from '@radondb/runtime/files';
+import { nullIfMissing, syncFolder } from '@radondb/runtime/files';
 import { DataRefusedError } from '../../errors.ts';
 import { writeFileAtomic } from '../../files/write-file-atomic.ts';
 import { decodeRecord, encodeRecord, type JournalRecord } from './record.ts';
@@ -98,10 +98,7 @@ async function journalNames(folder: string): Promise<string[]> {
 }
 
 async function readRecords(path: string, mayBeCut: boolean): Promise<JournalRecord[]> {
-  const bytes = await readFile(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return Buffer.alloc(0);
-    throw error;
-  });
+  const bytes = (await readFile(path).catch(nullIfMissing)) ?? Buffer.alloc(0);
   const records: JournalRecord[] = [];
   let offset = 0;
   while (offset < bytes.length) {

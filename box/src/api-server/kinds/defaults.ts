@@ -1,3 +1,4 @@
+import { recordsIn } from '@radondb/api';
 import { isObject, type JsonObject, type KubeObject, setAt, valueAt } from '../object.ts';
 
 /**
@@ -40,10 +41,6 @@ function fill(target: unknown, values: readonly (readonly [string, unknown])[]):
   }
 }
 
-function list(value: unknown): JsonObject[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
-}
-
 function defaultNamespace(namespace: KubeObject): void {
   const { metadata } = namespace;
   if (metadata.name)
@@ -78,7 +75,7 @@ function defaultService(service: KubeObject): void {
     ['spec.internalTrafficPolicy', 'Cluster'],
     ['status', { loadBalancer: {} }],
   ]);
-  for (const port of list(valueAt(service, ['spec', 'ports']))) {
+  for (const port of recordsIn(valueAt(service, ['spec', 'ports']))) {
     fill(port, [
       ['protocol', 'TCP'],
       ['targetPort', port['port']],
@@ -105,7 +102,7 @@ function defaultStatefulSet(set: KubeObject): void {
     fill(set, [['spec.updateStrategy.rollingUpdate.partition', 0]]);
   }
   defaultPodSpec(valueAt(set, ['spec', 'template', 'spec']));
-  for (const claim of list(valueAt(set, ['spec', 'volumeClaimTemplates']))) {
+  for (const claim of recordsIn(valueAt(set, ['spec', 'volumeClaimTemplates']))) {
     fill(claim, [
       ['apiVersion', 'v1'],
       ['kind', 'PersistentVolumeClaim'],
@@ -125,10 +122,13 @@ function defaultPodSpec(spec: unknown): void {
     ['schedulerName', 'default-scheduler'],
   ]);
   if (spec['serviceAccountName'] !== undefined) spec['serviceAccount'] = spec['serviceAccountName'];
-  for (const container of [...list(spec['containers']), ...list(spec['initContainers'])]) {
+  for (const container of [
+    ...recordsIn(spec['containers']),
+    ...recordsIn(spec['initContainers']),
+  ]) {
     defaultContainer(container);
   }
-  for (const volume of list(spec['volumes'])) {
+  for (const volume of recordsIn(spec['volumes'])) {
     for (const source of ['secret', 'configMap', 'projected', 'downwardAPI']) {
       if (isObject(volume[source])) fill(volume[source], [['defaultMode', 0o644]]);
     }
@@ -144,8 +144,8 @@ function defaultContainer(container: JsonObject): void {
     ['imagePullPolicy', isLatest ? 'Always' : 'IfNotPresent'],
     ['resources', {}],
   ]);
-  for (const port of list(container['ports'])) fill(port, [['protocol', 'TCP']]);
-  for (const entry of list(container['env'])) {
+  for (const port of recordsIn(container['ports'])) fill(port, [['protocol', 'TCP']]);
+  for (const entry of recordsIn(container['env'])) {
     const field = valueAt(entry, ['valueFrom', 'fieldRef']);
     if (isObject(field)) fill(field, [['apiVersion', 'v1']]);
   }
@@ -173,10 +173,10 @@ function defaultNetworkPolicy(policy: KubeObject): void {
   const hasEgress = valueAt(policy, ['spec', 'egress']) !== undefined;
   fill(policy, [['spec.policyTypes', hasEgress ? ['Ingress', 'Egress'] : ['Ingress']]]);
   const rules = [
-    ...list(valueAt(policy, ['spec', 'ingress'])),
-    ...list(valueAt(policy, ['spec', 'egress'])),
+    ...recordsIn(valueAt(policy, ['spec', 'ingress'])),
+    ...recordsIn(valueAt(policy, ['spec', 'egress'])),
   ];
-  for (const port of rules.flatMap((rule) => list(rule['ports'])))
+  for (const port of rules.flatMap((rule) => recordsIn(rule['ports'])))
     fill(port, [['protocol', 'TCP']]);
 }
 
@@ -191,7 +191,7 @@ function defaultCrd(crd: KubeObject): void {
 }
 
 function defaultWebhooks(config: KubeObject, isMutating: boolean): void {
-  for (const webhook of list(config['webhooks'])) {
+  for (const webhook of recordsIn(config['webhooks'])) {
     fill(webhook, [
       ['failurePolicy', 'Fail'],
       ['matchPolicy', 'Equivalent'],
@@ -200,7 +200,7 @@ function defaultWebhooks(config: KubeObject, isMutating: boolean): void {
       ['timeoutSeconds', 10],
       ...(isMutating ? ([['reinvocationPolicy', 'Never']] as const) : []),
     ]);
-    for (const rule of list(webhook['rules'])) fill(rule, [['scope', '*']]);
+    for (const rule of recordsIn(webhook['rules'])) fill(rule, [['scope', '*']]);
     const service = valueAt(webhook, ['clientConfig', 'service']);
     if (isObject(service)) fill(service, [['port', 443]]);
   }
@@ -214,7 +214,7 @@ function defaultPolicy(policy: KubeObject): void {
     ['spec.matchConstraints.namespaceSelector', {}],
     ['spec.matchConstraints.objectSelector', {}],
   ]);
-  for (const rule of list(valueAt(policy, ['spec', 'matchConstraints', 'resourceRules']))) {
+  for (const rule of recordsIn(valueAt(policy, ['spec', 'matchConstraints', 'resourceRules']))) {
     fill(rule, [['scope', '*']]);
   }
 }

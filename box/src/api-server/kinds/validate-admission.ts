@@ -1,15 +1,12 @@
+import { recordsIn } from '@radondb/api';
 import { policyEnvironment } from '../admission/cel.ts';
 import { type FieldError, forbiddenField, invalidField, requiredField } from '../field-error.ts';
-import { isObject, type JsonObject, type KubeObject, valueAt } from '../object.ts';
-
-function list(value: unknown): JsonObject[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
-}
+import { isObject, type KubeObject, valueAt } from '../object.ts';
 
 /** Webhook configurations: reachable by exactly one of url and service, conditions that compile. */
 export function validateWebhooks(config: KubeObject): FieldError[] {
   const seen = new Set<unknown>();
-  return list(config['webhooks']).flatMap((webhook, index) => {
+  return recordsIn(config['webhooks']).flatMap((webhook, index) => {
     const at = `webhooks[${index}]`;
     const errors: FieldError[] = [];
     if (seen.has(webhook['name'])) {
@@ -37,11 +34,11 @@ export function validatePolicy(policy: KubeObject): FieldError[] {
       forbiddenField('spec.paramKind', 'the local API server knows no policy parameters'),
     );
   }
-  if (list(valueAt(policy, ['spec', 'auditAnnotations'])).length > 0) {
+  if (recordsIn(valueAt(policy, ['spec', 'auditAnnotations'])).length > 0) {
     errors.push(forbiddenField('spec.auditAnnotations', 'the local API server keeps no audit log'));
   }
   for (const name of ['validations', 'variables']) {
-    for (const [index, entry] of list(valueAt(policy, ['spec', name])).entries()) {
+    for (const [index, entry] of recordsIn(valueAt(policy, ['spec', name])).entries()) {
       errors.push(...expression(entry['expression'], `spec.${name}[${index}].expression`));
     }
   }
@@ -49,7 +46,7 @@ export function validatePolicy(policy: KubeObject): FieldError[] {
 }
 
 function conditions(value: unknown, path: string): FieldError[] {
-  return list(value).flatMap((one, index) =>
+  return recordsIn(value).flatMap((one, index) =>
     expression(one['expression'], `${path}[${index}].expression`),
   );
 }

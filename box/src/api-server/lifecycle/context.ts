@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { AdmissionRequest, Operation, UserInfo } from '../admission/request.ts';
 import type { Registry } from '../kinds/registry.ts';
-import { apiVersionOf, type Resource, storageKey } from '../kinds/resource.ts';
+import { type Resource, storageKey } from '../kinds/resource.ts';
 import type { JsonObject, KubeObject } from '../object.ts';
 import type { Store } from '../store/store.ts';
 
@@ -84,4 +84,3 @@ const OPTIONS: Readonly<Record<Operation, string>> = {
   DELETE: 'Delete',
   CONNECT: 'Connect',
 };
-

@@ -1,4 +1,5 @@
-import { isObject, type JsonObject, type KubeObject, valueAt } from '../object.ts';
+import { recordsIn } from '@radondb/api';
+import { isObject, type KubeObject, valueAt } from '../object.ts';
 import { ageOf } from './duration.ts';
 
 /** Cells of built-in kinds that are more than a value at a path. */
@@ -6,10 +7,6 @@ export function computedCell(name: string, object: KubeObject, now: number): unk
   const cell = CELLS[name];
   if (cell === undefined) throw new Error(`no computed cell ${name}`);
   return cell(object, now);
-}
-
-function list(value: unknown): JsonObject[] {
-  return Array.isArray(value) ? value.filter(isObject) : [];
 }
 
 function count(value: unknown): number {
@@ -30,15 +27,15 @@ function joined(values: readonly unknown[], limit = Number.POSITIVE_INFINITY): s
   return values.length > limit ? `${shown} + ${values.length - limit} more...` : shown;
 }
 
-const statuses = (pod: KubeObject) => list(valueAt(pod, ['status', 'containerStatuses']));
+const statuses = (pod: KubeObject) => recordsIn(valueAt(pod, ['status', 'containerStatuses']));
 const containers = (object: KubeObject) =>
-  list(valueAt(object, ['spec', 'template', 'spec', 'containers']));
+  recordsIn(valueAt(object, ['spec', 'template', 'spec', 'containers']));
 
 const CELLS: Readonly<Record<string, (object: KubeObject, now: number) => unknown>> = {
   created: (object) => object.metadata.creationTimestamp ?? '<unknown>',
   dataCount: (object) => count(object['data']) + count(object['binaryData']),
-  webhooks: (object) => list(object['webhooks']).length,
-  validations: (object) => list(valueAt(object, ['spec', 'validations'])).length,
+  webhooks: (object) => recordsIn(object['webhooks']).length,
+  validations: (object) => recordsIn(valueAt(object, ['spec', 'validations'])).length,
   paramKind: (object) => String(valueAt(object, ['spec', 'paramKind', 'kind']) ?? '<unset>'),
   paramRef: (object) => String(valueAt(object, ['spec', 'paramRef', 'name']) ?? '<unset>'),
   roleRef: (object) =>
@@ -52,7 +49,7 @@ const CELLS: Readonly<Record<string, (object: KubeObject, now: number) => unknow
   containers: (set) => joined(containers(set).map((one) => one['name'])),
   images: (set) => joined(containers(set).map((one) => one['image'])),
   podReady: (pod) => {
-    const total = list(valueAt(pod, ['spec', 'containers'])).length;
+    const total = recordsIn(valueAt(pod, ['spec', 'containers'])).length;
     return `${statuses(pod).filter((one) => one['ready'] === true).length}/${total}`;
   },
   podRestarts: (pod) =>
@@ -60,7 +57,7 @@ const CELLS: Readonly<Record<string, (object: KubeObject, now: number) => unknow
   podStatus,
   servicePorts: (service) =>
     joined(
-      list(valueAt(service, ['spec', 'ports'])).map((port) => {
+      recordsIn(valueAt(service, ['spec', 'ports'])).map((port) => {
         const node = port['nodePort'] === undefined ? '' : `:${String(port['nodePort'])}`;
         return `${String(port['port'])}${node}/${String(port['protocol'])}`;
       }),
@@ -68,12 +65,12 @@ const CELLS: Readonly<Record<string, (object: KubeObject, now: number) => unknow
   endpoints: (object) => joined(addresses(object), 3),
   slicePorts: (slice) =>
     joined(
-      list(slice['ports']).map((port) => port['port']),
+      recordsIn(slice['ports']).map((port) => port['port']),
       3,
     ),
   sliceEndpoints: (slice) =>
     joined(
-      list(slice['endpoints']).flatMap((one) =>
+      recordsIn(slice['endpoints']).flatMap((one) =>
         Array.isArray(one['addresses']) ? one['addresses'] : [],
       ),
       3,
@@ -119,9 +116,9 @@ function podStatus(pod: KubeObject): string {
 }
 
 function addresses(endpoints: KubeObject): string[] {
-  return list(endpoints['subsets']).flatMap((subset) =>
-    list(subset['addresses']).flatMap((address) =>
-      list(subset['ports']).map((port) => `${String(address['ip'])}:${String(port['port'])}`),
+  return recordsIn(endpoints['subsets']).flatMap((subset) =>
+    recordsIn(subset['addresses']).flatMap((address) =>
+      recordsIn(subset['ports']).map((port) => `${String(address['ip'])}:${String(port['port'])}`),
     ),
   );
 }

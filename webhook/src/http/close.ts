@@ -6,20 +6,6 @@ export interface Address {
   readonly port: number;
 }
 
-/** @returns the port that it listens on. @throws EADDRINUSE, EACCES, … */
-export function listen(server: Server, { host, port }: Address): Promise<number> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen({ host, port }, () => {
-      server.removeListener('error', reject);
-      // Out of file descriptors, say: whoever connects sees it; the process has to live on.
-      server.on('error', () => undefined);
-      const address = server.address();
-      resolve(typeof address === 'object' && address !== null ? address.port : port);
-    });
-  });
-}
-
 /** How often connections are closed that have become idle since. Milliseconds. */
 const IDLE_CHECK_MS = 50;
 
