@@ -4,14 +4,14 @@ import { join } from 'node:path';
 import { TlsFiles } from '@radondb/agent-client';
 import { lockDirectory } from '@radondb/raft/node';
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
-import { messageOf } from '@radondb/runtime';
+import { ConfigError, messageOf } from '@radondb/runtime';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
 import { openAddressBook } from './cluster/address-file.ts';
 import { Cluster } from './cluster/cluster.ts';
 import { foundingAlone, withDirectory } from './cluster/directory.ts';
 import { openRaft } from './cluster/raft-node.ts';
-import { ConfigError, dropMallocSettings, readSettings, type Settings } from './config/config.ts';
+import { dropMallocSettings, readSettings, type Settings } from './config/config.ts';
 import { MemberFile } from './disk/member-file.ts';
 import { standardOutput } from './logs/output.ts';
 import { comeBack, historyOf } from './mysqld/earlier-disk.ts';

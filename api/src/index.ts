@@ -48,25 +48,7 @@ export { applyDatabaseDefaults, type CompleteMysqlDatabase } from './defaults/my
 export { applyUserDefaults, type CompleteMysqlUser } from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';
-export {
-  collectGtids,
-  containsGtids,
-  countGtids,
-  EMPTY_GTIDS,
-  equalGtids,
-  formatGtidSet,
-  type Gtid,
-  type GtidSet,
-  GtidSetBuilder,
-  gapsOfUuid,
-  gtidsOfUuid,
-  intersectGtids,
-  isEmptyGtids,
-  parseGtidSet,
-  singleGtid,
-  subtractGtids,
-  unionGtids,
-} from './gtid.ts';
+export * from './gtid.ts';
 export * from './images.ts';
 export * from './ip.ts';
 export * from './local-store.ts';

@@ -19,7 +19,7 @@ export {
   defaultDataFolder,
   memberLayout,
 } from './data-folder/layout.ts';
-export { findHolder } from './data-folder/lock.ts';
+export { findHolder, heldMessage } from './data-folder/lock.ts';
 export { isDataFolder, openDataFolder } from './data-folder/open.ts';
 export {
   BoxFailedError,

@@ -16,3 +16,9 @@ export function durationOption(flags: string, description: string, defaultMs: nu
     .argParser(parseDurationOption)
     .default(defaultMs, `${defaultMs / 1_000}s`);
 }
+
+/** `--timeout` of a command that only waits for the controller. */
+export function timeoutOption(defaultMs: number, what = 'operation'): Option {
+  const help = `how long to wait; the ${what} continues after the timeout`;
+  return durationOption('--timeout <duration>', help, defaultMs);
+}

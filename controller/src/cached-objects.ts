@@ -40,15 +40,6 @@ export function cachedPart(resource: Resource): (object: KubeObject) => KubeObje
   }
 }
 
-/** Enough to see that it has changed. */
-export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObject {
-  const { name, namespace, uid, resourceVersion } = metadata;
-  return {
-    ...{ apiVersion, kind },
-    metadata: { name, uid, resourceVersion, ...(namespace === undefined ? {} : { namespace }) },
-  };
-}
-
 /** Its node, its images, where it is reached, and whether its containers run; what it was made from stands in its annotations. */
 function pod(object: KubeObject): KubeObject {
   const { apiVersion, kind } = object;

@@ -3,13 +3,8 @@
 import { parseArgs } from 'node:util';
 import { DEFAULT_MYSQL_IMAGES, listenHostOf } from '@radondb/api';
 import type { KubeconfigSource } from '@radondb/kube/kubeconfig';
+import { ConfigError } from '@radondb/runtime';
 import type { OperatorSettings } from './kinds/cluster/resources/model-of.ts';
-
-/** The controller was started with something that it cannot work with. */
-export class ConfigError extends Error {
-  override readonly name = 'ConfigError';
-  readonly code = 'CONFIG';
-}
 
 export interface Settings {
   readonly kubeconfig: KubeconfigSource;

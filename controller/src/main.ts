@@ -1,13 +1,14 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-/** The controller: wiring, signals and exit codes only. */
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
 import { createKubeClient, createRuntimeMetrics, createTransport, runElected } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
+/** The controller: wiring, signals and exit codes only. */
+import { ConfigError } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
-import { ConfigError, readSettings, type Settings } from './config.ts';
+import { readSettings, type Settings } from './config.ts';
 import { runControllers } from './controller.ts';
 import { startHealthServer } from './health-server.ts';
 import { registerBackupMetrics } from './kinds/backup/metrics.ts';

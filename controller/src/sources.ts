@@ -5,6 +5,7 @@ import {
   type KubeObject,
   type KubeReader,
   keyOf,
+  onlyVersion,
   Reflector,
   type ReflectorObserver,
   type ReflectorOptions,
@@ -12,7 +13,7 @@ import {
 } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
-import { cachedPart, onlyVersion } from './cached-objects.ts';
+import { cachedPart } from './cached-objects.ts';
 import type { ReadObject } from './kinds/cluster/observe.ts';
 import type { Caches } from './kinds/kind.ts';
 import { KINDS } from './kinds/table.ts';

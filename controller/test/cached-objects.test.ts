@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import type { KubeObject, ObjectName, Resource } from '@radondb/kube';
+import { type KubeObject, type ObjectName, onlyVersion, type Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
-import { cachedPart, onlyVersion } from '../src/cached-objects.ts';
+import { cachedPart } from '../src/cached-objects.ts';
 import { observe } from '../src/kinds/cluster/observe.ts';
 import { planMysqlCluster } from '../src/kinds/cluster/plan.ts';
 import { converge, reconcileOnce } from './mysql-cluster/reconcile-once.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
-import { ConfigError, readSettings } from '../src/config.ts';
+import { ConfigError } from '@radondb/runtime';
+import { readSettings } from '../src/config.ts';
 
 const ENV = {
   RADONDB_AGENT_IMAGE: 'radondb/mysql-agent:1',

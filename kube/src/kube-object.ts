@@ -86,3 +86,12 @@ export function nameOfKey(key: string): ObjectName {
   const slash = key.indexOf('/');
   return slash < 0 ? { name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };
 }
+
+/** Enough of an object to see that it has changed. */
+export function onlyVersion({ apiVersion, kind, metadata }: KubeObject): KubeObject {
+  const { name, namespace, uid, resourceVersion } = metadata;
+  return {
+    ...{ apiVersion, kind },
+    metadata: { name, uid, resourceVersion, ...(namespace === undefined ? {} : { namespace }) },
+  };
+}

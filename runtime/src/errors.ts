@@ -11,3 +11,9 @@ export function codeOf(error: unknown): string {
 export function assertNever(value: never, what: string): never {
   throw new Error(`unknown ${what}: ${JSON.stringify(value)}`);
 }
+
+/** The program was started with something that it cannot work with. */
+export class ConfigError extends Error {
+  override readonly name = 'ConfigError';
+  readonly code = 'CONFIG';
+}

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import { type RequestOptions, request } from 'node:https';
-import type { ListenOptions, Server } from 'node:net';
+import { isIP, type ListenOptions, type LookupFunction, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
 
 /** @returns the port that it listens on, or 0 for a Unix socket. @throws EADDRINUSE, EACCES, … */
@@ -62,4 +62,18 @@ export async function callApiServer(
   const outgoing = request({ ...options, host, port, ca, headers });
   const response = await responseOf(outgoing, body && JSON.stringify(body));
   return { status: response.statusCode ?? 0, text: await text(response) };
+}
+
+/** The `lookup` option of a socket, from a function that finds one address. */
+export function lookupWith(addressOf: (name: string) => Promise<string>): LookupFunction {
+  return (name, options, done) => {
+    addressOf(name).then(
+      (address) => {
+        const family = isIP(address);
+        if (options.all === true) done(null, [{ address, family }]);
+        else done(null, address, family);
+      },
+      (error: NodeJS.ErrnoException) => done(error, ''),
+    );
+  };
 }

@@ -77,3 +77,7 @@ export function killGroup(pid: number | undefined, signal: NodeJS.Signals): void
     if (!(error instanceof Error && 'code' in error && error.code === 'ESRCH')) throw error;
   }
 }
+
+export function firstLine(text: string): string {
+  return text.trim().split('\n', 1)[0] ?? '';
+}

@@ -1,13 +1,8 @@
 /** The only reader of the webhook's environment. */
 
+import { ConfigError } from '@radondb/runtime';
 import type { ApiServerAddress } from '@radondb/runtime/http';
 import type { ReviewSettings } from './review/kinds/kind-rules.ts';
-
-/** The webhook was started with something that it cannot work with. */
-export class ConfigError extends Error {
-  override readonly name = 'ConfigError';
-  readonly code = 'CONFIG';
-}
 
 export interface WebhookConfig {
   readonly host: string;

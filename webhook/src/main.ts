@@ -1,11 +1,12 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
-/** The webhook's process. Wiring, signals and exit codes only. */
 import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { dropUnwritable } from '@radondb/api';
+/** The webhook's process. Wiring, signals and exit codes only. */
+import { ConfigError } from '@radondb/runtime';
 import { pino } from 'pino';
 import { openMountedSecret } from './certificates/mounted-secret.ts';
-import { ConfigError, readConfig, type WebhookConfig } from './config.ts';
+import { readConfig, type WebhookConfig } from './config.ts';
 import { apiServerLookUp } from './look-up/api-server-look-up.ts';
 import { cachedLookUp } from './look-up/cached-look-up.ts';
 import { startWebhook } from './server.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { ConfigError, readConfig } from '../src/config.ts';
+import { ConfigError } from '@radondb/runtime';
+import { readConfig } from '../src/config.ts';
 
 describe('the environment', () => {
   it('may be empty', () => {

@@ -3,9 +3,11 @@
  * threads that the raft log is synced with: so one question is under way at a time, and none where the answer is known. A member that speaks
  * has said where it is; DNS is for whom nobody has heard.
  */
+
 import { lookup as askSystem } from 'node:dns/promises';
-import { isIP, type LookupFunction } from 'node:net';
+import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { lookupWith } from '@radondb/runtime/http';
 
 export type AskForAddress = (name: string) => Promise<string>;
 
@@ -67,18 +69,10 @@ export class AddressBook {
   }
 
   /** For sockets, in place of the system's. */
-  readonly lookup: LookupFunction = (name, options, done) => {
+  readonly lookup = lookupWith((name) => {
     const known = this.#known.get(name);
-    const found = known === undefined ? this.#find(name) : Promise.resolve(known);
-    found.then(
-      (address) => {
-        const family = isIP(address);
-        if (options.all === true) done(null, [{ address, family }]);
-        else done(null, address, family);
-      },
-      (error: NodeJS.ErrnoException) => done(error, ''),
-    );
-  };
+    return known === undefined ? this.#find(name) : Promise.resolve(known);
+  });
 
   /** DNS says more than an old address, as long as it says something. */
   async #find(name: string): Promise<string> {

@@ -2,15 +2,9 @@
 
 import { readFile } from 'node:fs/promises';
 import { parseArgs } from 'node:util';
-import { messageOf } from '@radondb/runtime';
+import { ConfigError, messageOf } from '@radondb/runtime';
 import { type AgentConfig, type AgentCredentials, HA_TIMES } from './agent-config.ts';
 import { type PodSettings, readPodSettings } from './pod-settings.ts';
-
-/** The agent was started with something that it cannot work with. */
-export class ConfigError extends Error {
-  override readonly name = 'ConfigError';
-  readonly code = 'CONFIG';
-}
 
 export interface Settings {
   readonly config: AgentConfig;

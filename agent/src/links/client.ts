@@ -2,10 +2,11 @@
 
 import type { ClientRequest, IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
-import { isIP, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { PeerCertificate } from 'node:tls';
 import { LINK_REASONS, parseRefusal } from '@radondb/api/agent-protocol';
 import { codeOf, messageOf } from '@radondb/runtime';
+import { lookupWith } from '@radondb/runtime/http';
 import type { WriterId } from '../site-ports.ts';
 import type { LinkKeys } from './keys.ts';
 import {
@@ -105,16 +106,7 @@ export class LinkClient {
       ...this.#keys.tls,
       minVersion: 'TLSv1.3',
       checkServerIdentity,
-      lookup: (name, options, done) => {
-        addressOf(name).then(
-          (address) => {
-            const family = isIP(address);
-            if (options.all === true) done(null, [{ address, family }]);
-            else done(null, address, family);
-          },
-          (error: NodeJS.ErrnoException) => done(error, ''),
-        );
-      },
+      lookup: lookupWith(addressOf),
       localAddress,
       agent,
       host,

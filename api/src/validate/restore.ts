@@ -1,4 +1,5 @@
 /** Checks a Restore, and `spec.bootstrap` of a cluster. */
+
 import { parseTimeUs } from '../restore-point.ts';
 import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
@@ -14,6 +15,7 @@ import {
 import { RESTORE_MESSAGES, type RestoreFrom, type RestoreTo } from '../v1/restore-source.ts';
 import { checkStore } from './backup-store.ts';
 import { checkClusterKept } from './cluster-ref.ts';
+import { forbidden } from './problems.ts';
 import type { ObjectValidation, ProblemRule } from './rule.ts';
 
 const checkShape = makeChecker(restoreSchema);
@@ -79,10 +81,6 @@ function checkSourceAndTarget(
   if (backupRef !== undefined && (store ?? timeline ?? backup) !== undefined)
     problems.push(forbidden(`${field}.from.backupRef`, RESTORE_MESSAGES.backupRefAlone));
   return [...problems, ...(store === undefined ? [] : checkStore(store, `${field}.from.store`))];
-}
-
-function forbidden(field: string, message: string): FieldProblem {
-  return { field, reason: 'FieldValueForbidden', message };
 }
 
 /** The order of keys does not matter. */

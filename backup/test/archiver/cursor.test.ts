@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { EMPTY_GTIDS, GtidSetBuilder, unionGtids } from '@radondb/api/gtid';
 import { binlogHead, TransactionScanner } from '@radondb/mysql/binlog';
 import fc from 'fast-check';
-import { commitOrderOf } from '../../../mysql/src/binlog/commit-time.ts';
+import { commitUsOf } from '../../../mysql/src/binlog/commit-time.ts';
 import { LogBuilder, OTHER_UUID, UUID, varlen } from '../../../mysql/test/binlog/log-builder.ts';
 import { BinlogCursor } from '../../src/archiver/cursor.ts';
 import { aMember, aTransaction, commitMsOf, gtids } from './an-archive.ts';
@@ -100,10 +100,10 @@ test('the commit time is the original one when a replica has added its own', () 
   body.writeUInt32LE(7, 34);
   body.writeBigUInt64LE(immediate | (1n << 55n), 42);
   body.writeBigUInt64LE(original, 49);
-  const expected = { commitUs: Number(original), sequenceNumber: 7 };
-  assert.deepEqual(commitOrderOf({ type: 33, body }), expected);
+  const expected = Number(original);
+  assert.deepEqual(commitUsOf({ type: 33, body }), expected);
   const fields = [1n, 0n, 0n, 4n, 12n, 5n, 14n, 6n, immediate, 7n, original, 8n, 300n];
-  assert.deepEqual(commitOrderOf({ type: 42, body: Buffer.concat(fields.map(varlen)) }), expected);
+  assert.deepEqual(commitUsOf({ type: 42, body: Buffer.concat(fields.map(varlen)) }), expected);
 });
 
 test('a segment of a cloned member requires what the clone brought', async (t) => {

@@ -40,10 +40,6 @@ export interface KubeObject extends JsonObject {
 
 export { isObject };
 
-export function clone<T>(value: T): T {
-  return structuredClone(value);
-}
-
 /** Equality of JSON values; the order of keys does not count. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;

@@ -61,7 +61,7 @@ export async function findHolder(layout: BoxLayout): Promise<LockHolder | null> 
   return (await isAlive(holder)) ? holder : null;
 }
 
-function heldMessage(layout: BoxLayout, holder: LockHolder): string {
+export function heldMessage(layout: BoxLayout, holder: LockHolder): string {
   return (
     `${layout.root} is held by process ${holder.pid} since ${holder.since} (${holder.command}). ` +
     `Stop it with: ${commandName()} down --data ${layout.root}`

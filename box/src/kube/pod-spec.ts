@@ -16,7 +16,6 @@ export interface EnvVar {
 
 export interface HttpProbe {
   readonly httpGet?: { readonly path?: string; readonly port: number | string };
-  readonly initialDelaySeconds?: number;
   readonly periodSeconds?: number;
   readonly timeoutSeconds?: number;
   readonly failureThreshold?: number;
@@ -51,7 +50,6 @@ export interface PodSpec {
   readonly volumes?: readonly Volume[];
   readonly restartPolicy?: 'Always' | 'OnFailure' | 'Never';
   readonly serviceAccountName?: string;
-  readonly subdomain?: string;
   readonly terminationGracePeriodSeconds?: number;
 }
 

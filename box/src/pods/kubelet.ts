@@ -8,6 +8,7 @@ import {
   type KubeObject,
   keyOf,
   nameOfKey,
+  onlyVersion,
   Reflector,
 } from '@radondb/kube';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
@@ -70,7 +71,8 @@ export class Kubelet {
     });
     void pods.run(this.#end.signal);
     for (const resource of [CONFIG_MAPS, SECRETS]) {
-      const source = new Reflector({ client, resource, project: versionOnly, logger });
+      // Their content is read when a volume is made, so none of it is kept here.
+      const source = new Reflector({ client, resource, project: onlyVersion, logger });
       source.onEvent(({ key }) => this.#refresh(nameOfKey(key).namespace));
       void source.run(this.#end.signal);
     }
@@ -242,11 +244,4 @@ export class Kubelet {
       setTimeout(() => this.#changed(key), 1_000).unref();
     }
   }
-}
-
-/** Their content is read when a volume is made: nothing of it is kept here. */
-function versionOnly({ apiVersion, kind, metadata }: KubeObject): KubeObject {
-  const { name, uid, resourceVersion, namespace } = metadata;
-  const place = namespace === undefined ? {} : { namespace };
-  return { apiVersion, kind, metadata: { name, uid, resourceVersion, ...place } };
 }

@@ -5,7 +5,7 @@ import { type Call, createBackup, deleteBackup, verifyBackup } from '../backup/a
 import { backupTable } from '../backup/describe.ts';
 import { listBackups } from '../backup/objects.ts';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
@@ -77,8 +77,7 @@ function deleteCommand(context: Context): Command {
 }
 
 function waiting(name: string): Command {
-  const text = 'how long to wait; the work continues after the timeout';
-  return new Command(name).addOption(durationOption('--timeout <duration>', text, WAIT_MS));
+  return new Command(name).addOption(timeoutOption(WAIT_MS, 'work'));
 }
 
 async function perform(

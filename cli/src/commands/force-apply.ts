@@ -3,8 +3,7 @@ import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
-import { withAccess } from '../kube/with-access.ts';
+import { newRequestId, runOperation } from '../kube/operation.ts';
 
 interface Options extends KubeOptions {
   readonly ignoreConflicts?: true;
@@ -25,11 +24,7 @@ export function forceApplyCommand(context: Context): Command {
       throw new UsageError(
         `A replica of ${name} would apply its relay log while ignoring changes to missing rows and overwriting duplicate ones. Restart the former primary instead if you can: its data is exact. Otherwise, add --ignore-conflicts`,
       );
-    await withAccess(context, options, async (access) => {
-      const request = { operation: 'force-apply', id: newRequestId() } as const;
-      const call = { name, request, waitMs: options.timeout };
-      const { message } = await operate(access, context.terminal, call);
-      context.terminal.out(`${name}: ${message}\n`);
-    });
+    const request = { operation: 'force-apply', id: newRequestId() } as const;
+    await runOperation(context, options, name, request);
   });
 }

@@ -1,4 +1,5 @@
 /** `logs` of a Kubernetes cluster: the members' standard output, merged by time. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
@@ -12,7 +13,6 @@ import { explainKubeError } from '../kube/explain-error.ts';
 import type { KubeOptions } from '../kube/kube-options.ts';
 import { type LogQuery, memberLog } from '../kube/pod-log.ts';
 import { withAccess } from '../kube/with-access.ts';
-import type { LogEntry } from '../output/log-file.ts';
 import {
   isFiltered,
   type LogFilter,
@@ -20,6 +20,7 @@ import {
   showEntries,
   whyEmpty,
 } from '../output/log-filter.ts';
+import type { LogEntry } from '../output/log-lines.ts';
 
 /** Lines of different members that come within this time of each other are put in order. Milliseconds. */
 const REORDER_MS = 250;

@@ -7,8 +7,9 @@ import { type Context, layoutOf } from '../context.ts';
 import { parseDurationOption } from '../duration-option.ts';
 import { isKube, withKubeOptions } from '../kube/kube-options.ts';
 import { requireCluster } from '../login.ts';
-import { type LogEntry, LogFile } from '../output/log-file.ts';
+import { LogFile } from '../output/log-file.ts';
 import { isFiltered, matches, showEntries, whyEmpty } from '../output/log-filter.ts';
+import type { LogEntry } from '../output/log-lines.ts';
 import { type KubeLogsOptions, kubeLogs } from './kube-logs.ts';
 
 const FOLLOW_EVERY_MS = 250;

@@ -1,9 +1,8 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
-import { withAccess } from '../kube/with-access.ts';
+import { newRequestId, runOperation } from '../kube/operation.ts';
 
 interface Options extends KubeOptions {
   readonly timeout: number;
@@ -17,21 +16,11 @@ export function maintenanceCommand(context: Context): Command {
     .command('run')
     .description('Apply the pending changes now, without waiting for the maintenance window')
     .argument('<name>', 'name of the cluster')
-    .addOption(
-      durationOption(
-        '--timeout <duration>',
-        'how long to wait; the operation continues after the timeout',
-        3_600_000,
-      ),
-    );
+    .addOption(timeoutOption(3_600_000));
   run.action(async (name: string) => {
     const options = run.optsWithGlobals<Options>();
-    await withAccess(context, options, async (access) => {
-      const request = { operation: 'maintenance', id: newRequestId() } as const;
-      const call = { name, request, waitMs: options.timeout };
-      const { message } = await operate(access, context.terminal, call);
-      context.terminal.out(`${name}: ${message}\n`);
-    });
+    const request = { operation: 'maintenance', id: newRequestId() } as const;
+    await runOperation(context, options, name, request);
   });
   return command;
 }

@@ -1,9 +1,8 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
-import { withAccess } from '../kube/with-access.ts';
+import { newRequestId, runOperation } from '../kube/operation.ts';
 
 interface Options extends KubeOptions {
   readonly timeout: number;
@@ -15,19 +14,9 @@ export function rebuildCommand(context: Context): Command {
       .description('Replace the data of a replica with a clone of the primary')
       .argument('<name>', 'name of the cluster')
       .argument('<member>', 'name of the replica')
-      .addOption(
-        durationOption(
-          '--timeout <duration>',
-          'how long to wait; the operation continues after the timeout',
-          3_600_000,
-        ),
-      ),
+      .addOption(timeoutOption(3_600_000)),
   ).action(async (name: string, member: string, options: Options) => {
-    await withAccess(context, options, async (access) => {
-      const request = { operation: 'rebuild', id: newRequestId(), member } as const;
-      const call = { name, request, waitMs: options.timeout };
-      const { message } = await operate(access, context.terminal, call);
-      context.terminal.out(`${name}: ${message}\n`);
-    });
+    const request = { operation: 'rebuild', id: newRequestId(), member } as const;
+    await runOperation(context, options, name, request);
   });
 }

@@ -1,10 +1,9 @@
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
-import { withAccess } from '../kube/with-access.ts';
+import { newRequestId, runOperation } from '../kube/operation.ts';
 
 interface Options extends KubeOptions {
   readonly acceptDataLoss?: true;
@@ -21,23 +20,13 @@ export function recoverCommand(context: Context): Command {
         '--accept-data-loss',
         'confirm that writes held only by the other members are lost, even acknowledged ones',
       )
-      .addOption(
-        durationOption(
-          '--timeout <duration>',
-          'how long to wait; the operation continues after the timeout',
-          600_000,
-        ),
-      ),
+      .addOption(timeoutOption(600_000)),
   ).action(async (name: string, member: string, options: Options) => {
     if (options.acceptDataLoss !== true)
       throw new UsageError(
         `Recovering ${name} from ${member} discards all writes that only other members have. To lose nothing, bring back one of them with its volume. If that is impossible, pass --accept-data-loss`,
       );
-    await withAccess(context, options, async (access) => {
-      const request = { operation: 'recover', id: newRequestId(), member } as const;
-      const call = { name, request, waitMs: options.timeout };
-      const { message } = await operate(access, context.terminal, call);
-      context.terminal.out(`${name}: ${message}\n`);
-    });
+    const request = { operation: 'recover', id: newRequestId(), member } as const;
+    await runOperation(context, options, name, request);
   });
 }

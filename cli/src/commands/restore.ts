@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -53,11 +53,7 @@ export function restoreCommand(context: Context): Command {
       ).conflicts('inPlace'),
     ].map((option) => option.conflicts(OUTCOMES)),
     new Option('--yes', 'do not ask for confirmation'),
-    durationOption(
-      '--timeout <duration>',
-      'how long to wait; the restore continues after the timeout',
-      24 * 3_600_000,
-    ),
+    timeoutOption(24 * 3_600_000, 'restore'),
   ];
   const command = new Command('restore')
     .description('Restore a cluster from its backups and binary log archive')

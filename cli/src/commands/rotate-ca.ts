@@ -1,10 +1,9 @@
 import { DEFAULT_CA_OVERLAP_MS } from '@radondb/api';
 import { Command } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { durationOption, timeoutOption } from '../duration-option.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
-import { newRequestId, operate } from '../kube/operation.ts';
-import { withAccess } from '../kube/with-access.ts';
+import { newRequestId, runOperation } from '../kube/operation.ts';
 
 interface Options extends KubeOptions {
   readonly overlap: number;
@@ -23,19 +22,10 @@ export function rotateCaCommand(context: Context): Command {
           DEFAULT_CA_OVERLAP_MS,
         ),
       )
-      .addOption(
-        durationOption(
-          '--timeout <duration>',
-          'how long to wait; the operation continues after the timeout',
-          1_200_000,
-        ),
-      ),
+      .addOption(timeoutOption(1_200_000)),
   ).action(async (name: string, options: Options) => {
-    await withAccess(context, options, async (access) => {
-      const { overlap: overlapMs, timeout: waitMs } = options;
-      const request = { operation: 'rotate-ca', id: newRequestId(), overlapMs } as const;
-      const { message } = await operate(access, context.terminal, { name, request, waitMs });
-      context.terminal.out(`${name}: ${message}\n`);
-    });
+    const overlapMs = options.overlap;
+    const request = { operation: 'rotate-ca', id: newRequestId(), overlapMs } as const;
+    await runOperation(context, options, name, request);
   });
 }

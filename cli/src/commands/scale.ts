@@ -2,7 +2,7 @@ import { applyDefaults, type MysqlCluster, readerCount } from '@radondb/api';
 import { warnOfEvenReplicas } from '@radondb/api/validate';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { changeSpec, conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
@@ -21,13 +21,7 @@ export function scaleCommand(context: Context): Command {
       .description('Change the number of members; 0 stops all of them and keeps their volumes')
       .argument('<name>', 'name of the cluster')
       .argument('<members>', '1 to 7, preferably an odd number; or 0', parseMembers)
-      .addOption(
-        durationOption(
-          '--timeout <duration>',
-          'how long to wait; the operation continues after the timeout',
-          900_000,
-        ),
-      ),
+      .addOption(timeoutOption(900_000)),
   ).action(async (name: string, replicas: number, options: Options) => {
     await withAccess(context, options, async (access) => {
       const message = await changeSpec(access, context.terminal, {

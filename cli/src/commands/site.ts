@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -36,11 +36,6 @@ function subcommand(name: string, description: string): Command {
   return withKubeOptions(
     new Command(name).description(description).argument('<name>', 'name of the cluster'),
   );
-}
-
-function timeoutOption(defaultMs: number): Option {
-  const help = 'how long to wait; the operation continues after the timeout';
-  return durationOption('--timeout <duration>', help, defaultMs);
 }
 
 function pairCommand(context: Context): Command {

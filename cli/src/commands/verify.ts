@@ -1,7 +1,7 @@
 import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
-import { durationOption } from '../duration-option.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
@@ -24,13 +24,7 @@ export function verifyCommand(context: Context): Command {
         percent,
         DEFAULT_VERIFY_LOAD_PERCENT,
       )
-      .addOption(
-        durationOption(
-          '--timeout <duration>',
-          'how long to wait; the comparison continues after the timeout',
-          86_400_000,
-        ),
-      ),
+      .addOption(timeoutOption(86_400_000, 'comparison')),
   ).action(async (name: string, { load, ...options }: Options) => {
     await withAccess(context, options, async (access) => {
       const request = { operation: 'verify', id: newRequestId(), loadPercent: load } as const;

@@ -1,4 +1,5 @@
 /** Asks for a planned operation by annotation, and waits for what the controller answers in `status.operations`. */
+
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
@@ -9,13 +10,16 @@ import {
   writeRequest,
 } from '@radondb/api';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import type { Terminal } from '../terminal.ts';
 import { getCluster } from './clusters.ts';
 import type { KubeAccess } from './connect.ts';
 import { explainKubeError } from './explain-error.ts';
 import { mergePatch } from './field-manager.ts';
+import type { KubeOptions } from './kube-options.ts';
 import { patientLook } from './patient-look.ts';
+import { withAccess } from './with-access.ts';
 
 const LOOK_EVERY_MS = 250;
 /** A controller that works has looked at it by then. */
@@ -31,6 +35,20 @@ export interface OperationCall {
 /** The time and what nobody else has: no request has it twice. */
 export function newRequestId(): string {
   return `${new Date().toISOString()}-${randomBytes(3).toString('hex')}`;
+}
+
+/** The whole of a command that requests one operation and prints its result. */
+export async function runOperation(
+  context: Context,
+  options: KubeOptions & { readonly timeout: number },
+  name: string,
+  request: OperationRequest,
+): Promise<void> {
+  await withAccess(context, options, async (access) => {
+    const call = { name, request, waitMs: options.timeout };
+    const { message } = await operate(access, context.terminal, call);
+    context.terminal.out(`${name}: ${message}\n`);
+  });
 }
 
 /** @throws NotDoneError when it was refused, failed, or has not ended in time */

@@ -1,8 +1,7 @@
 import { StringDecoder } from 'node:string_decoder';
 import { objectPath, refusal, withQuery } from '@radondb/kube';
 import { PODS } from '@radondb/kube/resources';
-import type { LogEntry } from '../output/log-file.ts';
-import { LogLines } from '../output/log-lines.ts';
+import { type LogEntry, LogLines } from '../output/log-lines.ts';
 import type { KubeAccess } from './connect.ts';
 
 /** Of the members' pods: the agent is its first process. */

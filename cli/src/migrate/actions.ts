@@ -1,4 +1,5 @@
 /** Requests to a migrating cluster, and the waits for their results. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import {
@@ -7,13 +8,14 @@ import {
   VERIFY_MIGRATION_ANNOTATION,
 } from '@radondb/api/v1';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { printable } from '@radondb/mysql/sql';
 import { NotDoneError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { mergePatch } from '../kube/field-manager.ts';
 import { patientLook } from '../kube/patient-look.ts';
-import { oneLine, verificationLines } from '../output/migration-lines.ts';
+import { verificationLines } from '../output/migration-lines.ts';
 import type { Terminal } from '../terminal.ts';
 
 const LOOK_MS = { soon: 100, later: 1_000 };
@@ -62,7 +64,7 @@ export async function cutOver(call: Call, acceptReadOnly: true | undefined): Pro
   await requireRunning(call);
   if (before.verification?.equal !== true)
     throw new NotDoneError(
-      `Cannot cut over: the rows of ${name} are not verified. ${oneLine(before.message)} Keep the source writable, and wait with ${access.command} migrate status ${name} --wait${access.place}`,
+      `Cannot cut over: the rows of ${name} are not verified. ${printable(before.message)} Keep the source writable, and wait with ${access.command} migrate status ${name} --wait${access.place}`,
     );
   await patch(call, {
     spec: { migration: { cutOver: true, ...(acceptReadOnly && { acceptReadOnly }) } },
@@ -128,7 +130,7 @@ async function follow(
     const tables = (progress?.tables ?? []).map(
       (it) => `${it.name} ${it.rowsDone}/${it.rowsTotal}`,
     );
-    const text = oneLine([message, tables.join(', ')].join(' ').trim());
+    const text = printable([message, tables.join(', ')].join(' ').trim());
     const nowMs = performance.now();
     const isDue = !progress || phase !== said.phase || nowMs - said.atMs > PROGRESS_EVERY_MS;
     if (isSeen && text !== said.text && isDue) {

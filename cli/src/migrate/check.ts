@@ -1,12 +1,13 @@
 /** `migrate check`: the check that the cluster runs before its copy, from this machine. */
+
 import { formatBytes } from '@radondb/api';
 import type { SourceCheck } from '@radondb/api/agent-protocol';
 import type { SourceTlsMode } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
 import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
-import { oneLine } from '../output/migration-lines.ts';
 import type { StatusFormat } from '../output/status-format.ts';
 import { count } from '../transfer/progress.ts';
 
@@ -61,5 +62,5 @@ export function checkLines({ version, tables, bytes, findings }: SourceCheck): r
       ? `The source can be migrated (${count(findings.length, 'warning')}).`
       : `The source cannot be migrated yet: correct ${count(errors, 'error')}.`,
   ];
-  return lines.map(oneLine);
+  return lines.map(printable);
 }

@@ -1,33 +1,22 @@
 import { open } from 'node:fs/promises';
 import { escapeControls } from '@radondb/api/logs';
-import { type LogLine, parseLogLine } from '@radondb/box';
 import type { Colour, Terminal } from '../terminal.ts';
-
-/** One line of a member's log. */
-export interface LogEntry {
-  readonly member: string;
-  readonly timeMs: number;
-  /** Null for a line that no logger wrote, such as a stack. */
-  readonly line: LogLine | null;
-  readonly text: string;
-}
+import { type LogEntry, LogLines } from './log-lines.ts';
 
 /** So much of an old log is read at first. */
 const MOST_BYTES = 4 * 1024 * 1024;
 
 /** A member's log, read on from where it was left. */
 export class LogFile {
-  readonly #member: string;
+  readonly #lines: LogLines;
   readonly #path: string;
   readonly #firstBytes: number;
   #offset: number | null = null;
   #inode = 0;
-  #rest = '';
-  #lastTimeMs = 0;
 
   constructor(member: string, path: string, firstBytes: number = MOST_BYTES) {
     this.#firstBytes = firstBytes;
-    this.#member = member;
+    this.#lines = new LogLines(member);
     this.#path = path;
   }
 
@@ -43,9 +32,7 @@ export class LogFile {
       const buffer = Buffer.alloc(Math.max(0, size - from));
       const { bytesRead } = await file.read(buffer, 0, buffer.length, from);
       this.#offset = from + bytesRead;
-      const lines = (this.#rest + buffer.toString('utf8', 0, bytesRead)).split('\n');
-      this.#rest = lines.pop() ?? '';
-      return lines.filter((line) => line.trim() !== '').map((line) => this.#entry(line));
+      return this.#lines.push(buffer.toString('utf8', 0, bytesRead));
     } finally {
       await file.close();
     }
@@ -54,14 +41,7 @@ export class LogFile {
   #restart(inode: number, size: number): void {
     this.#offset = this.#offset === null ? Math.max(0, size - this.#firstBytes) : 0;
     this.#inode = inode;
-    this.#rest = '';
-  }
-
-  #entry(text: string): LogEntry {
-    const line = parseLogLine(text);
-    // A line without a time belongs to the one above it.
-    if (line !== null) this.#lastTimeMs = line.timeMs;
-    return { member: this.#member, timeMs: this.#lastTimeMs, line, text };
+    this.#lines.discard();
   }
 }
 

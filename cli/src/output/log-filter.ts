@@ -1,6 +1,7 @@
 import type { LogType } from '@radondb/api/logs';
 import type { Terminal } from '../terminal.ts';
-import { type LogEntry, renderEntry } from './log-file.ts';
+import { renderEntry } from './log-file.ts';
+import type { LogEntry } from './log-lines.ts';
 
 /** The options of `logs` that select and format records. */
 export interface LogFilter {

@@ -1,5 +1,13 @@
-import { parseLogLine } from '@radondb/box';
-import type { LogEntry } from './log-file.ts';
+import { type LogLine, parseLogLine } from '@radondb/box';
+
+/** One line of a member's log. */
+export interface LogEntry {
+  readonly member: string;
+  readonly timeMs: number;
+  /** Null for a line that no logger wrote, such as a stack. */
+  readonly line: LogLine | null;
+  readonly text: string;
+}
 
 /** Takes a member's log as it comes, in pieces of any size. */
 export class LogLines {
@@ -16,6 +24,11 @@ export class LogLines {
     const lines = (this.#rest + text).split('\n');
     this.#rest = lines.pop() ?? '';
     return this.#entries(lines);
+  }
+
+  /** Drops an incomplete last line. */
+  discard(): void {
+    this.#rest = '';
   }
 
   /** What is left when nothing more comes. */

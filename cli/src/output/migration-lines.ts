@@ -1,5 +1,7 @@
 /** `status.migration` as lines of text. Names come from the source, so they are made printable. */
+
 import { isMigrationOver, type MigrationStatus } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
 import { count } from '../transfer/progress.ts';
 import { renderTable } from './table.ts';
 
@@ -7,7 +9,7 @@ export function migrationLines(name: string, status: MigrationStatus): readonly 
   const { phase, reason, message, lead, progress, verification, warnings = [] } = status;
   const { lagSeconds, lagTransactions } = status;
   const tables = (progress?.tables ?? []).map(({ name: table, rowsDone, rowsTotal }) => [
-    oneLine(table),
+    printable(table),
     ...[rowsDone, rowsTotal].map((rows) => rows.toLocaleString('en-US')),
   ]);
   const lag = `lag: ${count(lagTransactions ?? 0, 'transaction')}, ${lagSeconds ?? '?'} s`;
@@ -20,7 +22,7 @@ export function migrationLines(name: string, status: MigrationStatus): readonly 
     ...(verification === undefined ? [] : verificationLines(verification)),
     ...warnings.map((warning) => `warning: ${warning}`),
   ];
-  return lines.map(oneLine);
+  return lines.map(printable);
 }
 
 export function verificationLines(
@@ -29,15 +31,11 @@ export function verificationLines(
   const { equal, rows, tables, at, differences } = verification;
   const compared = `${count(rows, 'row')} in ${count(tables, 'table')} compared at ${at}`;
   const summary = `${compared}: ${equal ? 'all are equal' : 'the copy differs from the source'}`;
-  return [summary, ...differences.map((difference) => `  ${oneLine(difference)}`)];
+  return [summary, ...differences.map((difference) => `  ${printable(difference)}`)];
 }
 
 /** For `radondb status`. Empty unless the cluster is migrating. */
 export function migrationSummary(status: MigrationStatus | undefined): readonly string[] {
   if (status === undefined || isMigrationOver(status)) return [];
-  return [oneLine(`migration: ${status.phase}. ${status.message}`)];
-}
-
-export function oneLine(text: string): string {
-  return text.replaceAll(/\p{Cc}+/gu, ' ');
+  return [printable(`migration: ${status.phase}. ${status.message}`)];
 }

@@ -1,4 +1,4 @@
-import type { LogEntry } from '../output/log-file.ts';
+import type { LogEntry } from '../output/log-lines.ts';
 
 /** Keeps the last lines of the agent and error logs. Slow and audit records contain user data. */
 export class ReportedLogs {

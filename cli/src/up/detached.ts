@@ -7,6 +7,7 @@ import {
   commandName,
   findHolder,
   HeldError,
+  heldMessage,
   openDataFolder,
   reasonsNotReady,
 } from '@radondb/box';
@@ -31,12 +32,7 @@ export interface DetachOptions {
 export async function startDetached(context: Context, options: DetachOptions): Promise<number> {
   const layout = await openDataFolder(options.layout.root);
   const holder = await findHolder(layout);
-  if (holder !== null) {
-    throw new HeldError(
-      `${layout.root} is held by process ${holder.pid} since ${holder.since} (${holder.command}). ` +
-        `Stop it with: ${commandName()} down --data ${layout.root}`,
-    );
-  }
+  if (holder !== null) throw new HeldError(heldMessage(layout, holder));
   const child = await spawnDaemon(context, layout, options.args);
   const outcome = await waitForReady(child, options);
   options.reporter.end();

@@ -59,12 +59,12 @@ export class ObjectStore<T> implements Store<T> {
     const before = this.#entries.get(key);
     if (before === undefined) {
       this.#set(entry);
-      return [added(entry)];
+      return [changed('added', entry)];
     }
     if (before.uid !== entry.uid) {
       this.#delete(before);
       this.#set(entry);
-      return [deleted(before), added(entry)];
+      return [changed('deleted', before), changed('added', entry)];
     }
     if (before.resourceVersion === entry.resourceVersion) return [];
     this.#delete(before);
@@ -77,7 +77,7 @@ export class ObjectStore<T> implements Store<T> {
     const before = this.#entries.get(last.key);
     if (before === undefined || before.uid !== last.uid) return [];
     this.#delete(before);
-    return [deleted(last)];
+    return [changed('deleted', last)];
   }
 
   /** These are all there are. */
@@ -87,7 +87,7 @@ export class ObjectStore<T> implements Store<T> {
     for (const before of this.#entries.values()) {
       if (present.has(before.key)) continue;
       this.#delete(before);
-      events.push(deleted(before));
+      events.push(changed('deleted', before));
     }
     for (const entry of entries) events.push(...this.put(entry));
     return events;
@@ -121,21 +121,10 @@ export class ObjectStore<T> implements Store<T> {
 
 // Objects are read once at most, and only when somebody asks for them.
 
-function added<T>(entry: Entry<T>): StoreEvent<T> {
+function changed<T>(type: 'added' | 'deleted', entry: Entry<T>): StoreEvent<T> {
   const object = once(entry);
   return {
-    type: 'added',
-    key: entry.key,
-    get object() {
-      return object();
-    },
-  };
-}
-
-function deleted<T>(entry: Entry<T>): StoreEvent<T> {
-  const object = once(entry);
-  return {
-    type: 'deleted',
+    type,
     key: entry.key,
     get object() {
       return object();

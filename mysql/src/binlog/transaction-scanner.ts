@@ -1,6 +1,6 @@
 /** Finds the transactions in the bytes of one binlog file, without keeping their events. */
 import type { Gtid, GtidSet } from '@radondb/api/gtid';
-import { type CommitOrder, commitOrderOf } from './commit-time.ts';
+import { commitUsOf } from './commit-time.ts';
 import { BinlogCorruptError } from './errors.ts';
 import { BinlogEventReader } from './event-reader.ts';
 import { type BinlogEvent, EVENT_TYPE } from './event-types.ts';
@@ -9,7 +9,9 @@ import { decodePreviousGtids } from './gtid-events.ts';
 import { TransactionTracker } from './transactions.ts';
 
 /** A complete transaction whose checksums are correct. Its events are the bytes [offset, end). */
-export interface ScannedTransaction extends CommitOrder {
+export interface ScannedTransaction {
+  /** The original commit time in Unix microseconds. */
+  readonly commitUs: number;
   readonly gtid: Gtid;
   readonly offset: number;
   readonly end: number;
@@ -19,7 +21,7 @@ export class TransactionScanner {
   readonly #file: string;
   readonly #reader: BinlogEventReader;
   readonly #tracker = new TransactionTracker('binlog');
-  #order: CommitOrder = { commitUs: 0, sequenceNumber: 0 };
+  #commitUs = 0;
   #format: Buffer | null = null;
   #previous: GtidSet | null = null;
 
@@ -68,8 +70,8 @@ export class TransactionScanner {
     if (type === EVENT_TYPE.FORMAT_DESCRIPTION) this.#format ??= formatEventBytes(event);
     if (type === EVENT_TYPE.PREVIOUS_GTIDS) this.#previous = decodePreviousGtids(event.body);
     for (const { gtid, offset, end } of this.#tracker.accept(event))
-      if (gtid !== null) found.push({ gtid, offset, end, ...this.#order });
+      if (gtid !== null) found.push({ gtid, offset, end, commitUs: this.#commitUs });
     if (type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED)
-      this.#order = commitOrderOf(event);
+      this.#commitUs = commitUsOf(event);
   }
 }

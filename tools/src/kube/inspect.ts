@@ -1,4 +1,4 @@
-import { runCommand } from '../command.ts';
+import { firstLine, runCommand } from '../command.ts';
 import type { KubePart } from './parts.ts';
 
 /** What a started program said about itself, or why it cannot be used (a phrase for a person). */
@@ -46,8 +46,4 @@ export function isOlder(version: string, oldest: string): boolean {
     if (has !== wanted) return has < wanted;
   }
   return false;
-}
-
-function firstLine(text: string): string {
-  return text.trim().split('\n', 1)[0] ?? '';
 }

@@ -1,4 +1,4 @@
-import { type CommandSpec, runCommand } from '../command.ts';
+import { type CommandSpec, firstLine, runCommand } from '../command.ts';
 import { missingPlugins } from './plugins.ts';
 import { parseMysqldVersion, whyUnusable } from './version.ts';
 
@@ -79,8 +79,4 @@ async function ask(
 
 function unusable(reason: string): { readonly ok: false; readonly reason: string } {
   return { ok: false, reason };
-}
-
-function firstLine(text: string): string {
-  return text.trim().split('\n', 1)[0] ?? '';
 }

@@ -3,7 +3,7 @@ import { checkPolicies } from '../admission/policies.ts';
 import { mutate, validate } from '../admission/webhooks.ts';
 import { trackUpdate } from '../apply/server-side-apply.ts';
 import { NAMESPACES } from '../kinds/registry.ts';
-import { clone, type KubeObject, type ManagedFieldsEntry } from '../object.ts';
+import type { KubeObject, ManagedFieldsEntry } from '../object.ts';
 import { alreadyExists, forbidden, notFound, StatusError } from '../status-error.ts';
 import { WriteConflict } from '../store/store.ts';
 import { allocateClusterIp } from './cluster-ip.ts';
@@ -30,7 +30,7 @@ export async function create(
   ownership?: ManagedFieldsEntry[],
 ): Promise<KubeObject> {
   const { resource } = request;
-  let object = clone(given);
+  let object = structuredClone(given);
   if (ownership === undefined) dropUnknown(object, request);
   requireNamespace(api, request, object);
   fillSystemFields(api, request, object);

@@ -2,13 +2,7 @@ import { checkPolicies } from '../admission/policies.ts';
 import { mutate, validate } from '../admission/webhooks.ts';
 import { trackUpdate } from '../apply/server-side-apply.ts';
 import { invalidField } from '../field-error.ts';
-import {
-  clone,
-  deepEqual,
-  type JsonObject,
-  type KubeObject,
-  type ManagedFieldsEntry,
-} from '../object.ts';
+import { deepEqual, type JsonObject, type KubeObject, type ManagedFieldsEntry } from '../object.ts';
 import { badRequest, conflict, invalid, MODIFIED, notFound } from '../status-error.ts';
 import { WriteConflict } from '../store/store.ts';
 import { type Api, admissionRequest, keyOf, served, stored, type WriteRequest } from './context.ts';
@@ -40,7 +34,7 @@ export async function update(
     const base = api.store.latest(key);
     if (base === undefined) throw notFound(resource, name);
     const current = served(resource, base);
-    const next = change(clone(current));
+    const next = change(structuredClone(current));
     requireSame(request, current, next.object);
     const prepared = await prepare(api, request, current, next);
     if (request.dryRun) return prepared;
@@ -89,7 +83,7 @@ export function replacement(
       `the name of the object (${wanted}) does not match the name on the URL (${name})`,
     );
   }
-  const object = clone(given);
+  const object = structuredClone(given);
   dropUnknown(object, request);
   return (current) => {
     const version = object.metadata.resourceVersion;
@@ -104,7 +98,7 @@ export function replacement(
       name,
       resourceVersion: version || current.metadata.resourceVersion,
     };
-    return { object: { ...clone(object), metadata } as KubeObject };
+    return { object: { ...structuredClone(object), metadata } as KubeObject };
   };
 }
 
@@ -164,7 +158,7 @@ function keepSystemFields(
   if (subresource === 'status') {
     const { managedFields } = given.metadata;
     const metadata = { ...current.metadata, ...(managedFields && { managedFields }) };
-    return withStatus({ ...clone(current), metadata }, given['status']);
+    return withStatus({ ...structuredClone(current), metadata }, given['status']);
   }
   const metadata = { ...given.metadata, name: request.name };
   for (const key of [

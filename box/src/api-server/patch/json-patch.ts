@@ -1,4 +1,4 @@
-import { clone, deepEqual, isObject } from '../object.ts';
+import { deepEqual, isObject } from '../object.ts';
 import { badRequest, StatusError } from '../status-error.ts';
 
 interface Operation {
@@ -14,7 +14,7 @@ export function applyJsonPatch(document: unknown, patch: unknown): unknown {
     throw badRequest('json: cannot unmarshal object into Go value of type jsonpatch.Patch');
   return patch.reduce<unknown>(
     (current, operation) => step(current, parse(operation)),
-    clone(document),
+    structuredClone(document),
   );
 }
 
@@ -40,10 +40,10 @@ function unfit(reason: string): StatusError {
 function step(document: unknown, { op, path, from, value }: Operation): unknown {
   switch (op) {
     case 'add':
-      return put(document, path, clone(value), 'add');
+      return put(document, path, structuredClone(value), 'add');
     case 'replace':
       get(document, path);
-      return put(document, path, clone(value), 'replace');
+      return put(document, path, structuredClone(value), 'replace');
     case 'remove':
       return remove(document, path);
     case 'test':
@@ -52,7 +52,7 @@ function step(document: unknown, { op, path, from, value }: Operation): unknown 
       }
       return document;
     case 'copy':
-      return put(document, path, clone(get(document, from ?? '')), 'add');
+      return put(document, path, structuredClone(get(document, from ?? '')), 'add');
     case 'move': {
       const moved = get(document, from ?? '');
       return put(remove(document, from ?? ''), path, moved, 'add');

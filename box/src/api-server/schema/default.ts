@@ -1,4 +1,4 @@
-import { clone, isObject, type JsonObject } from '../object.ts';
+import { isObject, type JsonObject } from '../object.ts';
 import { propertySchema, type Schema } from './schema.ts';
 
 /**
@@ -21,6 +21,7 @@ function fillIn(value: JsonObject, schema: Schema): void {
   for (const [key, inner] of Object.entries(schema.properties ?? {})) {
     const isTyped = inner.type !== undefined || inner['x-kubernetes-int-or-string'] === true;
     if (value[key] === null && inner.nullable !== true && isTyped) delete value[key];
-    if (value[key] === undefined && inner.default !== undefined) value[key] = clone(inner.default);
+    if (value[key] === undefined && inner.default !== undefined)
+      value[key] = structuredClone(inner.default);
   }
 }
