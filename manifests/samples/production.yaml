@@ -1,5 +1,10 @@
-# A production cluster: sized, spread over zones, and protected from deletion.
+# A production cluster: sized, spread over zones, backed up, and protected from deletion.
 # Every field: docs/reference/api.md, or `kubectl explain myc.spec`.
+#
+# Name your own bucket below, then:
+#   kubectl create secret generic shop-s3 \
+#     --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+#   kubectl apply -f manifests/samples/production.yaml
 apiVersion: radondb.com/v1
 kind: MysqlCluster
 metadata:
@@ -25,13 +30,20 @@ spec:
       limits:
         memory: 4Gi
   storage:
-    # It can grow later, where the storage class allows it, and never shrink.
+    # A larger size expands the volumes, and a smaller one replaces them (docs/guides/storage.md).
     size: 50Gi
     # The volumes stay when the cluster is deleted.
     reclaimPolicy: Retain
   ha:
     # Replicas sync each transaction to disk before they acknowledge it.
     durability: strict
+  # Full backups and a continuous binlog archive (docs/guides/backup.md).
+  backup:
+    store:
+      s3:
+        bucket: example-mysql-backups
+        region: eu-central-1
+        credentialsSecret: shop-s3
   accounts:
     # MysqlUsers and MysqlDatabases of these namespaces can also refer to this cluster.
     namespaces:
@@ -60,3 +72,22 @@ spec:
         maxSkew: 1
   # `kubectl delete` is refused until this is false.
   deletionProtection: true
+---
+apiVersion: radondb.com/v1
+kind: BackupSchedule
+metadata:
+  name: shop-nightly
+  labels:
+    team: shop
+  annotations:
+    argocd.argoproj.io/sync-wave: "1"
+    argocd.argoproj.io/sync-options: SkipDryRunOnMissingResource=true
+spec:
+  clusterRef:
+    name: shop
+  schedule: "0 2 * * *"
+  timeZone: Etc/UTC
+  # The newest two backups, and point-in-time recovery for 14 days.
+  keep:
+    last: 2
+    for: 336h
