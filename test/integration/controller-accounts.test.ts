@@ -121,7 +121,7 @@ describe('accounts and schemas, from kubectl to MySQL', { skip }, () => {
     await inShop('wait', 'myu/orders', '--for=condition=Ready', '--timeout=60s');
     const client = await primary.client('orders', first);
     await client.query('CREATE TABLE orders.orders (id INT PRIMARY KEY, total INT, card TEXT)');
-    await assert.rejects(client.query('SELECT * FROM mysql.user'));
+    await assert.rejects(client.query('SELECT * FROM mysql.user'), { errno: 1142 });
     await client.end();
   });
 

@@ -8,6 +8,12 @@ import {
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
 
+const SCHEMA_DENIED = 1044;
+const ACCESS_DENIED = 1045;
+const TABLE_DENIED = 1142;
+const NEEDS_PRIVILEGE = 1227;
+const NEEDS_PRIVILEGES = 6038;
+
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 
@@ -32,25 +38,25 @@ describe('the account of applications', { skip }, () => {
     await app.query('DROP DATABASE another');
   });
 
-  for (const statement of [
-    'SET GLOBAL offline_mode=OFF',
-    'SET GLOBAL rpl_semi_sync_source_enabled=OFF',
-    'SET PERSIST max_connections=7',
-    'SET SESSION sql_log_bin=0',
-    'SELECT * FROM mysql.user',
-    'CREATE TABLE mysql.t (id INT)',
-    'UPDATE radondb.epoch SET epoch=99',
-    'SELECT * FROM radondb.epoch',
-    'DROP SCHEMA radondb',
-    'DROP SCHEMA sys',
-    "CREATE USER mallory@'%'",
-    'GRANT ALL ON *.* TO CURRENT_USER()',
-    'STOP REPLICA',
-    'RESET BINARY LOGS AND GTIDS',
-    "SET gtid_next='AUTOMATIC:radondb'",
-  ]) {
+  for (const [statement, errno] of [
+    ['SET GLOBAL offline_mode=OFF', NEEDS_PRIVILEGE],
+    ['SET GLOBAL rpl_semi_sync_source_enabled=OFF', NEEDS_PRIVILEGE],
+    ['SET PERSIST max_connections=7', NEEDS_PRIVILEGE],
+    ['SET SESSION sql_log_bin=0', NEEDS_PRIVILEGE],
+    ['SELECT * FROM mysql.user', TABLE_DENIED],
+    ['CREATE TABLE mysql.t (id INT)', TABLE_DENIED],
+    ['UPDATE radondb.epoch SET epoch=99', TABLE_DENIED],
+    ['SELECT * FROM radondb.epoch', TABLE_DENIED],
+    ['DROP SCHEMA radondb', SCHEMA_DENIED],
+    ['DROP SCHEMA sys', SCHEMA_DENIED],
+    ["CREATE USER mallory@'%'", NEEDS_PRIVILEGE],
+    ['GRANT ALL ON *.* TO CURRENT_USER()', ACCESS_DENIED],
+    ['STOP REPLICA', NEEDS_PRIVILEGE],
+    ['RESET BINARY LOGS AND GTIDS', NEEDS_PRIVILEGE],
+    ["SET gtid_next='AUTOMATIC:radondb'", NEEDS_PRIVILEGES],
+  ] as const) {
     it(`may not: ${statement}`, async () => {
-      await assert.rejects(app.query(statement));
+      await assert.rejects(app.query(statement), { errno, message: /denied/ });
     });
   }
 

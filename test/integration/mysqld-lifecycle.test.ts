@@ -15,6 +15,7 @@ import {
 import { BASE_FILE, mysqldLayout } from '../../agent/src/mysqld/layout.ts';
 import { RelayWriteback } from '../../agent/src/mysqld/relay-writeback.ts';
 import { StartMarker } from '../../agent/src/mysqld/start-marker.ts';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   eventually,
   findRealMysqld,
@@ -22,6 +23,7 @@ import {
   NEVER,
   openMysqldSandbox,
 } from '../support/mysqld-sandbox.ts';
+import { adminOf, answerOf } from '../support/statement.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
@@ -36,7 +38,8 @@ describe('the life of a mysqld', { skip }, () => {
   after(async () => await sandbox?.close());
 
   it('is initialised without a binlog, started closed, and has executed nothing', async () => {
-    const { server, client, directory } = await sandbox.member('fresh');
+    const member = await sandbox.member('fresh');
+    const { server, directory } = member;
     assert.equal(await server.hasData(), false);
     await server.initialise(NEVER);
     assert.equal(await server.hasData(), true);
@@ -70,7 +73,10 @@ describe('the life of a mysqld', { skip }, () => {
     await server.sql.resetReplica();
     assert.equal(await server.sql.isQuiet(), true);
     assert.deepEqual(await server.sql.longTransactions(0), []);
-    await assert.rejects(client('root', ''), 'root is locked');
+    const admin = await adminOf(sandbox, member);
+    const roots = "SELECT GROUP_CONCAT(account_locked) FROM mysql.user WHERE user = 'root'";
+    assert.equal(await answerOf(admin, roots), 'Y', 'root is locked');
+    await admin.end();
     assert.deepEqual(await server.sql.accountsThatBypassFence(), []);
     await server.kill();
   });
@@ -148,7 +154,7 @@ describe('the life of a mysqld', { skip }, () => {
     const connection = await client(application.user, application.password);
     assert.equal((await server.sql.observe()).connections, 1);
     await server.sql.shut(1_000);
-    await assert.rejects(connection.query('SELECT 1'));
+    await assert.rejects(connection.query('SELECT 1'), DISCONNECTED);
     assert.equal((await server.sql.observe()).connections, 0);
     await assert.rejects(server.sql.letReadersIn(), { code: 'UNSAFE_SERVER' });
     assert.equal(await server.sql.denyWrites(1_000), true);
@@ -222,7 +228,7 @@ describe('the life of a mysqld', { skip }, () => {
     const successor = member.again();
     assert.equal(successor.pid, null);
     await successor.scan();
-    await assert.rejects(access(`/proc/${pid}/exe`));
+    await assert.rejects(access(`/proc/${pid}/exe`), { code: 'ENOENT' });
     await successor.start(NEVER);
     assert.notEqual(successor.pid, pid);
     await assert.rejects(successor.scan(), MysqldStateError);
@@ -271,7 +277,7 @@ describe('the life of a mysqld', { skip }, () => {
     const base = path.join(directory, 'mysql', BASE_FILE);
     await rm(base, { force: true });
     await mkdir(base);
-    await assert.rejects(server.start(NEVER));
+    await assert.rejects(server.start(NEVER), { code: 'EISDIR' });
     assert.deepEqual([server.state, server.pid], ['down', null]);
     await rmdir(base);
     await server.start(NEVER);

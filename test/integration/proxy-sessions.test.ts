@@ -5,6 +5,7 @@ import { after, before, describe, it } from 'node:test';
 import { createProxy, RouteTable, type TcpProxy } from '@radondb/agent/proxy';
 import type { Route, RouteTarget } from '@radondb/api';
 import mysql, { type Connection, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   eventually,
   findRealMysqld,
@@ -170,7 +171,7 @@ describe('sessions in the proxy', { skip }, () => {
       const rows = await answered.then(([found]) => found as RowDataPacket[]).catch(() => null);
       if (rows !== null) assert.equal(Number(rows[0]?.['value']), 2);
       await eventually('it has left', async () => (await proxied()) === 0);
-      await assert.rejects(client.query('DO 0'));
+      await assert.rejects(client.query('DO 0'), DISCONNECTED);
       routes.set(routeTo(at));
     });
 
@@ -278,7 +279,7 @@ describe('sessions in the proxy', { skip }, () => {
       const ended = new Promise<NodeJS.ErrnoException>((resolve) => client.once('error', resolve));
       await switchOver();
       assert.equal((await ended).code, 'PROTOCOL_CONNECTION_LOST');
-      await assert.rejects(client.query('SELECT 1'));
+      await assert.rejects(client.query('SELECT 1'), DISCONNECTED);
       assert.equal(proxy.counters().moved, moved);
     });
 

@@ -87,7 +87,14 @@ describe('a real mysqld', { skip }, () => {
       clone_max_concurrency: 8,
       lower_case_table_names: 1,
     });
-    assert.throws(() => run(['--no-defaults'], ['--validate-config', '--max-conections=5']));
+    assert.throws(
+      () =>
+        run(
+          ['--no-defaults', '--secure-file-priv=NULL'],
+          ['--validate-config', '--max-conections=5'],
+        ),
+      /unknown variable 'max-conections=5'/,
+    );
   });
 
   it('knows every setting of our list, and we know every one of its own', () => {
