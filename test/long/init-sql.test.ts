@@ -118,7 +118,10 @@ describe('initSql', { skip: found.reason ?? false }, () => {
           isNoted = true;
           throw new Error('the primary dies');
         };
-        await assert.rejects(runScript({ ...session, execute }, Buffer.from(SCRIPT), false));
+        await assert.rejects(
+          runScript({ ...session, execute }, Buffer.from(SCRIPT), false),
+          /the primary dies/,
+        );
       });
       sessions.close();
       assert.ok(isNoted);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { access, mkdtemp, readFile, rm } from 'node:fs/promises';
+import { access, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
@@ -106,8 +106,22 @@ describe('a real control plane', { skip }, () => {
     assert.match(refused.stderr, /serviceaccount "default" not found/);
   });
 
-  it('writes nothing into the home of whoever runs the tests', async () => {
-    await access(join(plane.directory, 'kubectl'));
+  it('writes nothing into the home of whoever runs the tests', async (t) => {
+    const home = await mkdtemp(join(tmpdir(), 'radondb-home-'));
+    const { env } = process;
+    t.after(async () => {
+      process.env = env;
+      await rm(home, { recursive: true, force: true });
+    });
+    process.env = { ...env, HOME: home, XDG_CACHE_HOME: home, XDG_CONFIG_HOME: home };
+    const own = await startControlPlane({ signal: NEVER });
+    t.after(() => own.stop());
+    const { code, stderr } = await kubectl(own, ['get', 'namespaces']);
+    assert.equal(code, 0, stderr);
+    // kubectl has written the cache that it keeps in the home directory by default.
+    await access(join(own.directory, 'kubectl', 'discovery'));
+    await own.stop();
+    assert.deepEqual(await readdir(home), []);
   });
 });
 
@@ -118,7 +132,7 @@ describe('the end of a control plane', { skip }, () => {
     for (const pid of pids) assert.ok(await isAlive(pid));
     await plane.stop();
     for (const pid of pids) assert.equal(await isAlive(pid), false);
-    await assert.rejects(access(plane.directory));
+    await assert.rejects(access(plane.directory), { code: 'ENOENT' });
   });
 
   it('keeps a given folder, and starts from it again with the same data and tokens', async (t) => {

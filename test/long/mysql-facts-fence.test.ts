@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { Sessions } from '@radondb/mysql/client';
 import { type Connection, createConnection } from 'mysql2/promise';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   DEADLINE_MS,
   eventually,
@@ -47,7 +48,7 @@ describe('a fence', { skip }, () => {
   it('offline_mode cuts clients off, refuses new ones by error 3032, and lets CONNECTION_ADMIN in', async () => {
     const connection = await client();
     await admin.query('SET GLOBAL offline_mode=ON');
-    await assert.rejects(connection.query('SELECT 1'));
+    await assert.rejects(connection.query('SELECT 1'), DISCONNECTED);
     await assert.rejects(client(), { errno: OFFLINE });
     await (await adminOf(sandbox, a)).end();
   });

@@ -142,7 +142,7 @@ describe('replication', { skip }, () => {
     await session.query("SET SESSION gtid_next='AUTOMATIC:fact'");
     id += 1;
     await session.query(`INSERT INTO shop.t VALUES (${id})`);
-    await assert.rejects(session.query("SET GLOBAL gtid_next='AUTOMATIC:fact'"));
+    await assert.rejects(session.query("SET GLOBAL gtid_next='AUTOMATIC:fact'"), { errno: 1228 });
     session.destroy();
     const { serverUuid } = await a.server.sql.content();
     await caughtUp();
@@ -244,7 +244,7 @@ describe('replication', { skip }, () => {
       'SET GLOBAL clone_max_data_bandwidth=1, GLOBAL clone_autotune_concurrency=OFF, GLOBAL clone_max_concurrency=1',
     );
     const watcher = await adminOf(sandbox, recipient);
-    const ended = assert.rejects(clone());
+    const ended = assert.rejects(clone(), { errno: 1317 });
     await eventually(
       'the data is dropped',
       async () =>
@@ -257,7 +257,7 @@ describe('replication', { skip }, () => {
     );
     await watcher.query(`KILL QUERY ${there.threadId}`);
     await ended;
-    await assert.rejects(watcher.query('SELECT * FROM mine.t'));
+    await assert.rejects(watcher.query('SELECT * FROM mine.t'), { errno: 1049 });
     watcher.destroy();
     there.destroy();
     await recipient.server.kill();

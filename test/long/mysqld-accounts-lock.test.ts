@@ -7,6 +7,7 @@ import {
   OWNER,
   skip,
 } from '../support/accounts-on-servers.ts';
+import { DISCONNECTED } from '../support/disconnected.ts';
 
 describe('locking the accounts of an owner', { skip }, () => {
   const { servers, settle, grantsFor } = accountsOnServers();
@@ -21,7 +22,7 @@ describe('locking the accounts of an owner', { skip }, () => {
     const grants = await grantsFor('writer');
 
     await settle({ kind: 'lockAccount', owner: OWNER, timeoutMs: 20_000, retain: false });
-    await assert.rejects(session.query('SELECT 1'));
+    await assert.rejects(session.query('SELECT 1'), DISCONNECTED);
     await assert.rejects(logIn(), /Account is locked/);
     await bystander.query('SELECT 1');
     assert.deepEqual(await grantsFor('writer'), grants);

@@ -8,6 +8,7 @@ import {
   OWNER,
   skip,
 } from '../support/accounts-on-servers.ts';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import { DEADLINE_MS, eventually, NEVER } from '../support/mysqld-sandbox.ts';
 
 const PASSWORD = anAccount().password;
@@ -41,7 +42,7 @@ describe('administration without SUPER', { skip }, () => {
     await sleeping;
     await app.query('SELECT 1');
     await dba.query('CALL radondb.kill_session(?)', [app.threadId]);
-    await assert.rejects(app.query('SELECT 1'));
+    await assert.rejects(app.query('SELECT 1'), DISCONNECTED);
     await assert.rejects(dba.query('CALL radondb.kill_session(99999999)'), { errno: 1094 });
     await assert.rejects(dba.query('CALL radondb.kill_session(NULL)'), { errno: 1094 });
   });
@@ -77,7 +78,7 @@ describe('administration without SUPER', { skip }, () => {
     assert.deepEqual([...refused].sort(), expected);
     const reader = await application(replica);
     await onReplica.query('CALL radondb.kill_session(?)', [reader.threadId]);
-    await assert.rejects(reader.query('SELECT 1'));
+    await assert.rejects(reader.query('SELECT 1'), DISCONNECTED);
   });
 
   it('an account without KILL_SESSION can neither call nor replace the procedures', async () => {
@@ -127,7 +128,7 @@ describe('administration without SUPER', { skip }, () => {
     assert.deepEqual(await primary.server.sql.accountsThatBypassFence(), []);
     await query('SET GLOBAL offline_mode=ON');
     try {
-      await assert.rejects(dba.query('SELECT 1'));
+      await assert.rejects(dba.query('SELECT 1'), DISCONNECTED);
       await assert.rejects(primary.client('dba', PASSWORD), { errno: 3032 });
     } finally {
       await query('SET GLOBAL offline_mode=OFF');

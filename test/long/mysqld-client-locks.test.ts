@@ -3,6 +3,8 @@ import { readFile } from 'node:fs/promises';
 import path from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { MysqlUnreachableError } from '@radondb/mysql/client';
+import { DISCONNECTED } from '../support/disconnected.ts';
 import {
   type InterposedSandbox,
   noInterposedSandbox,
@@ -91,8 +93,8 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
 
   it('a stalled disk fails every liveness write, including those that wait for an earlier one', async () => {
     await setDisk('stalls');
-    await assert.rejects(primary.server.sql.ping(STALLED_MS));
-    await assert.rejects(primary.server.sql.ping(STALLED_MS));
+    await assert.rejects(primary.server.sql.ping(STALLED_MS), MysqlUnreachableError);
+    await assert.rejects(primary.server.sql.ping(STALLED_MS), MysqlUnreachableError);
     await setDisk('works');
     await eventually('the liveness write succeeds again', () =>
       primary.server.sql.ping(STALLED_MS).then(
@@ -108,7 +110,7 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
     await setDisk('stalls');
     writer.query('UPDATE shop.t SET n = n + 1').catch(() => {});
     await someoneWaits(primary, /handler commit/u);
-    await assert.rejects(primary.server.sql.ping(STALLED_MS));
+    await assert.rejects(primary.server.sql.ping(STALLED_MS), MysqlUnreachableError);
   });
 
   const insert = () => `INSERT INTO shop.t VALUES (${++nextId}, 0)`;
@@ -126,7 +128,7 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
       const holder = await holding(replica, statements);
       await write(change());
       assert.equal(await replicaCatchesUp(), true);
-      await assert.rejects(holder.query('SELECT 1'));
+      await assert.rejects(holder.query('SELECT 1'), DISCONNECTED);
       await bystander.query('SELECT 1');
     });
   }
@@ -153,7 +155,7 @@ describe('client locks', { skip: noInterposedSandbox }, () => {
   it('a global read lock and the transactions that wait for it do not prevent a switchover', async () => {
     const writer = await holding(primary, ['BEGIN', insert()]);
     await holding(primary, ['FLUSH TABLES WITH READ LOCK']);
-    const commit = assert.rejects(writer.query('COMMIT'));
+    const commit = assert.rejects(writer.query('COMMIT'), DISCONNECTED);
     await someoneWaits(primary, /commit lock/u);
     await delay(1_100);
     assert.deepEqual(await primary.server.sql.longTransactions(0), []);

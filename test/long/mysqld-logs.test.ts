@@ -12,6 +12,10 @@ import { activityOf } from '../../cli/src/top/activity.ts';
 import { takeSample } from '../../cli/src/top/sample.ts';
 import { eventually, findRealMysqld, NEVER, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
 
+/** For an unknown user, MySQL picks a random plugin, and may pick one that is not loaded. */
+const REFUSED_LOGIN = {
+  code: /^ER_(ACCESS_DENIED_ERROR|ACCOUNT_HAS_BEEN_LOCKED|PLUGIN_IS_NOT_LOADED)$/,
+};
 const ROTATE_BYTES = 20_000;
 const found = await findRealMysqld();
 
@@ -145,10 +149,11 @@ describe('query logs of a real server', { skip: found.reason ?? false }, () => {
     await admin.query("CREATE USER gone IDENTIFIED BY 'hunter2' ACCOUNT LOCK");
     const intruder = 'x"\n] @ y [\u001b';
     for (const user of ['app', 'gone', intruder])
-      await assert.rejects(primary.client(user, 'hunter2'));
+      await assert.rejects(primary.client(user, 'hunter2'), REFUSED_LOGIN);
     // MySQL picks a random plugin for an unknown user, and logs each refusal differently.
     const unknown = Array.from({ length: 12 }, (_, i) => `unknown${i}`);
-    for (const user of unknown) await assert.rejects(primary.client(user, 'hunter2'));
+    for (const user of unknown)
+      await assert.rejects(primary.client(user, 'hunter2'), REFUSED_LOGIN);
     const idle = await asApp();
     await find('the idle login', (it) => it.event === 'login' && it.connectionId === idle.threadId);
     const failed = await find('the failed logins', (it) => it.event === 'login-failed');
@@ -165,7 +170,7 @@ describe('query logs of a real server', { skip: found.reason ?? false }, () => {
     await session.query('SET long_query_time = 0');
     await session.query(`SET @s = 'ALTER USER dba IDENTIFIED BY ''hunter2'''`);
     await session.query('PREPARE s FROM @s');
-    await assert.rejects(session.query('EXECUTE s'));
+    await assert.rejects(session.query('EXECUTE s'), { errno: 1227 });
     await session.query(`CREATE PROCEDURE shop.p() SET @s = "SET PASSWORD = 'hunter2'"`);
     await session.query('/* deploy */ CREATE TABLE shop.t (id INT PRIMARY KEY, n INT)');
     const [ddl, ...more] = await having('audit', 'CREATE TABLE shop.t');
@@ -175,7 +180,7 @@ describe('query logs of a real server', { skip: found.reason ?? false }, () => {
     const onReplica = await asAgent(replica);
     const isApplied = () => onReplica.query('SELECT 1 FROM shop.t').then(Boolean, () => false);
     await eventually('the table is replicated', isApplied);
-    await assert.rejects(onReplica.query('DROP TABLE shop.t'));
+    await assert.rejects(onReplica.query('DROP TABLE shop.t'), { errno: 1290 });
     await having('audit', 'DROP TABLE', 'replica');
     const statements = records('replica').filter((it) => it.type === 'audit' && it.statement);
     assert.deepEqual(
@@ -231,7 +236,7 @@ describe('query logs of a real server', { skip: found.reason ?? false }, () => {
     await session.query("DO SLEEP(0.06), 'marker6'");
     await having('slow', 'marker6', 'replica');
     const isAudited = async () => {
-      await assert.rejects(replica.client('after-crash', 'x'));
+      await assert.rejects(replica.client('after-crash', 'x'), REFUSED_LOGIN);
       await sleep(200);
       return records('replica').some(({ user }) => user === 'after-crash');
     };

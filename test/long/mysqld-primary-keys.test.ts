@@ -56,7 +56,7 @@ describe('tables without a primary key', { skip }, () => {
       clock: { monotonicMs: () => 0 },
       setFindings: (it) => (findings = it),
     };
-    const running = assert.rejects(primaryKeys.run(stop.signal, context));
+    const running = assert.rejects(primaryKeys.run(stop.signal, context), { name: 'AbortError' });
     t.after(async () => {
       stop.abort();
       await running;

@@ -40,6 +40,7 @@ export async function findPlantedProblems(cluster: Investigated): Promise<void> 
     await radondb('mysql', '--', 'planted', '-e', 'SELECT SLEEP(0.6)\nAS slowmarker');
     await assert.rejects(
       mysql.createConnection({ ...login, user: 'intruder', password: 'hunter2' }),
+      { code: /^ER_(ACCESS_DENIED_ERROR|PLUGIN_IS_NOT_LOADED)$/ },
     );
     await holder.query('BEGIN');
     await holder.query('UPDATE stock SET n = n + 1 WHERE id = 1');

@@ -57,7 +57,7 @@ describe('logs and top', { skip }, () => {
       return session !== null;
     });
     await session.query('SELECT SLEEP(0.6) AS after_crash');
-    await assert.rejects(session.query('DROP TABLE planted.after_crash'));
+    await assert.rejects(session.query('DROP TABLE planted.after_crash'), { errno: 1290 });
     await session.end();
     for (const type of ['slow', 'audit'])
       await appears('after_crash', '--type', type, '--member', name);
