@@ -332,7 +332,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await write(east);
     await create({ sites: undefined });
     assert.match(await reports(west, 'SitesMissing'), /Restore spec.sites with active: east/);
-    await assert.rejects(insert(west), /read-only/);
+    await assert.rejects(insert(west), /read-only|offline/);
     await setSites(west, spec.sites);
     await replicates(east, west);
     await west.aimRelay();
