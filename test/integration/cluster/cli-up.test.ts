@@ -151,6 +151,15 @@ test('switchover goes where it is told and says how long writes were shut', asyn
   assert.equal(unknown.code, 4);
 });
 
+test('switchover is refused while the cluster is paused', async (t) => {
+  const { epoch } = await status();
+  await ok('pause', 'demo');
+  t.after(() => ok('resume', 'demo'));
+  const { err } = await radondb('switchover', 'demo');
+  assert.match(err, /refused, nothing was changed. The cluster is paused/);
+  assert.equal((await status()).epoch, epoch);
+});
+
 test('logs can be read', async () => {
   const out = await ok('logs', 'demo', '-n', '20');
   assert.match(out, /^\d{4}-\d\d-\d\dT[\d:.]+Z demo-\d (info|warn|error) /m);
