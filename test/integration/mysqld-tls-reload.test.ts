@@ -27,8 +27,8 @@ test('mysqld reloads its certificate and the TLS mode', { skip }, async (t) => {
     await reloader.check(NEVER);
   };
   const login = async (ssl?: object) => {
-    const target = { ...config.listen.mysql, ...credentials.agent };
-    await (await mysql.createConnection({ ...target, ssl })).end();
+    for (const address of [config.listen.mysql, config.listen.admin])
+      await (await mysql.createConnection({ ...address, ...credentials.agent, ssl })).end();
   };
   const theirs = corporateCertificate(['db.example.com']);
   const ca = theirs['ca.crt'];

@@ -1,5 +1,7 @@
 /** The real cluster of `npm test`: a client writes while the primary is killed and switched over. */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import mysql from 'mysql2/promise';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
@@ -24,6 +26,17 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     });
   }
 
+  /** Of the agents, mysqld, the local runtime, and the control plane with controller and webhook. */
+  async function logs() {
+    let lines = await demo.ok('logs', 'demo', '--since', '1h', '-o', 'json');
+    for (const name of ['box.log', 'control-plane.log'])
+      lines += await readFile(join(demo.data, 'logs', name), 'utf8');
+    return lines
+      .trim()
+      .split('\n')
+      .map((line) => JSON.parse(line));
+  }
+
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '220s');
@@ -38,6 +51,18 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
     writer = await steadyWriter(login);
     await moreWrites();
+  });
+
+  it('has logged no warning', async () => {
+    const records = await logs();
+    for (const expected of ['agent started', 'ready for connections', 'controller started'])
+      assert.ok(
+        records.some(({ msg }) => msg.includes(expected)),
+        expected,
+      );
+    // A stall is a true report about a busy test machine.
+    const warnings = records.filter((it) => it.level >= 40 && it.stoodStillMs === undefined);
+    assert.deepEqual(warnings, []);
   });
 
   it('fails over when the primary is killed, and the killed member rejoins', async () => {
@@ -63,6 +88,14 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     await demo.ok('switchover', 'demo');
     assert.notEqual((await demo.status()).primary, primary);
     await moreWrites();
+  });
+
+  it('logs no stack trace for a member that was down, or for a refused switchover', async () => {
+    const { code, err } = await demo.run('switchover', 'demo', '--to', 'demo-7');
+    assert.notEqual(code, 0);
+    assert.match(err, /demo-7/);
+    const traces = (await logs()).filter((it) => /\\n +at /.test(JSON.stringify(it)));
+    assert.deepEqual(traces, []);
   });
 
   it('has every acknowledged row on every member', async () => {

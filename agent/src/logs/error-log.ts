@@ -12,6 +12,16 @@ const SEVERITIES = {
   Note: { level: LEVELS.info, shownAt: ['note'] },
 } as const;
 
+/** Messages that a healthy member cannot avoid. They are treated as notes. */
+const EXPECTED: Readonly<Record<string, RegExp>> = {
+  // The init file locks root. With --initialize, mysqld would log a password instead.
+  'MY-010453': /^root@localhost is created with an empty password/,
+  // Every root CA is self-signed.
+  'MY-010068': /is self signed/,
+  // The mode of a volume's mount point is not ours to choose, and nothing reads the PID file.
+  'MY-011810': /^Insecure configuration for --pid-file/,
+};
+
 export interface ErrorEntry {
   readonly severity: keyof typeof SEVERITIES;
   /** Absent for text that mysqld prints directly, such as a stack trace. */
@@ -35,10 +45,11 @@ export function parseErrorLines(lines: readonly Line[]): readonly ErrorEntry[] {
     const last = entries.at(-1);
     const isCut = end !== undefined;
     if (prefix !== undefined && !Number.isNaN(timeMs)) {
+      const message = text.slice(prefix.length);
       entries.push({
-        severity: severity as ErrorEntry['severity'],
+        severity: EXPECTED[code]?.test(message) ? 'Note' : (severity as ErrorEntry['severity']),
         header: { timeMs, connectionId: Number(id), code, subsystem },
-        message: text.slice(prefix.length),
+        message,
         isCut,
       });
     } else if (last !== undefined && last.header === undefined) {

@@ -1,4 +1,4 @@
-import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import {
   logSize,
@@ -28,12 +28,17 @@ export async function createEmptyServer(options: {
   // Beside the folder: mysqld wants it empty. It holds passwords, so only its owner reads it, and it lives as long as needed.
   const initFile = `${folder}.sql`;
   await writeSecret(initFile, initFileContent(options.credentials));
+  // --initialize loads no plugins, and would warn about each of their variables.
+  const configFile = `${folder}.cnf`;
+  const myCnf = await readFile(config.mysqld.configFile, 'utf8');
+  await writeSecret(configFile, myCnf.replace(/^loose_(rpl_semi_sync|clone)_.*$/gm, ''));
+  const initial = { ...config, mysqld: { ...config.mysqld, configFile } };
   const logStart = await logSize(logFile);
   let child: MysqldProcess | null = null;
   const onAbort = () => child?.signal('SIGKILL');
   signal.addEventListener('abort', onAbort, { once: true });
   try {
-    child = await spawnMysqld(config, initialiseArgs(config, folder, initFile), logFile);
+    child = await spawnMysqld(config, initialiseArgs(initial, folder, initFile), logFile);
     if (signal.aborted) child.signal('SIGKILL');
     const exit = await child.exited;
     signal.throwIfAborted();
@@ -47,7 +52,7 @@ export async function createEmptyServer(options: {
     }
   } finally {
     signal.removeEventListener('abort', onAbort);
-    await rm(initFile, { force: true });
+    for (const file of [initFile, configFile]) await rm(file, { force: true });
   }
 }
 

@@ -86,9 +86,12 @@ export function startArgs(
     '--create-admin-listener-thread=ON',
     `--pid-file=${PID_FILE}`,
     `--socket=${SOCKET_FILE}`,
-    `--ssl-ca=${tls.caFile}`,
-    `--ssl-cert=${tls.certFile}`,
-    `--ssl-key=${tls.keyFile}`,
+    // Without its own settings, the admin interface logs a TLS failure at every start.
+    ...['ssl', 'admin-ssl'].flatMap((it) => [
+      `--${it}-ca=${tls.caFile}`,
+      `--${it}-cert=${tls.certFile}`,
+      `--${it}-key=${tls.keyFile}`,
+    ]),
     ...(config.requireTls ? ['--require-secure-transport=ON'] : []),
     ...timeZoneArgs,
     ...INVARIANT_ARGS,
@@ -113,6 +116,7 @@ export function initialiseArgs(
     '--mysqlx=0',
     '--partial-revokes=ON',
     '--skip-log-bin',
+    '--log-replica-updates=OFF',
     '--read-only=OFF',
     '--super-read-only=OFF',
     '--offline-mode=OFF',

@@ -81,10 +81,15 @@ export class TlsReloader {
     const sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
     try {
       await sessions.use({ what: 'reload TLS', deadlineMs: RELOAD_MS, signal }, async (session) => {
-        await session.execute(
-          `SET GLOBAL ssl_ca=${quote(caFile)}, GLOBAL ssl_cert=${quote(certFile)}, GLOBAL ssl_key=${quote(keyFile)}`,
-        );
-        await session.execute('ALTER INSTANCE RELOAD TLS');
+        for (const [channel, ssl] of Object.entries({
+          mysql_main: 'ssl',
+          mysql_admin: 'admin_ssl',
+        })) {
+          await session.execute(
+            `SET GLOBAL ${ssl}_ca=${quote(caFile)}, GLOBAL ${ssl}_cert=${quote(certFile)}, GLOBAL ${ssl}_key=${quote(keyFile)}`,
+          );
+          await session.execute(`ALTER INSTANCE RELOAD TLS FOR CHANNEL ${channel}`);
+        }
         await session.execute(`SET GLOBAL require_secure_transport=${required ? 'ON' : 'OFF'}`);
       });
     } catch (error) {

@@ -236,3 +236,10 @@ test('any message in the error log stays text in one record', () => {
     { ...SEED, numRuns: 50 },
   );
 });
+
+test('an unavoidable warning is a note, and other warnings stay', () => {
+  const severityOf = (text) =>
+    parseErrorLines(linesOf(`2026-03-01T10:00:00.000000Z 0 [Warning] ${text}\n`))[0].severity;
+  assert.equal(severityOf('[MY-010068] [Server] CA certificate ca.crt is self signed.'), 'Note');
+  assert.equal(severityOf("[MY-000067] [Server] unknown variable 'loose_x=1'."), 'Warning');
+});

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { type KeyAndCertificate, readPair } from '@radondb/kube/x509';
 import type { Logger } from '@radondb/runtime';
-import { messageOf } from '@radondb/runtime';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { TlsHolder, type TlsSource } from './tls-source.ts';
 
 export interface MountedSecretOptions {
@@ -32,22 +32,26 @@ export class UnusableCertificateError extends Error {
 export async function openMountedSecret(options: MountedSecretOptions): Promise<TlsSource> {
   const { directory, log } = options;
   let complained = '';
-  const look = async (): Promise<KeyAndCertificate | undefined> => {
+  const look = async (isStarting = false): Promise<KeyAndCertificate | undefined> => {
     try {
       const pair = await readMounted(directory);
       complained = '';
       return pair;
     } catch (error) {
       const why = messageOf(error);
-      if (why !== complained) log.warn({ why, directory }, 'the certificate cannot be used yet');
+      const isPending = isStarting && codeOf(error) === 'ENOENT';
+      const message = isPending
+        ? 'waiting for the TLS certificate'
+        : 'cannot load the TLS certificate';
+      if (why !== complained) log[isPending ? 'info' : 'warn']({ why, directory }, message);
       complained = why;
       return undefined;
     }
   };
-  let first = await look();
+  let first = await look(true);
   while (first === undefined) {
     await nextLook(options);
-    first = await look();
+    first = await look(true);
   }
   const holder = new TlsHolder(first);
   void follow(options, look, holder);

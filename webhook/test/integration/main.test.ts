@@ -60,7 +60,7 @@ describe('the process', () => {
         RADONDB_WEBHOOK_DRAIN_MS: '1500',
         RADONDB_MYSQL_IMAGES: '9.7=example/mysql:9.7.4',
       });
-      await logged('the certificate cannot be used yet');
+      await logged('waiting for the TLS certificate');
       const mount = new SecretMount(directory);
       const secret = await aSecret();
       await mount.write(secret);
@@ -74,7 +74,7 @@ describe('the process', () => {
 
       // Torn: the key of another certificate. It is not served, and the next whole one is.
       await writeFile(join(directory, '..data', SECRET_KEYS.key), 'torn');
-      await logged('the certificate cannot be used yet');
+      await logged('cannot load the TLS certificate');
       assert.equal((await review(client, aReview())).allowed, true);
       const next = await aSecret();
       await mount.write(next);
@@ -96,7 +96,7 @@ describe('the process', () => {
 
   it('ends at once when it is stopped before there is a certificate', async () => {
     const { child, logged } = start({ RADONDB_WEBHOOK_CERTIFICATES: '/does/not/exist' });
-    await logged('the certificate cannot be used yet');
+    await logged('waiting for the TLS certificate');
     child.kill('SIGTERM');
     assert.deepEqual(await once(child, 'exit'), [0, null]);
   });
