@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { TlsFiles } from '@radondb/agent-client';
 import { lockDirectory } from '@radondb/raft/node';
 /** The agent: PID 1 of a member's pod, locally a child of the box. Wiring, signals and exit codes only. */
-import { ConfigError, messageOf } from '@radondb/runtime';
+import { ConfigError, loggedErr, loggedError, messageOf } from '@radondb/runtime';
 import { type Logger as Pino, pino } from 'pino';
 import { Agent } from './agent.ts';
 import { openAddressBook } from './cluster/address-file.ts';
@@ -40,11 +40,7 @@ async function main(): Promise<number> {
     {
       level: settings.logLevel,
       base: { cluster: config.clusterName, member: config.member, type: 'agent' },
-      // Of an Error JSON has nothing.
-      serializers: {
-        error: (error: unknown) =>
-          error instanceof Error ? (error.stack ?? String(error)) : error,
-      },
+      serializers: { error: loggedError, err: pino.stdSerializers.wrapErrorSerializer(loggedErr) },
     },
     standardOutput(),
   );
@@ -116,7 +112,8 @@ async function run(settings: Settings, log: Pino): Promise<number> {
     await server.kill();
     throw end;
   }
-  log.info({ signal: end }, 'agent is shutting down');
+  const first = end === 'switchover' ? '; a primary switches over first' : '';
+  log.info({ signal: end }, `agent is shutting down${first}`);
   await agent.stop(end === 'switchover');
   stop.abort(new Error('the agent is shutting down'));
   await running;

@@ -1,4 +1,5 @@
 import { dropUnwritable } from '@radondb/api';
+import { loggedErr, loggedError } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
 
 const UNWRITTEN_BYTES = 1024 ** 2;
@@ -12,5 +13,6 @@ export function createBoxLog(file: string, { sync = false } = {}): Logger {
   // That there can be no file is an error of whoever begins, and told at once or instead of "ready".
   if (sync) dropUnwritable(output);
   else output.once('ready', () => dropUnwritable(output));
-  return pino({ name: 'box', base: {} }, output);
+  const err = pino.stdSerializers.wrapErrorSerializer(loggedErr);
+  return pino({ name: 'box', base: {}, serializers: { err, error: loggedError } }, output);
 }

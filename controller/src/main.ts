@@ -5,7 +5,7 @@ import { dropUnwritable } from '@radondb/api';
 import { createKubeClient, createRuntimeMetrics, createTransport, runElected } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 /** The controller: wiring, signals and exit codes only. */
-import { ConfigError } from '@radondb/runtime';
+import { ConfigError, loggedErr } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { readSettings, type Settings } from './config.ts';
@@ -36,7 +36,9 @@ async function main(): Promise<number> {
     return EX_CONFIG;
   }
   const output = dropUnwritable(pino.destination({ dest: 1, maxLength: UNWRITTEN_LOG_BYTES }));
-  const logger = pino({ level: settings.logLevel, base: { instance: settings.instance } }, output);
+  const err = pino.stdSerializers.wrapErrorSerializer(loggedErr);
+  const base = { instance: settings.instance };
+  const logger = pino({ level: settings.logLevel, base, serializers: { err } }, output);
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const)
     process.once(name, () => stop.abort(new Error(`${name} was received`)));
@@ -44,7 +46,7 @@ async function main(): Promise<number> {
     await run(settings, logger, stop.signal);
     return 0;
   } catch (error) {
-    logger.fatal({ err: error }, 'the controller ends');
+    logger.fatal({ err: error }, 'the controller is exiting after an error');
     return 1;
   }
 }
@@ -98,7 +100,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
       },
     });
   } finally {
-    over.abort(new Error('the controller ends'));
+    over.abort(new Error('the controller is exiting after an error'));
     await following;
     await health.close();
     transport.close();

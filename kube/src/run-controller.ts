@@ -242,6 +242,6 @@ function failedWith(
     logger.debug({ err: error, failures }, 'conflict; looks again');
     return { result: 'conflict', work };
   }
-  logger.error({ err: error, failures }, 'reconcile failed; tries again');
+  logger.error({ err: error, failures }, 'reconcile failed; retrying');
   return { result: 'error', work };
 }

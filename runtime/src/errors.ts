@@ -17,3 +17,18 @@ export class ConfigError extends Error {
   override readonly name = 'ConfigError';
   readonly code = 'CONFIG';
 }
+
+/** The serializer of the log field `error`. Only a programming error needs its stack trace. */
+export function loggedError(error: unknown): unknown {
+  if (!(error instanceof Error)) return error;
+  return isDefect(error) ? error.stack : String(error);
+}
+
+/** The same for the field `err`, after pino's own serializer. */
+export function loggedErr(err: { readonly raw?: unknown }): object {
+  return err?.raw === undefined || isDefect(err.raw) ? err : { ...err, stack: undefined };
+}
+
+function isDefect(error: unknown): boolean {
+  return [TypeError, RangeError, ReferenceError, SyntaxError].some((it) => error instanceof it);
+}

@@ -98,7 +98,7 @@ export class LocalClusters {
     const turn = before
       .then(async () => await forgetAppliedSpec(layout, localName(nameOfKey(key))))
       .catch((error: unknown) =>
-        log.warn({ cluster: key, reason: messageOf(error) }, 'it still counts as applied'),
+        log.warn({ cluster: key, reason: messageOf(error) }, 'cannot remove the saved spec'),
       );
     this.#turns.set(key, turn);
   }

@@ -52,6 +52,6 @@ const { url, token, caPem, kubeconfigPath } = plane.api;
 process.send?.({ type: 'ready', url, token, caPem, kubeconfigPath });
 // Whoever started us starts us again, and with us what has ended.
 const failed = await Promise.race([ended.then(() => null), plane.api.failed]);
-if (failed !== null) logger.error({ failed }, 'the control plane ends, to be started again');
+if (failed !== null) logger.error({ failed }, 'the control plane failed and will restart');
 await plane.close();
 process.exit(failed === null ? 0 : 1);

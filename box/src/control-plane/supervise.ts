@@ -143,11 +143,13 @@ export class ControlPlaneProcess {
     const waitMs = this.#backoff.next(livedMs);
     logger.warn(
       { waitMs },
-      'the control plane has ended and is started again; members go on without it',
+      'the control plane exited and is being restarted; members keep running',
     );
     setTimeout(() => {
       if (this.#stopping) return;
-      this.#run().catch((error: unknown) => logger.warn({ error: String(error) }, 'control plane'));
+      this.#run().catch((error: unknown) =>
+        logger.warn({ error: String(error) }, 'restart failed'),
+      );
     }, waitMs).unref();
   }
 }

@@ -204,7 +204,10 @@ export class Kubelet {
       if (nameOfKey(key).namespace !== namespace) continue;
       runner.refresh().catch((error: unknown) => {
         if (!this.#end.signal.aborted)
-          this.#options.logger.warn({ pod: key, reason: messageOf(error) }, 'volumes are old');
+          this.#options.logger.warn(
+            { pod: key, reason: messageOf(error) },
+            'cannot update volumes',
+          );
       });
     }
   }

@@ -51,10 +51,13 @@ export function runStatefulSets(options: StatefulSetControllerOptions): RunningC
     for (const action of plan.actions) await carryOut(client, set, action, context.signal);
     if (JSON.stringify(set['status']) !== JSON.stringify(plan.status)) {
       const patch = { type: 'merge', value: { status: plan.status } } as const;
-      await client.patch(STATEFUL_SETS, nameOfKey(key), patch, {
+      const write = {
         subresource: 'status',
         fieldManager: MANAGER,
         signal: context.signal,
+      } as const;
+      await client.patch(STATEFUL_SETS, nameOfKey(key), patch, write).catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
       });
     }
     return { outcome: plan.actions.length === 0 ? 'up to date' : `${plan.actions.length} actions` };

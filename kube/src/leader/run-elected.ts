@@ -214,7 +214,7 @@ class Election {
     over.abort();
     await renewing;
     if (!term.isHeld) {
-      logger.warn({ err: term.signal.reason }, 'term lost');
+      logger.warn({ err: term.signal.reason }, 'leader election lost');
       await working.catch((error: unknown) => {
         logger.debug({ err: error }, 'the work ended with its term');
       });
@@ -249,7 +249,7 @@ class Election {
       } catch (error) {
         if (signal.aborted) return;
         waitMs = retryMs;
-        this.#options.logger.warn({ err: error }, 'the lease could not be renewed; tries again');
+        this.#options.logger.warn({ err: error }, 'cannot renew the lease; retrying');
       }
     }
   }
@@ -280,7 +280,7 @@ class Election {
         mine = (await this.#look(signal))?.record;
       }
     } catch (error) {
-      this.#options.logger.warn({ err: error }, 'the lease could not be given back');
+      this.#options.logger.warn({ err: error }, 'cannot release the lease');
     }
   }
 }

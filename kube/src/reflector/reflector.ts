@@ -161,7 +161,10 @@ export class Reflector<T> implements Source<T> {
       end = endOf(error);
       retryAfterMs = retryAfterOf(error);
       if (!signal.aborted)
-        this.#options.logger.warn({ resource: this.name, kind, end, err: error }, 'reflector');
+        this.#options.logger.warn(
+          { resource: this.name, kind, end, err: error },
+          'cannot list or watch',
+        );
     }
     if (!signal.aborted) this.#options.observer?.onRound(this.name, kind, end);
     return {
@@ -275,7 +278,10 @@ export class Reflector<T> implements Source<T> {
 
   #failed(key: string, error: unknown): void {
     this.#options.observer?.onHandlerError(this.name);
-    this.#options.logger.error({ resource: this.name, key, err: error }, 'an object was left out');
+    this.#options.logger.error(
+      { resource: this.name, key, err: error },
+      'cannot process an object',
+    );
   }
 }
 

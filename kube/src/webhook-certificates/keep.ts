@@ -32,7 +32,7 @@ export async function keepCertificates(options: KeepOptions): Promise<void> {
       retryMs = FIRST_RETRY_MS;
     } catch (error) {
       if (signal.aborted) return;
-      log.warn({ err: error }, 'the certificates of the webhook could not be looked after');
+      log.warn({ err: error }, 'cannot issue or renew the webhook certificates; retrying');
       waitMs = retryMs;
       retryMs = Math.min(retryMs * 2, LONGEST_RETRY_MS);
     }

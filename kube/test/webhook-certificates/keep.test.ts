@@ -35,7 +35,7 @@ describe('the keeper of the certificates', () => {
       log: { ...SILENT, warn: (_fields, message) => warnings.push(message) },
     });
     await made;
-    assert.deepEqual(warnings, ['the certificates of the webhook could not be looked after']);
+    assert.deepEqual(warnings, ['cannot issue or renew the webhook certificates; retrying']);
     const mended = whenStored(store, isTrusted);
     store.bundles.set('mutating', '');
     await mended;
