@@ -191,9 +191,16 @@ export class Agent {
     const context = this.#context;
     this.#health.subscribe(() => this.#route());
     cluster.subscribe(() => context.lease.askNow());
-    raft.watch(({ type }) => {
+    const nameOf = (id: number): string | undefined =>
+      raft.status().members.find((it) => it.id === id)?.context;
+    raft.watch((event) => {
+      if (event.type === 'peer' && !event.connected)
+        log.info({ peer: nameOf(event.id) }, 'no raft connection to a member');
+      if (event.type !== 'leadership') return;
       // The former leader never answers, and waiting for the next renewal could cost the lease.
-      if (type === 'leadership') context.lease.askNow();
+      context.lease.askNow();
+      const { leader, term } = raft.status();
+      if (leader !== null) log.info({ leader: nameOf(leader), term }, 'raft leader elected');
     });
     context.memory.mysqld.hasData = await server.hasData();
     const handlers = createHandlers({

@@ -55,6 +55,13 @@ function aMember(t, end = async () => RESTORED) {
 }
 
 describe('the data of a restore on a member', () => {
+  it('is logged without replacing the time of the log record', async (t) => {
+    const info = t.mock.method(log, 'info');
+    await aMember(t).stage();
+    const [fields] = info.mock.calls.at(-1).arguments;
+    assert.deepEqual([fields.time, fields.restoredUntil], [undefined, RESTORED.time]);
+  });
+
   it('is removed after a failure, and the old data is untouched (B7)', async (t) => {
     const error = Object.assign(new Error('wrong key'), { code: 'KeyInvalid' });
     const member = aMember(t, () => Promise.reject(error));

@@ -62,6 +62,7 @@ function split(text: string): Parts | null {
 
 /** A size for a message, such as `1.5 GiB`. */
 export function formatBytes(bytes: number): string {
+  if (bytes < 100 * 1024) return `${(bytes / 1024).toFixed(1)} KiB`;
   const [size, unit] = bytes >= 1024 ** 3 ? [1024 ** 3, 'GiB'] : [1024 ** 2, 'MiB'];
   return `${(bytes / size).toFixed(1)} ${unit}`;
 }

@@ -10,3 +10,11 @@ test('the progress of a backup names its step once', () => {
   assert.equal(line({ phase: 'Starting', message: 'no node fits' }), 'Starting: no node fits');
   assert.equal(line({ phase: 'Uploading', secondsLeft: 36 }), 'Uploading: 36 s left');
 });
+
+test('the progress of a verification says so, and shows small sizes', () => {
+  const progress = { phase: 'Replaying', bytesDone: 512, bytesTotal: 4096 };
+  assert.equal(
+    progressOf({ status: { progress, job: { task: 'verify' } } }),
+    'Verifying with a test restore. Replaying: 0.5 KiB of 4.0 KiB',
+  );
+});

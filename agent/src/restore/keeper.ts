@@ -144,7 +144,9 @@ export class RestoreKeeper {
       await removeDurably(this.#layout.work);
       await writeJsonDurably(this.#layout.record, { id, state: 'staged', restored });
       this.#report = { id, state: 'staged', restored };
-      log.info({ id, ...restored }, 'restored data is ready');
+      // Every log record has its own `time`.
+      const { time: restoredUntil, ...fields } = restored;
+      log.info({ id, ...fields, restoredUntil }, 'restored data is ready');
     } catch (error) {
       if (signal.aborted) return;
       const failure = failureOf(error);

@@ -22,7 +22,7 @@ const CAUSES: Readonly<Record<string, readonly [StoreErrorCode, string]>> = {
   EACCES: ['STORE_DENIED', `permission denied for user ${process.getuid?.()}`],
   EPERM: ['STORE_DENIED', 'the operation is not permitted'],
   EROFS: ['STORE_DENIED', 'the volume is read-only'],
-  ENOTDIR: ['STORE_MISCONFIGURED', 'a part of the path is not a folder'],
+  ENOTDIR: ['STORE_MISCONFIGURED', 'a component of the path is not a directory'],
 };
 
 export class VolumeStore implements Store {

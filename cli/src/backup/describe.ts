@@ -8,7 +8,7 @@ import { renderTable } from '../output/table.ts';
 
 /** Such as `Uploading: 120.0 MiB of 480.0 MiB, 36 s left`. */
 export function progressOf(backup: Backup): string {
-  const { progress } = backup.status ?? {};
+  const { progress, job } = backup.status ?? {};
   if (progress === undefined)
     return conditionOf(backup, 'Ready')?.message ?? 'Waiting for the controller.';
   const { phase, bytesDone, bytesTotal, secondsLeft, message = '' } = progress;
@@ -18,7 +18,8 @@ export function progressOf(backup: Backup): string {
     ...(secondsLeft === undefined ? [] : [`${timeOf(secondsLeft)} left`]),
   ];
   const step = message.startsWith(phase) ? message : [phase, message].filter(Boolean).join(': ');
-  return details.length === 0 ? step : `${step}: ${details.join(', ')}`;
+  const text = details.length === 0 ? step : `${step}: ${details.join(', ')}`;
+  return job?.task === 'verify' ? `Verifying with a test restore. ${text}` : text;
 }
 
 function timeOf(seconds: number): string {
