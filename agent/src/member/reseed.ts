@@ -72,7 +72,7 @@ async function clone(
       if (unsound !== null) await file.update({ unsound });
     },
     onProgress: ({ bytesDone, bytesTotal }) => {
-      memory.rebuild.progress = `${mib(bytesDone)} of ${mib(bytesTotal)} MiB`;
+      if (bytesTotal > 0) memory.rebuild.progress = `${mib(bytesDone)} of ${mib(bytesTotal)} MiB`;
     },
   });
   let unsound: string | null;

@@ -118,8 +118,9 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
     .filter((it) => NOTICES.includes(it.type) && needsAttention(it))
     .map((it) => terminal.paint('yellow', it.message));
   const reasons = members.map((it) => `${it.name}: ${whyNot(it, viewOf(view, it))}`);
-  // A member that has failed has said it already.
+  // The line of the migration, or of a failed member, has the message already.
   const more = telling
+    .filter((it) => it.message !== view.cluster.status?.migration?.message)
     .filter((it) => !members.some(({ why }) => why !== '' && it.message.includes(why)))
     .map((it) => terminal.paint('red', it.message));
   // What mysqld's log said comes in several lines.

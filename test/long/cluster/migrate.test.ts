@@ -45,6 +45,7 @@ await migration('5.7', 'a wrong password, a wrong cell and a managed source', as
   await begin('Disabled', { replicas: 1 });
   await demo.sourceSecret(undefined, 'wrong');
   assert.match((await demo.blocked('SourceCheckFailed')).migration.message, /error 1045/);
+  assert.match(await demo.ok('logs', 'demo'), /the migration is blocked.*error 1045/);
   await demo.sourceSecret();
   const { migration } = await demo.ready();
   assert.match(migration.warnings.join(), /shop/, 'the account with a native password is listed');

@@ -48,6 +48,7 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
   const { server, memory, log } = context;
   const { migration } = memory;
   let delayMs = COPY_AGAIN_MS.first;
+  let logged: string | undefined;
   for (;;) {
     signal.throwIfAborted();
     const { settings } = migration;
@@ -57,6 +58,9 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
         log.info({ host: settings.source.host }, 'copying the data of the migration source');
         return await server.load((sql) => copy(context, { settings, sql }, signal), signal);
       }
+      const { problem } = migration;
+      if (problem && problem.message !== logged) log.warn(problem, 'the migration is blocked');
+      logged = problem?.message;
     } catch (error) {
       signal.throwIfAborted();
       waitMs = delayMs;
