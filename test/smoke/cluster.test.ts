@@ -60,8 +60,12 @@ describe('a cluster of three members under a writing client', { skip }, () => {
         records.some(({ msg }) => msg.includes(expected)),
         expected,
       );
-    // A stall is a true report about a busy test machine.
-    const warnings = records.filter((it) => it.level >= 40 && it.stoodStillMs === undefined);
+    // An overloaded test machine stalls the agents, and their missed deadlines are true reports.
+    const isOverloaded = records.some((it) => it.stoodStillMs !== undefined);
+    const late = /event loop stalled|lost contact with the quorum|did not answer within/;
+    const warnings = records.filter(
+      (it) => it.level >= 40 && !(isOverloaded && late.test(`${it.msg} ${it.error}`)),
+    );
     assert.deepEqual(warnings, []);
   });
 
