@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import type { BackupStoreSpec } from '../v1/backup-store.ts';
+import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { RestoreTo } from '../v1/restore-source.ts';
 import { restoredSchema, restoreProgressSchema } from '../v1/restore-status.ts';
 import { amount, count, flag, text } from './parts.ts';
@@ -56,7 +57,12 @@ const reportSchema = Type.Object({
   failure: Type.Optional(Type.Object({ reason: text, message: text, mayPass: flag })),
 });
 
-const planRequestSchema = Type.Object({ source: sourceSchema, to: toSchema });
+const planRequestSchema = Type.Object({
+  source: sourceSchema,
+  to: toSchema,
+  /** The cluster that is going to be created. */
+  into: Type.Optional(Type.Object({ namespace: text, name: text })),
+});
 
 const planAnswerSchema = Type.Object({
   timeline: text,
@@ -68,11 +74,19 @@ const planAnswerSchema = Type.Object({
     storedBytes: count,
     diskBytes: count,
     encrypted: flag,
+    /** age public keys. */
+    recipients: Type.Optional(Type.Array(text)),
   }),
   segments: count,
   segmentBytes: count,
   /** The time up to which the archive is complete from that backup. */
   recoverableUntil: text,
+  /** What the user must know before restoring, such as transactions that are left out. */
+  warnings: Type.Optional(Type.Array(text)),
+  /** The last recorded spec, without `initSql` and `pod`. Absent if none can be read. */
+  spec: Type.Optional(Type.Unsafe<MysqlCluster['spec']>({ type: 'object' })),
+  /** The newest timeline that an earlier cluster with the name of `into` has left in the store. */
+  supersedes: Type.Optional(text),
 });
 
 const findRequestSchema = Type.Object({
