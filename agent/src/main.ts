@@ -128,6 +128,8 @@ async function fatal(directory: string, log: Pino, error: unknown): Promise<numb
   log.fatal({ err: error, code }, 'agent is exiting after a fatal error');
   const final = FATAL_CODES.has(code) || code.startsWith('RAFT_LOG_');
   if (!final) return 1;
+  // The kubelet copies this file into the pod's status. It exists only in a container.
+  await writeFile('/dev/termination-log', message, { flag: 'r+' }).catch(() => {});
   const folder = join(directory, 'agent');
   await mkdir(folder, { recursive: true });
   await writeFile(

@@ -57,7 +57,11 @@ function pod(object: KubeObject): KubeObject {
     },
     status: {
       podIP,
-      containerStatuses: statuses.map(({ name, state }) => ({ name, state })),
+      containerStatuses: statuses.map(({ name, state, lastState }) => {
+        const { exitCode, message: why } = recordOf(recordOf(lastState)['terminated']);
+        const last = { terminated: { exitCode, message: why } };
+        return { name, state, ...(exitCode !== undefined && { lastState: last }) };
+      }),
       ...(isPodReady(object['status']) && { conditions: [{ type: 'Ready', status: 'True' }] }),
       ...(message !== null && { conditions: [{ type: 'PodScheduled', status: 'False', message }] }),
     },

@@ -190,7 +190,7 @@ function mustBeOf(
 ): void {
   if (record.clusterId === clusterId && record.member === member) return;
   throw new MemberFileError(
-    `${path} belongs to ${record.member} of cluster ${record.clusterId}, not to ${member} of ${clusterId}`,
+    `${path} belongs to ${record.member} of cluster ${record.clusterId}, not to ${member} of ${clusterId}. If that data is not needed, delete the claim data-${member} and the pod`,
   );
 }
 

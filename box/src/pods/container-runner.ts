@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 import { type AgentState, AgentSupervisor } from '../kubelet/agent-supervisor.ts';
+import { EX_CONFIG } from '../kubelet/fatal.ts';
 import type { ContainerProcess } from './container-process.ts';
 import type { ContainerView } from './pod-status.ts';
 import { ask, type ProbeState, probed, UNPROBED } from './probe.ts';
@@ -26,6 +27,7 @@ export class ContainerRunner {
   readonly #supervisor: AgentSupervisor;
   readonly #ended = new AbortController();
   #since = '';
+  #refusal: ContainerView['refusal'];
   #startup: ProbeState = UNPROBED;
   #liveness: ProbeState = UNPROBED;
   #readiness: ProbeState = UNPROBED;
@@ -81,6 +83,7 @@ export class ContainerRunner {
       state: isRunning
         ? { phase: 'running', pid: state.pid, since: this.#since }
         : { phase: 'waiting', ...whyWaiting(state) },
+      ...(this.#refusal && { refusal: this.#refusal }),
       restarts: state.phase === 'stopped' ? 0 : state.restarts,
       started: isRunning && this.#isStarted,
       ready: isRunning && this.#isStarted && isReady,
@@ -103,6 +106,8 @@ export class ContainerRunner {
 
   #changed(state: AgentState): void {
     if (state.phase === 'running') this.#since = new Date().toISOString();
+    else if (state.phase === 'failed') this.#refusal = { exitCode: EX_CONFIG, message: state.why };
+    else this.#refusal = undefined;
     [this.#startup, this.#liveness, this.#readiness] = [UNPROBED, UNPROBED, UNPROBED];
     this.#options.onChange();
   }

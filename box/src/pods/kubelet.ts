@@ -34,7 +34,7 @@ export interface KubeletOptions {
 export interface PodFolders {
   /** Of this very pod: gone with it. */
   pod(pod: KubeObject): string;
-  /** Stays. */
+  /** Stays until the claim is deleted. */
   claim(namespace: string, claim: string): string;
   log(pod: KubeObject, container: string): string;
   /** Where a container leaves a word before it ends that starting it again is no use. */
@@ -55,6 +55,7 @@ export class Kubelet {
   readonly #writing = new Map<string, Promise<void>>();
   readonly #dirty = new Set<string>();
   readonly #end = new AbortController();
+  #pods: Reflector<KubeObject> | null = null;
   #stopping = false;
 
   constructor(options: KubeletOptions) {
@@ -65,6 +66,7 @@ export class Kubelet {
     const { client, logger } = this.#options;
     const project = (object: KubeObject): KubeObject => object;
     const pods = new Reflector({ client, resource: PODS, project, logger });
+    this.#pods = pods;
     pods.onEvent(({ type, key, object }) => {
       if (type === 'deleted') this.#deleted(key, object);
       else this.#seen(key, object);
@@ -80,6 +82,14 @@ export class Kubelet {
 
   runner(key: string): PodRunner | undefined {
     return this.#runners.get(key);
+  }
+
+  /** Whether a pod has the claim, or processes of a deleted one still run. True until that is known. */
+  uses(namespace: string, claim: string): boolean {
+    if (this.#pods?.hasSynced !== true) return true;
+    return [...this.#runners].some(
+      ([key, runner]) => nameOfKey(key).namespace === namespace && runner.mounts(claim),
+    );
   }
 
   /** Everything ends: replicas first, so that no primary is moved to one that is about to go. */

@@ -78,6 +78,11 @@ export class PodRunner {
     return this.#pod.metadata.labels?.[name];
   }
 
+  mounts(claim: string): boolean {
+    const { volumes = [] } = podSpecOf(this.#pod);
+    return volumes.some((it) => it.persistentVolumeClaim?.claimName === claim);
+  }
+
   start(): void {
     if (this.#endedEarlier === null) this.#starting = this.#startWhenPossible();
     else this.#options.onChange();

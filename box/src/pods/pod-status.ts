@@ -11,6 +11,8 @@ export interface ContainerView {
   readonly name: string;
   readonly image: string;
   readonly state: ContainerState;
+  /** Set while its last exit was a refusal to start. */
+  readonly refusal?: { readonly exitCode: number; readonly message: string };
   readonly restarts: number;
   /** Its startup probe has succeeded, or it has none. */
   readonly started: boolean;
@@ -71,7 +73,8 @@ export function podStatus(pod: KubeObject, facts: PodFacts) {
   };
 }
 
-function containerStatus({ name, image, state, restarts, started, ready }: ContainerView) {
+function containerStatus(view: ContainerView) {
+  const { name, image, state, refusal, restarts, started, ready } = view;
   return {
     name,
     image,
@@ -80,6 +83,7 @@ function containerStatus({ name, image, state, restarts, started, ready }: Conta
     started,
     restartCount: restarts,
     state: stateOf(state),
+    ...(refusal && { lastState: { terminated: { ...refusal, reason: 'Error' } } }),
   };
 }
 

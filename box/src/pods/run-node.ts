@@ -1,9 +1,10 @@
-/** What a node and the controllers of the control plane do for pods: StatefulSets, Jobs, a kubelet, the addresses of Services. */
+/** What a node and the controllers of the control plane do for pods: StatefulSets, Jobs, claims, a kubelet, the addresses of Services. */
 import type { KubeClient } from '@radondb/kube';
 import type { Logger } from 'pino';
 import { runJobs } from '../job/controller.ts';
 import { runServices } from '../services/run-services.ts';
 import { runStatefulSets } from '../stateful-set/controller.ts';
+import { runClaims } from './claims.ts';
 import { Kubelet, type KubeletOptions } from './kubelet.ts';
 
 export interface NodeOptions extends KubeletOptions {
@@ -28,13 +29,18 @@ export function runNode(options: NodeOptions): RunningNode {
   const jobs = runJobs({ client, logger, signal: end.signal });
   const kubelet = new Kubelet(options);
   kubelet.start();
+  const claims = runClaims({
+    ...{ client, logger, signal: end.signal },
+    folderOf: (namespace, claim) => options.folders.claim(namespace, claim),
+    isInUse: (namespace, claim) => kubelet.uses(namespace, claim),
+  });
   runServices(client, logger, end.signal, options.hostsFile);
   return {
     kubelet,
     stop: async (graceMs) => {
       // First, or it would make anew what is stopped.
       end.abort();
-      await Promise.all([sets.done, jobs.done]);
+      await Promise.all([sets.done, jobs.done, claims.done]);
       await kubelet.stop(graceMs);
     },
     kill: () => {

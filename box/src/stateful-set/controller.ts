@@ -43,10 +43,14 @@ export function runStatefulSets(options: StatefulSetControllerOptions): RunningC
     if (set === undefined) return { outcome: 'is gone' };
     const { namespace } = nameOfKey(key);
     const { matchLabels = {} } = specOf(set).selector;
+    // Without them, a pod could be created on a claim that is being deleted.
+    await claims.whenSynced(context.signal);
+    const stored = inNamespace(claims.store.values(), namespace).map((it) => it.metadata);
     const plan = planSet({
       set,
       pods: inNamespace(pods.store.values(), namespace).filter((pod) => matches(pod, matchLabels)),
-      claims: new Set(inNamespace(claims.store.values(), namespace).map((it) => it.metadata.name)),
+      claims: new Set(stored.map((it) => it.name)),
+      goingClaims: new Set(stored.filter((it) => it.deletionTimestamp).map((it) => it.name)),
     });
     for (const action of plan.actions) await carryOut(client, set, action, context.signal);
     if (JSON.stringify(set['status']) !== JSON.stringify(plan.status)) {
@@ -67,6 +71,11 @@ export function runStatefulSets(options: StatefulSetControllerOptions): RunningC
     sources: [
       keysFrom({ source: sets, keysOf: (set) => [keyOf(set.metadata)] }),
       keysFrom({ source: pods, keysOf: (pod) => setsOf(pod, sets.store.values()) }),
+      keysFrom({
+        source: claims,
+        keysOf: ({ metadata }) =>
+          inNamespace(sets.store.values(), metadata.namespace).map((it) => keyOf(it.metadata)),
+      }),
     ],
     reconcile,
     workers: 2,

@@ -15,6 +15,8 @@ export interface SetObservation {
   readonly pods: readonly KubeObject[];
   /** Names of the claims of its namespace. */
   readonly claims: ReadonlySet<string>;
+  /** Those that are being deleted. A new pod would keep them from going. */
+  readonly goingClaims?: ReadonlySet<string>;
 }
 
 export interface SetStatus {
@@ -34,7 +36,7 @@ export interface SetPlan {
   readonly status: SetStatus;
 }
 
-export function planSet({ set, pods, claims }: SetObservation): SetPlan {
+export function planSet({ set, pods, claims, goingClaims }: SetObservation): SetPlan {
   const mine = pods.filter((pod) => isOwnedBy(pod, set));
   const status = statusOf(set, mine);
   if (set.metadata.deletionTimestamp !== undefined) return { actions: [], status };
@@ -53,8 +55,9 @@ export function planSet({ set, pods, claims }: SetObservation): SetPlan {
   }
   for (let ordinal = 0; ordinal < replicas; ordinal += 1) {
     const pod = byOrdinal.get(ordinal);
-    if (pod === undefined) {
-      const missing = claimsOf(set, ordinal).filter((it) => !claims.has(it.metadata.name));
+    const wanted = claimsOf(set, ordinal);
+    if (pod === undefined && !wanted.some((it) => goingClaims?.has(it.metadata.name))) {
+      const missing = wanted.filter((it) => !claims.has(it.metadata.name));
       for (const claim of missing) actions.push({ do: 'create-claim', claim });
       actions.push({ do: 'create-pod', pod: podOf(set, ordinal) });
     }

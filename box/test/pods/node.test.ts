@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { LOCAL_STORE_CLAIM } from '@radondb/api';
 import {
   createKubeClient,
   createTransport,
@@ -11,7 +13,12 @@ import {
   type KubeClient,
   type KubeObject,
 } from '@radondb/kube';
-import { CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
+import {
+  CONFIG_MAPS,
+  PERSISTENT_VOLUME_CLAIMS,
+  PODS,
+  STATEFUL_SETS,
+} from '@radondb/kube/resources';
 import { pino } from 'pino';
 import { startApiServer } from '../../src/api-server/index.ts';
 import { PodAddresses } from '../../src/pods/addresses.ts';
@@ -23,6 +30,8 @@ const WAIT_MS = 30_000;
 interface World {
   readonly client: KubeClient;
   readonly folder: string;
+  /** Stops the node, runs `meanwhile`, and starts another. */
+  restart(meanwhile: () => Promise<unknown>): Promise<void>;
   pod(name: string): Promise<KubeObject | null>;
   until(what: string, test: () => Promise<boolean>): Promise<void>;
 }
@@ -42,21 +51,24 @@ async function aWorld(t: TestContext): Promise<World> {
     refresh: () => {},
   });
   const client = createKubeClient({ transport });
-  const node = runNode({
-    client,
-    logger: LOG,
-    folders: {
-      pod: ({ metadata }) => join(folder, 'pods', metadata.name, metadata.uid),
-      claim: (namespace, claim) => join(folder, 'volumes', namespace, claim),
-      log: ({ metadata }, container) => join(folder, 'logs', `${metadata.name}-${container}.log`),
-      lastWords: ({ metadata }, container) =>
-        join(folder, 'logs', `${metadata.name}-${container}.fatal`),
-    },
-    addresses: await PodAddresses.open(join(folder, 'addresses.json')),
-    imageRoot: () => '/',
-    extraEnv: () => Promise.resolve({}),
-    setpriv: null,
-  });
+  const addresses = await PodAddresses.open(join(folder, 'addresses.json'));
+  const start = () =>
+    runNode({
+      client,
+      logger: LOG,
+      folders: {
+        pod: ({ metadata }) => join(folder, 'pods', metadata.name, metadata.uid),
+        claim: (namespace, claim) => join(folder, 'volumes', namespace, claim),
+        log: ({ metadata }, container) => join(folder, 'logs', `${metadata.name}-${container}.log`),
+        lastWords: ({ metadata }, container) =>
+          join(folder, 'logs', `${metadata.name}-${container}.fatal`),
+      },
+      addresses,
+      imageRoot: () => '/',
+      extraEnv: () => Promise.resolve({}),
+      setpriv: null,
+    });
+  let node = start();
   t.after(async () => {
     await node.stop({ replica: 5_000, primary: 5_000 });
     end.abort();
@@ -68,6 +80,11 @@ async function aWorld(t: TestContext): Promise<World> {
   return {
     client,
     folder,
+    restart: async (meanwhile) => {
+      await node.stop({ replica: 5_000, primary: 5_000 });
+      await meanwhile();
+      node = start();
+    },
     pod: async (name) => {
       try {
         return await client.get(PODS, { namespace: 'default', name }, { signal });
@@ -194,5 +211,76 @@ describe('a node of this machine', () => {
     await client.patch(STATEFUL_SETS, name, scale, write);
     await until('demo-1 is gone', async () => (await pod('demo-1')) === null);
     assert.ok(isReady(await pod('demo-0')));
+  });
+});
+
+describe('the folder of a claim', () => {
+  const named = (name: string) => ({ namespace: 'default', name });
+  const call = () => ({ signal: AbortSignal.timeout(WAIT_MS) });
+
+  /** demo-0 runs, and its volume has the file `old`. */
+  async function withData(t: TestContext) {
+    const world = await aWorld(t);
+    const { client, folder, until, pod } = world;
+    const volume = join(folder, 'volumes', 'default', 'data-demo-0');
+    const claims = async () => (await client.list(PERSISTENT_VOLUME_CLAIMS, {}, call())).items;
+    const map = { apiVersion: 'v1', kind: 'ConfigMap', metadata: named('demo') };
+    await client.create(CONFIG_MAPS, { ...map, data: { word: 'one' } }, call());
+    await client.create(STATEFUL_SETS, aSet(1), call());
+    await until('demo-0 runs', async () => isReady(await pod('demo-0')));
+    await until('its claim is held', async () => Boolean((await claims())[0]?.metadata.finalizers));
+    await writeFile(join(volume, 'old'), '');
+    const deleteClaim = () => client.delete(PERSISTENT_VOLUME_CLAIMS, named('data-demo-0'), call());
+    const hasOld = () => existsSync(join(volume, 'old'));
+    return { ...world, volume, claims, deleteClaim, hasOld };
+  }
+
+  it('is removed once the pod is gone, and the next pod gets an empty one', async (t) => {
+    const { client, claims, deleteClaim, hasOld, until, pod, restart } = await withData(t);
+    const [before] = await claims();
+    await deleteClaim();
+    await restart(async () => {});
+    await pause(600);
+    assert.ok(hasOld(), 'the pod still has the claim');
+    await client.delete(PODS, named('demo-0'), call());
+    await until('a new claim and a new pod', async () => {
+      const [now] = await claims();
+      const isNew = now !== undefined && now.metadata.uid !== before?.metadata.uid;
+      return isNew && isReady(await pod('demo-0'));
+    });
+    assert.equal(hasOld(), false);
+  });
+
+  it('is removed after a restart, together with the rest of an interrupted removal', async (t) => {
+    const { client, volume, claims, deleteClaim, until, restart } = await withData(t);
+    const trash = join(volume, '../.data-demo-0.deleted');
+    await restart(async () => {
+      await client.delete(STATEFUL_SETS, named('demo'), call());
+      await deleteClaim();
+      await mkdir(join(trash, 'rest'), { recursive: true });
+    });
+    await until('the claim is gone', async () => (await claims()).length === 0);
+    assert.deepEqual([existsSync(volume), existsSync(trash)], [false, false]);
+  });
+
+  it('stays when the objects are lost, and so does the store of local backups', async (t) => {
+    const { client, folder, deleteClaim, hasOld, until, pod, restart } = await withData(t);
+    const store = join(folder, 'volumes', 'default', LOCAL_STORE_CLAIM);
+    await mkdir(store);
+    await restart(async () => {
+      const patch = { type: 'merge', value: { metadata: { finalizers: null } } } as const;
+      await client.patch(PERSISTENT_VOLUME_CLAIMS, named('data-demo-0'), patch, call());
+      await deleteClaim();
+      await client.delete(PODS, named('demo-0'), call());
+    });
+    const claim = {
+      ...{ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: named(LOCAL_STORE_CLAIM) },
+      spec: aSet(1).spec.volumeClaimTemplates[0]?.spec,
+    };
+    await client.create(PERSISTENT_VOLUME_CLAIMS, claim, call());
+    await until('demo-0 runs again', async () => isReady(await pod('demo-0')));
+    await client.delete(PERSISTENT_VOLUME_CLAIMS, named(LOCAL_STORE_CLAIM), call());
+    await pause(600);
+    assert.deepEqual([hasOld(), existsSync(store)], [true, true]);
   });
 });

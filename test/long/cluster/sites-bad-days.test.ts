@@ -1,6 +1,6 @@
 /** Mistakes and bad days of a pair of sites. The tests share the pair and run in this order. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -359,7 +359,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await withKube(east, ({ client, call }) =>
       client.delete(PERSISTENT_VOLUME_CLAIMS, named('data-east-0'), call),
     );
-    rmSync(dataDir, { recursive: true });
+    await eventually('the folder is removed', async () => !existsSync(dataDir));
     await create();
     assert.match(await reports(west, 'NoActiveSite'), /Promote the one that has the data/);
     assert.deepEqual([await roleOf(west), await roleOf(east)], ['Standby', 'Standby']);

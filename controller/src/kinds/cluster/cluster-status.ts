@@ -26,6 +26,7 @@ import { bootstrapConditions } from './plan-bootstrap.ts';
 import type { PodFacts } from './pod-facts.ts';
 import { memberSelector } from './resources/metadata.ts';
 import { describeStep, type RolloutStep } from './rollout.ts';
+import { failedAgentConditions } from './status/failed-agents.ts';
 import { initSqlConditions } from './status/init-sql.ts';
 import { describeMissingLogs } from './status/logs.ts';
 import { placementConditions } from './status/placement.ts';
@@ -126,6 +127,7 @@ function conditions(
     ...unlabelled(input, computed),
     ...withoutMajority(input, drafts),
     ...changedOf(input, drafts),
+    ...(input.problems.length === 0 ? failedAgentConditions(observation, input.pods) : []),
     ...(input.problems.length === 0 ? bootstrapConditions(restore) : []),
     ...initSqlConditions(input.cluster, observation, computed),
     ...placementConditions(observation, input.kept?.members.map(({ name }) => name) ?? []),
