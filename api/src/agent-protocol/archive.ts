@@ -21,6 +21,8 @@ export interface ArchiveReport {
   readonly backupNeeded?: string;
   readonly problem?: { readonly reason: string; readonly message: string };
   readonly refusesDeletes?: boolean;
+  /** The bucket is versioned, so a delete frees no space. */
+  readonly keepsVersions?: boolean;
 }
 
 export const archiveReportSchema = Type.Object({
@@ -31,4 +33,5 @@ export const archiveReportSchema = Type.Object({
   backupNeeded: Type.Optional(text),
   problem: Type.Optional(Type.Object({ reason: text, message: text })),
   refusesDeletes: Type.Optional(flag),
+  keepsVersions: Type.Optional(flag),
 });

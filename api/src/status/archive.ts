@@ -73,7 +73,11 @@ function conditionOf(
   const note = report.refusesDeletes
     ? ' The store refuses deletes, so segments are not merged.'
     : '';
-  return { status: 'True', reason: 'ArchiveCurrent', message: `The binlog is archived.${note}` };
+  const versions = report.keepsVersions
+    ? ' The bucket is versioned, so deleted backups and segments use space until a lifecycle rule expires noncurrent versions.'
+    : '';
+  const message = `The binlog is archived.${note}${versions}`;
+  return { status: 'True', reason: 'ArchiveCurrent', message };
 }
 
 /** One line for people; null for a cluster without an archive. */

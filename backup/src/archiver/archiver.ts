@@ -252,6 +252,7 @@ export class Archiver {
       foreign: String(this.#foreign),
       error: this.#errors.get('tail') ?? this.#errors.get('upkeep') ?? null,
       refusesDeletes: this.#refusesDeletes,
+      keepsVersions: this.#parts.target.store.keepsVersions === true,
       uploads: { ...this.#uploads },
     });
   }

@@ -67,6 +67,7 @@ export class ArchiveHealth {
         problem: { ...problem, message: problem.message.slice(0, MESSAGE_LENGTH) },
       }),
       ...(state.refusesDeletes && { refusesDeletes: true }),
+      ...(state.keepsVersions && { keepsVersions: true }),
     };
   }
 

@@ -50,6 +50,7 @@ export interface ArchiverState {
   /** The last failure of work that has not succeeded since. */
   readonly error: string | null;
   readonly refusesDeletes: boolean;
+  readonly keepsVersions?: boolean;
   /** Totals since the process started. */
   readonly uploads: {
     readonly segments: number;

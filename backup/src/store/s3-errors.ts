@@ -7,6 +7,7 @@ type Cause = readonly [StoreErrorCode, string];
 const EXPIRED: Cause = ['STORE_CREDENTIALS', 'the session token is invalid or has expired'];
 const REGION: Cause = ['STORE_MISCONFIGURED', 'the bucket is in another region'];
 const FULL: Cause = ['STORE_FULL', 'the store is full or its quota is exhausted'];
+const LOCKED: Cause = ['STORE_DENIED', 'a retention lock protects the object'];
 const CAUSES: Readonly<Record<string, Cause>> = {
   NoSuchKey: ['STORE_NOT_FOUND', 'the object does not exist'],
   NoSuchBucket: ['STORE_MISCONFIGURED', 'the bucket does not exist'],
@@ -21,6 +22,13 @@ const CAUSES: Readonly<Record<string, Cause>> = {
     'the pod has no workload identity, and no credentialsSecret is set',
   ],
   InvalidObjectState: ['STORE_DENIED', 'the object is in a cold storage class'],
+  // Cloudflare R2 and Alibaba Cloud OSS send these with HTTP 409.
+  ObjectLockedByBucketPolicy: LOCKED,
+  FileImmutable: LOCKED,
+  SecondLevelDomainForbidden: [
+    'STORE_MISCONFIGURED',
+    'the store needs the bucket in the host name; set s3.pathStyle: false',
+  ],
   XMinioStorageFull: FULL,
   XMinioAdminBucketQuotaExceeded: FULL,
   QuotaExceeded: FULL,

@@ -10,7 +10,9 @@ import {
   CreateMultipartUploadCommand,
   DeleteObjectCommand,
   GetObjectCommand,
+  HeadObjectCommand,
   ListMultipartUploadsCommand,
+  ListObjectsCommand,
   ListObjectsV2Command,
   type ListObjectsV2Output,
   PutObjectCommand,
@@ -30,10 +32,13 @@ import {
   type Store,
   type StoreCall,
   type StoredObject,
+  StoreError,
   type StoreOptions,
 } from './store.ts';
 
 const IDLE_TIMEOUT_MS = 30_000;
+/** Some stores send nothing while they join thousands of parts. */
+const COMPLETION_IDLE_FACTOR = 10;
 const ATTEMPTS = 3;
 const PAUSE = { baseMs: 100, maxMs: 5_000 };
 const ABORT_MS = 5_000;
@@ -43,23 +48,29 @@ export async function openS3Store(
   access: StoreAccess,
   options: StoreOptions,
 ): Promise<Store> {
-  const client = await createS3Client(settings, access, options.idleTimeoutMs ?? IDLE_TIMEOUT_MS);
-  return new S3Store(client, settings, options);
+  const idleMs = options.idleTimeoutMs ?? IDLE_TIMEOUT_MS;
+  const usual = await createS3Client(settings, access, idleMs);
+  const patient = await createS3Client(settings, access, idleMs * COMPLETION_IDLE_FACTOR);
+  return new S3Store([usual, patient], settings, options);
 }
+
+type Page = Pick<ListObjectsV2Output, 'Contents' | 'CommonPrefixes'>;
 
 class S3Store implements Store {
   readonly description: string;
+  keepsVersions = false;
   readonly #client: S3Client;
+  readonly #patientClient: S3Client;
   readonly #bucket: string;
   readonly #prefix: string;
   readonly #encryption: { ServerSideEncryption?: ServerSideEncryption; SSEKMSKeyId?: string };
   readonly #options: StoreOptions;
   #hasWorked = false;
 
-  constructor(client: S3Client, settings: S3Settings, options: StoreOptions) {
+  constructor(clients: readonly [S3Client, S3Client], settings: S3Settings, options: StoreOptions) {
     const { bucket, kmsKeyId } = settings;
     const encryption = kmsKeyId === undefined ? settings.serverSideEncryption : 'aws:kms';
-    this.#client = client;
+    [this.#client, this.#patientClient] = clients;
     this.#bucket = bucket;
     this.#prefix = asFolder(settings.prefix ?? '');
     this.#encryption = {
@@ -79,6 +90,7 @@ class S3Store implements Store {
     const object = this.#object(key);
     const parts: CompletedPart[] = [];
     const upload: { id?: Promise<string | undefined> } = {};
+    let bytes = 0;
     try {
       await sendParts(body, partBytesFor(call.maxBytes ?? 0), async (Body, PartNumber, isOnly) => {
         if (isOnly) return await this.#putWhole(key, Body, call);
@@ -88,12 +100,10 @@ class S3Store implements Store {
           this.#client.send(new UploadPartCommand(part), http),
         );
         parts[PartNumber - 1] = { PartNumber, ETag };
+        bytes += Body.length;
       });
       if (upload.id === undefined) return;
-      const whole = { ...object, UploadId: await upload.id, MultipartUpload: { Parts: parts } };
-      await this.#request('write', key, call, (http) =>
-        this.#client.send(new CompleteMultipartUploadCommand(whole), http),
-      );
+      await this.#completeUpload(key, { id: await upload.id, parts, bytes }, call);
     } catch (error) {
       // If this fails too, discardUnfinished frees the parts later.
       const briefly = { signal: AbortSignal.timeout(ABORT_MS) };
@@ -130,13 +140,15 @@ class S3Store implements Store {
     folder: string,
     call: StoreCall & { readonly startAfter?: string | undefined } = {},
   ): AsyncIterable<StoredObject> {
-    const from = call.startAfter ? { StartAfter: this.#prefix + call.startAfter } : {};
+    const { startAfter = '' } = call;
+    const from = startAfter === '' ? {} : { StartAfter: this.#prefix + startAfter };
     for await (const page of this.#pages(folder, from, call)) {
       for (const { Key = '', Size = 0, LastModified } of page.Contents ?? []) {
         // Web consoles create an empty object for each folder.
         if (Key.endsWith('/')) continue;
         const key = Key.slice(this.#prefix.length);
-        yield { key, bytes: Size, modifiedMs: LastModified?.getTime() ?? 0 };
+        // A store without ListObjectsV2 ignores StartAfter.
+        if (key > startAfter) yield { key, bytes: Size, modifiedMs: LastModified?.getTime() ?? 0 };
       }
     }
   }
@@ -154,9 +166,11 @@ class S3Store implements Store {
   /** One request for each object, because some stores reject the checksum of DeleteObjects. */
   async delete(key: string, call: StoreCall = {}): Promise<void> {
     try {
-      await this.#request('delete', key, call, (http) =>
+      const { DeleteMarker, VersionId } = await this.#request('delete', key, call, (http) =>
         this.#client.send(new DeleteObjectCommand(this.#object(key)), http),
       );
+      // While versioning is suspended, the marker replaces the object.
+      this.keepsVersions = DeleteMarker === true && VersionId !== 'null';
     } catch (error) {
       if (!isNotFound(error)) throw error;
     }
@@ -174,6 +188,7 @@ class S3Store implements Store {
 
   close(): void {
     this.#client.destroy();
+    this.#patientClient.destroy();
   }
 
   #object(key: string): { Bucket: string; Key: string } {
@@ -195,31 +210,66 @@ class S3Store implements Store {
     return UploadId;
   }
 
+  /** Most stores forget a completed upload, so a repetition after a lost answer is refused. */
+  async #completeUpload(
+    key: string,
+    { id, parts, bytes }: { id: string | undefined; parts: CompletedPart[]; bytes: number },
+    call: StoreCall,
+  ): Promise<void> {
+    const object = this.#object(key);
+    const whole = { ...object, UploadId: id, MultipartUpload: { Parts: parts } };
+    let mayBeComplete = false;
+    await this.#request('write', key, call, async (http) => {
+      const client = mayBeComplete ? this.#patientClient : this.#client;
+      try {
+        await client.send(new CompleteMultipartUploadCommand(whole), http);
+      } catch (error) {
+        const isGone = error instanceof Error && error.name === 'NoSuchUpload';
+        mayBeComplete ||= !isGone;
+        if (!isGone || !mayBeComplete) throw error;
+        const head = await this.#client.send(new HeadObjectCommand(object), http).catch(() => null);
+        if (head?.ContentLength !== bytes) throw error;
+      }
+    });
+  }
+
   async #abortUpload(key: string, UploadId: string | undefined, call: StoreCall): Promise<void> {
     await this.#request('abort the upload of', key, call, (http) =>
       this.#client.send(new AbortMultipartUploadCommand({ ...this.#object(key), UploadId }), http),
     );
   }
 
+  /** A store without ListObjectsV2 answers it as ListObjects, and sends no continuation token. */
   async *#pages(
     folder: string,
-    query: { readonly StartAfter?: string; readonly Delimiter?: string },
+    { StartAfter, Delimiter }: { readonly StartAfter?: string; readonly Delimiter?: string },
     call: StoreCall,
-  ): AsyncIterable<ListObjectsV2Output> {
-    let token: string | undefined;
-    do {
-      const input = {
-        Bucket: this.#bucket,
-        Prefix: this.#prefix + folder,
-        ContinuationToken: token,
-        ...query,
-      };
+  ): AsyncIterable<Page> {
+    const where = { Bucket: this.#bucket, Prefix: this.#prefix + folder, Delimiter };
+    const requireProgress = (from: string | undefined, next: string | undefined): string => {
+      if (next && next !== from) return next;
+      const problem = `Cannot list ${this.description}/${folder}: the store does not continue a truncated listing`;
+      throw new StoreError('STORE_MISCONFIGURED', problem);
+    };
+    for (let token: string | undefined; ; ) {
+      const input = { ...where, StartAfter, ContinuationToken: token };
       const page = await this.#request('list', folder, call, (http) =>
         this.#client.send(new ListObjectsV2Command(input), http),
       );
+      if (page.IsTruncated === true && !page.NextContinuationToken && token === undefined) break;
       yield page;
-      token = page.IsTruncated === true ? page.NextContinuationToken : undefined;
-    } while (token !== undefined);
+      if (page.IsTruncated !== true) return;
+      token = requireProgress(token, page.NextContinuationToken);
+    }
+    for (let marker = StartAfter; ; ) {
+      const input = { ...where, Marker: marker };
+      const page = await this.#request('list', folder, call, (http) =>
+        this.#client.send(new ListObjectsCommand(input), http),
+      );
+      yield page;
+      if (page.IsTruncated !== true) return;
+      marker = requireProgress(marker, page.NextMarker || page.Contents?.at(-1)?.Key);
+    }
   }
 
   /** Sends one request, and repeats it while the cause of its failure may pass. */

@@ -20,6 +20,8 @@ export interface StoreCall {
 export interface Store {
   /** For messages, such as `s3://bucket/prefix`. */
   readonly description: string;
+  /** The last `delete` freed no space, because the bucket keeps the object as an old version. */
+  readonly keepsVersions?: boolean;
   /**
    * The object appears whole and durable, or not at all. A chunk may be reused as soon as the next
    * one is requested. `maxBytes`, an estimate from above, is needed for more than 70 GiB.
