@@ -1,6 +1,6 @@
 /** Turns content into a stored object and back: one zstd frame, optionally inside an age file. */
 import { createHash } from 'node:crypto';
-import { pipeline, type Transform } from 'node:stream';
+import type { Transform } from 'node:stream';
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib';
 import { messageOf } from '@radondb/runtime';
 import { BackupError } from '../errors.ts';
@@ -9,6 +9,8 @@ import { AGE_MAGIC, decrypt, encrypt } from './encryption.ts';
 
 /** Each output chunk costs a round trip to the thread pool, so the default of 16 KiB is slow. */
 const CHUNK_BYTES = 256 * 1024;
+/** Objects of format 1 can end with this second frame, which has no content. */
+const EMPTY_FRAME = Buffer.from('28b52ffd240001000099e9d851', 'hex');
 
 export interface Digest {
   readonly bytes: number;
@@ -39,7 +41,17 @@ export async function* encodeObject(
   { recipients = [] }: { readonly recipients?: readonly string[] | undefined } = {},
 ): Chunks {
   const params = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
-  const compressed = through(content, createZstdCompress({ params, chunkSize: CHUNK_BYTES }));
+  const zstd = createZstdCompress({ params, chunkSize: CHUNK_BYTES });
+  const compressed = through(zstd, async (write) => {
+    // The next chunk is read while the previous one is compressed.
+    let writing = Promise.resolve();
+    for await (const chunk of content) {
+      await writing;
+      writing = write(chunk);
+      writing.catch(() => {});
+    }
+    await writing;
+  });
   yield* recipients.length === 0 ? compressed : encrypt(compressed, recipients);
 }
 
@@ -105,28 +117,37 @@ export async function* checked(stored: Chunks, expected: Digest, name: string): 
 /** Node ends the output after the first frame, so the end of the input is awaited separately. */
 async function* decompress(compressed: Chunks): Chunks {
   const zstd = createZstdDecompress({ chunkSize: CHUNK_BYTES });
-  let bytes = 0;
-  const feeding = (async () => {
+  let rest = Buffer.alloc(0);
+  yield* through(zstd, async (write) => {
     for await (const chunk of compressed) {
-      if (zstd.bytesWritten < bytes) break;
-      bytes += chunk.length;
-      await new Promise<void>((resolve, reject) => {
-        zstd.write(chunk, (error) => (error ? reject(error) : resolve()));
-      });
+      const before = zstd.bytesWritten;
+      if (rest.length === 0) await write(chunk);
+      rest = Buffer.concat([rest, chunk.subarray(zstd.bytesWritten - before)]);
+      if (rest.length > EMPTY_FRAME.length) break;
     }
-    zstd.end();
-  })();
-  feeding.catch((error: unknown) => zstd.destroy(error as Error));
-  try {
-    yield* zstd.iterator({ destroyOnReturn: false });
-    await feeding;
-    if (zstd.bytesWritten < bytes) throw new Error('data follows the end of the zstd frame');
-  } finally {
-    zstd.destroy();
-  }
+  });
+  if (rest.length > 0 && !rest.equals(EMPTY_FRAME))
+    throw new Error('data follows the end of the zstd frame');
 }
 
-/** A failure on either side ends both, and the reader of the result receives it. */
-function through(source: Chunks | Iterable<Uint8Array>, transform: Transform): Chunks {
-  return pipeline(source, transform, () => {});
+/**
+ * The output for what `feed` writes. A failure on either side ends both. Each write is awaited,
+ * because Node adds an empty frame if a write is still queued when the input ends.
+ */
+async function* through(
+  transform: Transform,
+  feed: (write: (chunk: Uint8Array) => Promise<void>) => Promise<void>,
+): Chunks {
+  const write = (chunk: Uint8Array): Promise<void> =>
+    new Promise((resolve, reject) => {
+      transform.write(chunk, (error) => (error ? reject(error) : resolve()));
+    });
+  const feeding = feed(write).then(() => transform.end());
+  feeding.catch((error: unknown) => transform.destroy(error as Error));
+  try {
+    yield* transform.iterator({ destroyOnReturn: false });
+    await feeding;
+  } finally {
+    transform.destroy();
+  }
 }

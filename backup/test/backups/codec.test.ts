@@ -88,3 +88,16 @@ test('identity files are read as editors save them, and errors never quote a key
     message: 'Encryption recipient 1 is not a valid age public key (age1...)',
   });
 });
+
+test('content that arrives faster than it is compressed is one frame, and a second empty one is read', async () => {
+  const parts = [Buffer.alloc(100, 1), Buffer.alloc(100, 2)];
+  const stored = Buffer.concat(await Array.fromAsync(encodeObject(parts)));
+  const emptyFrame = Buffer.from('28b52ffd240001000099e9d851', 'hex');
+  assert.equal(stored.indexOf(emptyFrame), -1);
+  const released = Buffer.concat([stored, emptyFrame]);
+  for (let cut = 0; cut <= released.length; cut += 1) {
+    const chunks = ReadableStream.from([released.subarray(0, cut), released.subarray(cut)]);
+    const content = await Array.fromAsync(decodeObject(chunks, { name: 'it' }));
+    assert.deepEqual(Buffer.concat(content), Buffer.concat(parts), `cut at ${cut}`);
+  }
+});
