@@ -70,7 +70,7 @@ async function measure(cleanUps: CleanUps) {
   const timeline = `${namespace}/demo/${(await store.folders(`${namespace}/demo/`))[0]}/`;
   const arrivals = [];
   const watcher = watch(join(store.description, timeline, 'binlog'), (_event, name) => {
-    const to = parseSegmentKey(`/${name}`, 0)?.to ?? 0;
+    const to = parseSegmentKey({ key: `/${name}`, bytes: 0, modifiedMs: 0 })?.to ?? 0;
     if (to > (arrivals.at(-1)?.to ?? 0)) arrivals.push({ to, atMs: Date.now() });
   });
   cleanUps.push(async () => watcher.close());

@@ -112,7 +112,7 @@ spec:
                     - Delete
                   type: string
                   default: Retain
-                  description: Whether deleting this object also deletes the backup from the store. With Retain, it stays until retention removes it.
+                  description: Whether deleting this object also deletes the backup from the store. With Retain, a scheduled or automatic backup stays until retention removes it, and any other stays until you delete it.
             status:
               type: object
               description: Observed state of the backup.
@@ -287,10 +287,11 @@ spec:
                       enum:
                         - Verified
                         - Failed
+                        - ArchiveDamaged
                         - KeyMissing
                         - Incomplete
                       type: string
-                      description: "KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish."
+                      description: "ArchiveDamaged: a part of the binlog archive cannot be read or replayed. KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish."
                     message:
                       type: string
                       description: Details.
@@ -304,7 +305,7 @@ spec:
                   type: object
                   required:
                     - deleted
-                  description: What retention did after this backup.
+                  description: The last run of retention. It runs with each backup. Until the next backup, it also runs daily and when the policy changes.
                   properties:
                     deleted:
                       type: array
@@ -314,7 +315,13 @@ spec:
                         type: string
                     problem:
                       type: string
-                      description: Why something could not be deleted.
+                      description: Why something could not be deleted or recorded.
+                    at:
+                      type: string
+                      description: When it started.
+                    digest:
+                      type: string
+                      description: Identifies the spec and the policy that it recorded in the store.
                 progress:
                   type: object
                   required:
@@ -352,6 +359,7 @@ spec:
                         - backup
                         - verify
                         - delete
+                        - retain
                       type: string
                       description: What the Job does.
                     request:
@@ -374,6 +382,7 @@ spec:
                         - backup
                         - verify
                         - delete
+                        - retain
                       type: string
                       description: What the Job does.
                     failures:

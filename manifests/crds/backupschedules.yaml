@@ -130,7 +130,7 @@ spec:
                   description: Whether the backup is restored from the store, with the archive, and its tables are checked.
                 keep:
                   type: object
-                  description: Retention of backups and of the archive. If a cluster has several schedules, the largest values apply to all of them.
+                  description: Retention. If the cluster has spec.backup.recoveryWindow, it applies to the backups of this schedule. Otherwise the largest values of all schedules apply to all backups and to the archive.
                   properties:
                     last:
                       type: integer
@@ -142,7 +142,7 @@ spec:
                       type: string
                       maxLength: 32
                       default: 168h
-                      description: Every moment of this period stays recoverable.
+                      description: Backups are kept for this period. Unless the cluster has spec.backup.recoveryWindow, every moment of it also stays recoverable.
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days

@@ -2106,6 +2106,14 @@ spec:
                       type: boolean
                       default: true
                       description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive."
+                    recoveryWindow:
+                      type: string
+                      maxLength: 32
+                      description: Every moment of this period stays recoverable, and older binary logs are deleted. With this field, each BackupSchedule keeps its own backups, and earlier timelines expire.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration in hours, such as 168h for 7 days
+                          reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -4880,6 +4888,13 @@ spec:
                           type: array
                           x-kubernetes-list-type: atomic
                           description: Scheduled events that are not disabled. They can run as soon as the cluster accepts writes. At most 20 are listed.
+                          items:
+                            type: string
+                            description: One name.
+                        warnings:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: Backups that were skipped, and archived transactions that were left out.
                           items:
                             type: string
                             description: One name.

@@ -475,6 +475,13 @@ spec:
                       items:
                         type: string
                         description: One name.
+                    warnings:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: Backups that were skipped, and archived transactions that were left out.
+                      items:
+                        type: string
+                        description: One name.
                 fencing:
                   type: boolean
                   description: Whether the other voters are fenced for the cutover.

@@ -76,7 +76,7 @@ describe('the binlog archive', { skip }, () => {
     admin.on('error', () => {});
     const parts = {
       target: targetOf(primary),
-      readBackups: async () => [],
+      readHistory: async () => ({ backups: [] }),
       onState: (next) => (state = next),
       times: { retryMs: 100 },
     };

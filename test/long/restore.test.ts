@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import { subtractGtids } from '@radondb/api/gtid';
-import { readPlan, readTimeline, withRestoredData } from '@radondb/backup/restore';
+import {
+  describeTimelines,
+  readPlan,
+  readTimeline,
+  withRestoredData,
+} from '@radondb/backup/restore';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { stageData } from '../../agent/src/restore/stage.ts';
 import { verifyBackup } from '../../backup/src/job/verify.ts';
@@ -177,8 +182,14 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
     await writeFile(join(keyDir, 'identity'), identities[0]);
     const { backup } = await planOf({});
     const { outcome, message } = await verifyBackup(source.job, backup.id, { ...source, keyDir });
-    assert.equal(outcome, 'Failed');
+    assert.equal(outcome, 'ArchiveDamaged');
     assert.match(message, /cannot replay transaction/);
+    const [{ recoverable, backups }] = await describeTimelines(source.store, source.timeline);
+    const [{ time }] = await find('CREATE TABLE shop.line');
+    assert.ok(Date.parse(recoverable[0].to) >= Date.parse(time), recoverable[0].to);
+    assert.equal((await planOf({ time: recoverable[0].to })).warnings.length, 0);
+    assert.match((await planOf({})).warnings[0], new RegExp(`failed at transaction ${cascade}`));
+    assert.equal(backups[0].verification, 'NotVerified');
   });
 
   it('names an altered segment', async () => {

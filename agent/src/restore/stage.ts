@@ -13,6 +13,7 @@ import { moveOwners, readLeftovers, resetInternalAccounts } from './adopt.ts';
 
 /** What the temporary server created for itself. */
 const LEFTOVERS = /^(auto\.cnf|relay-log.*\.(index|\d+))$/;
+const MOST_WARNINGS = 5;
 
 export interface StageOptions extends RestoreOptions {
   readonly credentials: Pick<AgentCredentials, 'agent' | 'replication'>;
@@ -42,10 +43,11 @@ export async function stageData(
   await recordBase(folder, gtids);
   await syncTree(folder);
   return {
-    timeline: backup.timeline.clusterId,
+    timeline: plan.timeline,
     backup: backup.id,
     gtids: String(gtids),
     time: lastCommitUs === 0 ? backup.consistentAt : formatTimeUs(lastCommitUs),
     ...found,
+    ...(plan.warnings.length > 0 && { warnings: plan.warnings.slice(0, MOST_WARNINGS) }),
   };
 }

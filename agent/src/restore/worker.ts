@@ -1,5 +1,6 @@
 /** The child process that restores data or reads the store for the agent. */
-import { mkdir, readFile } from 'node:fs/promises';
+import { mkdir, readFile, rm } from 'node:fs/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { type BackupConfig, restorePointOf } from '@radondb/api';
 import type {
   FindRequest,
@@ -10,14 +11,16 @@ import type {
 import { storeMounts } from '@radondb/api/backup';
 import { wholeNumber } from '@radondb/api/my-cnf';
 import type { Restored, RestoreProgress } from '@radondb/api/v1';
+import { writeRecord } from '@radondb/backup/backups';
 import { trackProgress } from '@radondb/backup/job';
 import {
   inspectPlan,
   inspectStatements,
-  readPlan,
+  type RestorePlan,
   readTimelines,
   requireNoLaterTimeline,
   type TimelineContent,
+  withFallback,
   withSource,
 } from '@radondb/backup/restore';
 import { openStore, type Store } from '@radondb/backup/store';
@@ -61,17 +64,41 @@ function volumeOf({ store }: RestoreSource, own: BackupConfig | undefined): stri
 
 async function stage(
   input: RestoreInput & StageInput,
-  { store, identities }: { readonly store: Store; readonly identities: readonly string[] },
+  opened: { readonly store: Store; readonly identities: readonly string[] },
+  context: WorkerContext,
+): Promise<Restored> {
+  const { request, member, backup } = input;
+  const { source, namespace, clusterId } = request;
+  const { signal } = context;
+  const target = { source, point: restorePointOf(request.to), signal };
+  const restored = await withFallback(opened.store, target, (plan) =>
+    stagePlan(input, { ...opened, plan }, context),
+  );
+  // In place, the new timeline has no ID yet, and its archiver finds the parent by itself.
+  if (request.bootstrap !== undefined && isDeepStrictEqual(backup?.store, source.store)) {
+    const parent = { namespace: source.namespace, name: source.name, clusterId: restored.timeline };
+    const origin = { parent, forkGtids: restored.gtids, atMs: Date.now() };
+    const own = { namespace, name: member.clusterName, clusterId };
+    // A store that is full or read-only must not fail the restore.
+    await writeRecord(opened.store, own, ['origin', origin], { signal }).catch(() => {});
+  }
+  return restored;
+}
+
+async function stagePlan(
+  input: RestoreInput & StageInput,
+  { store, identities, plan }: { store: Store; identities: readonly string[]; plan: RestorePlan },
   { signal, send }: WorkerContext,
 ): Promise<Restored> {
   const { request, member, credentials } = input;
   const { bootstrap, namespace, ignoreConflicts } = request;
-  const plan = await readPlan(store, request.source, restorePointOf(request.to), { signal });
   const myCnf = await readFile(member.mysqld.configFile, 'utf8');
   requireCompatible(plan.backup, { series: request.mysqlVersion, myCnf });
   if (bootstrap !== undefined)
     requireNoLaterTimeline(await ownTimelines(input, store, signal), plan, bootstrap.supersedes);
   const { staged: folder, work: directory } = restoreLayout(member.directory);
+  // An attempt with a damaged backup may have left files.
+  await rm(folder, { recursive: true, force: true });
   await mkdir(directory, { recursive: true, mode: 0o750 });
   const tracker = trackProgress(() => performance.now());
   const timer = setInterval(() => {
@@ -85,6 +112,7 @@ async function stage(
       folder,
       identities,
       ignoreConflicts,
+      myCnf,
       // In place, the member's own server already has the container's memory.
       bufferPoolBytes: bootstrap === undefined ? undefined : bufferPoolOf(myCnf),
       credentials,
@@ -108,7 +136,7 @@ async function ownTimelines(
   if (backup === undefined) return found;
   const store = await openStore(backup.store, storeMounts(process.env));
   try {
-    const isSame = JSON.stringify(backup.store) === JSON.stringify(request.source.store);
+    const isSame = isDeepStrictEqual(backup.store, request.source.store);
     return isSame ? found : [...found, ...(await readTimelines(store, own, { signal }))];
   } finally {
     store.close();

@@ -14,11 +14,13 @@
  * While it runs, `GET /progress` on `JOB_PROGRESS_PORT` returns a `JobProgress`.
  */
 import { type Static, Type } from 'typebox';
-import { amount, count, flag, text } from '../agent-protocol/parts.ts';
+import { count, flag, text } from '../agent-protocol/parts.ts';
 import { refusing } from '../agent-protocol/protocol-error.ts';
 import { MEMBER_PORTS } from '../cluster-config.ts';
 import { makeParser } from '../schema/checker.ts';
+import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { backupIdSchema, ownerSchema, timelineSchema } from './manifest.ts';
+import { policySchema } from './policy.ts';
 import type { StoreSettings } from './store.ts';
 
 export const JOB_VARIABLES = Object.freeze({
@@ -33,15 +35,13 @@ export const JOB_PROGRESS_PATH = '/progress';
 /** After `failed` another attempt may succeed. After `permanent` the user must change something. */
 export const JOB_EXIT_CODES = Object.freeze({ failed: 1, permanent: 78 });
 
-const retentionSchema = Type.Object({
-  /** The newest backups that are kept whatever their age. */
-  last: count,
-  /** Every moment of this period stays recoverable. */
-  forMs: amount,
-  /** Backups that a restore reads. They are kept with the archive that follows them. */
-  inUse: Type.Optional(Type.Array(text)),
-  /** Backups that are never deleted, but that do not keep the archive that follows them. */
-  exempt: Type.Optional(Type.Array(text)),
+const upkeepSchema = Type.Object({
+  /** Without it, nothing is deleted. */
+  policy: Type.Optional(policySchema),
+  /** It is recorded in the store. */
+  spec: Type.Optional(Type.Unsafe<MysqlCluster['spec']>({ type: 'object' })),
+  /** age public keys. Absent or empty: nothing is encrypted. */
+  recipients: Type.Optional(Type.Array(text)),
 });
 
 const taskSchema = Type.Union([
@@ -49,16 +49,16 @@ const taskSchema = Type.Union([
     kind: Type.Literal('backup'),
     /** A repeated Job finds the backup of the same owner and does not take another. */
     owner: ownerSchema,
-    /** age public keys. Absent or empty: the backup is not encrypted. */
-    recipients: Type.Optional(Type.Array(text)),
+    /** Of the new backup. @default pinned */
+    keeper: Type.Optional(text),
     /** Limits the clone and the upload. */
     maxBytesPerSecond: Type.Optional(Type.Integer({ minimum: 1 })),
     verify: flag,
-    /** Applied after the backup and its verification. */
-    retention: Type.Optional(retentionSchema),
+    // Applied before the backup, and again after it and its verification.
+    ...upkeepSchema.properties,
   }),
   Type.Object({ kind: Type.Literal('verify'), id: backupIdSchema }),
-  Type.Object({ kind: Type.Literal('retain'), retention: retentionSchema }),
+  Type.Object({ kind: Type.Literal('retain'), ...upkeepSchema.properties }),
   Type.Object({
     kind: Type.Literal('delete'),
     id: backupIdSchema,
@@ -106,8 +106,10 @@ const resultSchema = Type.Object({
   /** A verification that ran to a verdict does not fail the Job, whatever the verdict is. */
   verification: Type.Optional(
     Type.Object({
-      /** KeyMissing: only the digest was checked, because the Job has no private key. */
-      outcome: Type.Enum(['Verified', 'Failed', 'KeyMissing'], { type: 'string' }),
+      /** See the status of a Backup. */
+      outcome: Type.Enum(['Verified', 'Failed', 'ArchiveDamaged', 'KeyMissing'], {
+        type: 'string',
+      }),
       message: text,
       at: text,
     }),
@@ -116,9 +118,7 @@ const resultSchema = Type.Object({
     Type.Object({
       /** The IDs of the deleted backups. One run deletes at most 50. */
       deleted: Type.Array(text),
-      /** The oldest ID that remains and is not exempt. */
-      oldest: Type.Optional(text),
-      /** Why something could not be deleted. It does not fail a `backup` task. */
+      /** Why something could not be deleted. It does not fail the task. */
       problem: Type.Optional(failureSchema),
     }),
   ),
@@ -147,7 +147,7 @@ export const JOB_FAILURE_REASONS = Object.freeze({
 });
 
 export type JobFailureReason = keyof typeof JOB_FAILURE_REASONS;
-export type Retention = Static<typeof retentionSchema>;
+export type Upkeep = Static<typeof upkeepSchema>;
 export type JobTask = Static<typeof taskSchema>;
 export type JobRequest = Static<typeof requestSchema>;
 export type JobProgress = Static<typeof progressSchema>;

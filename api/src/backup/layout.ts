@@ -34,6 +34,8 @@ export const BACKUP_FILES = Object.freeze({
   /** Written last and deleted first: a backup exists exactly while its manifest does (B2). */
   manifest: 'manifest.json',
   verified: 'verified.json',
+  /** The last verification or restore failed. It takes precedence over `verified`. */
+  failed: 'failed.json',
 });
 
 export function isBackupId(text: string): boolean {

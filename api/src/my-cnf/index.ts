@@ -1,4 +1,5 @@
 export * from './dynamic-variables.ts';
+export * from './forbidden-variables.ts';
 export * from './known-variables.ts';
 export * from './operator-values.ts';
 export * from './unworkable-values.ts';

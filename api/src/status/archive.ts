@@ -67,7 +67,10 @@ function conditionOf(
   if (report.windows === undefined)
     return { status: 'Unknown', reason: 'ArchiverStarting', message: 'The store is being read.' };
   if (report.backupNeeded !== undefined) {
-    const message = 'The binlog is archived, but nothing can be restored until a backup has ended.';
+    const message =
+      report.windows.length === 0
+        ? 'The binlog is archived, but nothing can be restored until a backup has ended.'
+        : 'The binlog is archived. Until a backup has ended, a restore starts from a backup of the parent timeline.';
     return { status: 'True', reason: 'AwaitingBackup', message };
   }
   const note = report.refusesDeletes

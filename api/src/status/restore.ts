@@ -25,7 +25,7 @@ export function describeRestored(restored: Restored | undefined): string {
       `Prepared XA transactions hold locks until you commit or roll them back: ${preparedXa.join('; ')}.`,
     );
   if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
-  return sentences.join(' ');
+  return [...sentences, ...(restored.warnings ?? [])].join(' ');
 }
 
 /** Nothing is left of it on any member. */

@@ -27,7 +27,8 @@ const keepSchema = Type.Object(
         pattern: DURATION_PATTERN,
         maxLength: 32,
         default: DEFAULT_KEEP.for,
-        description: 'Every moment of this period stays recoverable.',
+        description:
+          'Backups are kept for this period. Unless the cluster has spec.backup.recoveryWindow, every moment of it also stays recoverable.',
         'x-radondb-message': 'must be a duration in hours, such as 168h for 7 days',
       }),
     ),
@@ -35,7 +36,7 @@ const keepSchema = Type.Object(
   {
     ...closed,
     description:
-      'Retention of backups and of the archive. If a cluster has several schedules, the largest values apply to all of them.',
+      'Retention. If the cluster has spec.backup.recoveryWindow, it applies to the backups of this schedule. Otherwise the largest values of all schedules apply to all backups and to the archive.',
   },
 );
 

@@ -45,7 +45,7 @@ const specSchema = Type.Object(
         type: 'string',
         default: 'Retain',
         description:
-          'Whether deleting this object also deletes the backup from the store. With Retain, it stays until retention removes it.',
+          'Whether deleting this object also deletes the backup from the store. With Retain, a scheduled or automatic backup stays until retention removes it, and any other stays until you delete it.',
       }),
     ),
   },
@@ -56,7 +56,7 @@ const text = (description: string) => Type.String({ description });
 const optionalText = (description: string) => Type.Optional(text(description));
 const optionalCount = (description: string) => Type.Optional(Type.Integer({ description }));
 
-const taskSchema = Type.Enum(['backup', 'verify', 'delete'], {
+const taskSchema = Type.Enum(['backup', 'verify', 'delete', 'retain'], {
   type: 'string',
   description: 'What the Job does.',
 });
@@ -93,10 +93,10 @@ const statusSchema = Type.Object(
     verification: Type.Optional(
       Type.Object(
         {
-          outcome: Type.Enum(['Verified', 'Failed', 'KeyMissing', 'Incomplete'], {
+          outcome: Type.Enum(['Verified', 'Failed', 'ArchiveDamaged', 'KeyMissing', 'Incomplete'], {
             type: 'string',
             description:
-              'KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish.',
+              'ArchiveDamaged: a part of the binlog archive cannot be read or replayed. KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish.',
           }),
           message: text('Details.'),
           at: text('When the verification ended.'),
@@ -112,9 +112,14 @@ const statusSchema = Type.Object(
             ...listAtomic,
             description: 'IDs of the backups that were deleted.',
           }),
-          problem: optionalText('Why something could not be deleted.'),
+          problem: optionalText('Why something could not be deleted or recorded.'),
+          at: optionalText('When it started.'),
+          digest: optionalText('Identifies the spec and the policy that it recorded in the store.'),
         },
-        { description: 'What retention did after this backup.' },
+        {
+          description:
+            'The last run of retention. It runs with each backup. Until the next backup, it also runs daily and when the policy changes.',
+        },
       ),
     ),
     progress: Type.Optional(

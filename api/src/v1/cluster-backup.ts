@@ -117,6 +117,15 @@ export const clusterBackupSchema = Type.Object(
           'Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive.',
       }),
     ),
+    recoveryWindow: Type.Optional(
+      Type.String({
+        pattern: DURATION_PATTERN,
+        maxLength: 32,
+        description:
+          'Every moment of this period stays recoverable, and older binary logs are deleted. With this field, each BackupSchedule keeps its own backups, and earlier timelines expire.',
+        'x-radondb-message': 'must be a duration in hours, such as 168h for 7 days',
+      }),
+    ),
     maxAge: Type.Optional(
       Type.String({
         pattern: DURATION_PATTERN,

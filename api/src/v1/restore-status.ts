@@ -32,6 +32,9 @@ export const restoredSchema = Type.Object(
     events: names(
       'Scheduled events that are not disabled. They can run as soon as the cluster accepts writes. At most 20 are listed.',
     ),
+    warnings: Type.Optional(
+      names('Backups that were skipped, and archived transactions that were left out.'),
+    ),
   },
   { description: 'The point that the data was restored to.' },
 );

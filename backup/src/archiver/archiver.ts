@@ -14,11 +14,11 @@ import {
 } from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { listSegments, readArchive, readSpans } from './catalog.ts';
-import type { Archive, BackupPoint } from './chain.ts';
+import type { Archive } from './chain.ts';
 import { hasDiscarded, isDiscarded } from './discarded.ts';
 import { fillHole } from './fill.ts';
 import { keyBefore, type SegmentHeader } from './format.ts';
-import { foreignGtids, Ledger } from './ledger.ts';
+import { foreignGtids, type History, Ledger } from './ledger.ts';
 import { readMarker, writeMarker } from './markers.ts';
 import { Merger } from './merger.ts';
 import type { ArchiverState } from './messages.ts';
@@ -36,8 +36,7 @@ const TIMES = Object.freeze({
 
 export interface ArchiverParts {
   readonly target: ArchiveTarget;
-  /** Oldest first. */
-  readBackups(): Promise<readonly BackupPoint[]>;
+  readHistory(archive: Archive): Promise<History>;
   onState(state: ArchiverState): void;
   readonly times?: Partial<Record<keyof typeof TIMES, number>>;
 }
@@ -142,8 +141,9 @@ export class Archiver {
     if (this.#errors.has('upkeep')) return 'store';
     if (!isEmptyGtids(this.#foreign)) return 'foreign';
     if (this.#caughtUp === null) return 'tail';
-    const last = this.#ledger.windows.at(-1);
-    const hasWindow = last !== undefined && last.toMs >= last.fromMs;
+    const { backups, windows } = this.#ledger;
+    const last = backups?.length ? windows.at(-1) : undefined;
+    const hasWindow = last !== undefined && last.toMs >= last.fromMs && last.stop === undefined;
     return `${hasWindow ? '' : 'backup'}${this.#missing()}`;
   }
 
@@ -192,10 +192,10 @@ export class Archiver {
       // In this order, segments that retention deletes meanwhile are not taken for lost.
       const archive = await readArchive(store, timeline, { signal, writer, cache: this.#headers });
       this.#judge(archive);
-      const backups = await this.#parts.readBackups();
+      const { backups, ...history } = await this.#parts.readHistory(archive);
       // A restore starts from the newest backup, so only a later one replaces a discarded one.
       const discarded = backups.findLastIndex(({ gtids }) => hasDiscarded(gtids, writer));
-      return [archive, backups.slice(discarded + 1)];
+      return [archive, { ...history, backups: backups.slice(discarded + 1) }];
     });
   }
 
@@ -248,6 +248,7 @@ export class Archiver {
       survey: backups && {
         hasBackup: backups.length > 0,
         windows: open.map(({ fromMs, toMs }) => ({ fromMs, toMs })),
+        failedReplay: windows.at(-1)?.stop?.gtid,
       },
       foreign: String(this.#foreign),
       error: this.#errors.get('tail') ?? this.#errors.get('upkeep') ?? null,

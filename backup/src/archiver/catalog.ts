@@ -1,5 +1,11 @@
 /** Reads what an archive contains. This needs no private key. */
-import { containsGtids, type GtidSet, subtractGtids, unionGtids } from '@radondb/api/gtid';
+import {
+  containsGtids,
+  countGtids,
+  type GtidSet,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import type { Archive, Span, UnreadableSegment } from './chain.ts';
@@ -7,6 +13,7 @@ import { discardedSegments, isDiscarded, newestWriter } from './discarded.ts';
 import {
   ArchiveDamagedError,
   type ArchiveWriter,
+  damageKey,
   decodeSegmentHeader,
   parseSegmentKey,
   type SegmentHeader,
@@ -44,7 +51,7 @@ export async function readArchive(
   store: Store,
   timeline: string,
   options: ReadOptions = {},
-): Promise<Required<Archive>> {
+): Promise<Required<Omit<Archive, 'replayFailures'>>> {
   // The marker is read first, so that every segment that it covers is in the listing.
   const marker = await readMarker(store, timeline, options);
   for (let listing = 1; ; listing += 1) {
@@ -67,9 +74,11 @@ export async function listSegments(
   call: StoreCall & { readonly startAfter?: string } = {},
 ): Promise<readonly SegmentRef[]> {
   const segments: SegmentRef[] = [];
-  for await (const { key, bytes } of store.list(segmentsPrefix(timeline), call)) {
-    const segment = parseSegmentKey(key, bytes);
+  for await (const object of store.list(segmentsPrefix(timeline), call)) {
+    const [segment, last] = [parseSegmentKey(object), segments.at(-1)];
     if (segment !== null) segments.push(segment);
+    else if (last !== undefined && object.key === damageKey(last))
+      segments[segments.length - 1] = { ...last, isDamaged: true };
   }
   return segments;
 }
@@ -81,6 +90,10 @@ export async function readSpans(
   { signal, cache = new Map(), writer }: ReadOptions = {},
 ): Promise<Pick<Required<Archive>, 'spans' | 'unreadable'>> {
   const unreadable = new Map<string, UnreadableSegment>();
+  for (const segment of segments.filter(({ isDamaged }) => isDamaged)) {
+    const { message } = new ArchiveDamagedError(segment.key, 'its content is damaged');
+    unreadable.set(segment.key, { ...segment, message });
+  }
   const discarded = new Set<string>();
   for (;;) {
     const runs = runsOf(segments.filter(({ key }) => !unreadable.has(key) && !discarded.has(key)));
@@ -149,10 +162,23 @@ export async function deleteSegmentsWithin(
   gtids: GtidSet,
   call: StoreCall = {},
 ): Promise<number> {
-  const { spans } = await readArchive(store, timeline, call);
-  const keys = spans.filter((span) => containsGtids(gtids, span.gtids)).flatMap((it) => it.keys);
+  const { spans, unreadable } = await readArchive(store, timeline, call);
+  const damaged = unreadable.filter(({ isDamaged, to }) => isDamaged && to <= countGtids(gtids));
+  const keys = [
+    ...spans.filter((span) => containsGtids(gtids, span.gtids)).flatMap((it) => it.keys),
+    ...damaged.flatMap((it) => [it.key, damageKey(it)]),
+  ];
   await forEachConcurrently(keys, (key) => store.delete(key, call));
   return keys.length;
+}
+
+/** Readers then treat the segment as a gap, and members upload its transactions again. */
+export async function markDamaged(store: Store, key: string, call: StoreCall): Promise<void> {
+  const folder = key.slice(0, key.lastIndexOf('/') + 1);
+  for await (const object of store.list(folder, { ...call, startAfter: key.slice(0, -1) })) {
+    if (object.key === key) await store.put(damageKey(object), new Uint8Array(), call);
+    return;
+  }
 }
 
 /** Groups the segments of each source that adjoin or overlap. */
@@ -184,7 +210,7 @@ function spanOf(run: Run, headers: ReadonlyMap<string, SegmentHeader>): readonly
 }
 
 /** No call is still running when this rejects, and none is begun after the first failure. */
-async function forEachConcurrently<Item>(
+export async function forEachConcurrently<Item>(
   items: readonly Item[],
   work: (item: Item) => Promise<void>,
 ): Promise<void> {

@@ -5,9 +5,11 @@ import {
   EMPTY_GTIDS,
   type GtidSet,
   isEmptyGtids,
+  parseGtidSet,
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import type { ReplayFailure } from '../backups/records.ts';
 import { hasDiscarded, newestWriter } from './discarded.ts';
 import type { Marker, SegmentHeader, SegmentRef } from './format.ts';
 
@@ -17,6 +19,8 @@ export interface Span extends Pick<SegmentHeader, 'writer' | 'before' | 'gtids' 
   readonly segments: readonly SegmentRef[];
   /** The keys of `segments`, and of the parts that a merged segment among them replaces. */
   readonly keys: readonly string[];
+  /** It is in the archive of an ancestor. Its segments can contain more than `gtids`. */
+  readonly isInherited?: true;
 }
 
 export interface UnreadableSegment extends SegmentRef {
@@ -28,8 +32,9 @@ export interface Archive {
   readonly spans: readonly Span[];
   /** The newest one; null when there is none. */
   readonly marker: Marker | null;
-  /** Segments whose header cannot be read. They are in no span. */
+  /** Segments that are known to be damaged. They are in no span. */
   readonly unreadable?: readonly UnreadableSegment[];
+  readonly replayFailures?: readonly ReplayFailure[];
 }
 
 export interface Chain {
@@ -96,21 +101,26 @@ export interface BackupPoint {
 export interface RecoverableWindow {
   readonly fromMs: number;
   readonly toMs: number;
-  /** The GTID set at its end. */
+  /** The GTID set at the end of its archive. */
   readonly reached: GtidSet;
+  /** The window ends before this transaction. */
+  readonly stop?: ReplayFailure | undefined;
 }
 
-/** Oldest first, including empty windows. A gap ends a window; the next backup begins another. */
+/** Oldest first, including empty windows. A gap or a failed replay ends a window. */
 export function windowsOf(
   backups: readonly BackupPoint[],
   archive: Archive,
 ): readonly RecoverableWindow[] {
   const windows: RecoverableWindow[] = [];
+  const failures = archive.replayFailures?.toSorted((a, b) => a.atMs - b.atMs) ?? [];
   for (const backup of backups.toSorted((a, b) => a.consistentAtMs - b.consistentAtMs)) {
     const last = windows.at(-1);
-    if (last !== undefined && containsGtids(last.reached, backup.gtids)) continue;
+    const stop = failures.find(({ gtid }) => !containsGtids(backup.gtids, parseGtidSet(gtid)));
+    if (last !== undefined && last.stop === stop && containsGtids(last.reached, backup.gtids))
+      continue;
     const start = { fromMs: backup.consistentAtMs, toMs: 0, reached: backup.gtids };
-    windows.push(extendWindow(start, archive));
+    windows.push(extendWindow({ ...start, ...(stop && { stop }) }, archive));
   }
   return windows;
 }
@@ -118,5 +128,6 @@ export function windowsOf(
 /** The window after `archive` has been added to what it was computed from. */
 export function extendWindow(window: RecoverableWindow, archive: Archive): RecoverableWindow {
   const { reached, completeUntilMs } = followArchive(window.reached, archive);
-  return { fromMs: window.fromMs, toMs: Math.max(window.toMs, completeUntilMs ?? 0), reached };
+  const toMs = Math.max(window.toMs, completeUntilMs ?? 0);
+  return { ...window, toMs: Math.min(toMs, (window.stop?.atMs ?? Infinity) - 1), reached };
 }

@@ -17,7 +17,8 @@ import {
   type ScannedTransaction,
   TransactionScanner,
 } from '@radondb/mysql/binlog';
-import { digestOf, type SegmentHeader } from './format.ts';
+import { digestOf } from '../backups/records.ts';
+import type { SegmentHeader } from './format.ts';
 
 const CHUNK_BYTES = 256 * 1024;
 /** A segment ends with the transaction that takes it beyond this size. */

@@ -2,9 +2,10 @@
  * The stored format of the binlog archive; see docs/design/binlog-archive.md. Members have only the
  * public encryption key, so everything that planning and retention need is stored unencrypted.
  */
-import { createHash } from 'node:crypto';
 import { isRecord } from '@radondb/api';
 import { countGtids, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
+import { digestOf } from '../backups/records.ts';
+import type { StoredObject } from '../store/store.ts';
 
 const FORMAT = 1;
 
@@ -47,15 +48,21 @@ export interface SegmentRef extends Pick<SegmentHeader, 'source' | 'lastCommitMs
   /** The number of GTIDs before and after the segment. They order the search (B4). */
   readonly from: number;
   readonly to: number;
+  /** By the store's clock. */
+  readonly modifiedMs: number;
+  /** A verification or a restore has found its content damaged. */
+  readonly isDamaged?: true;
 }
 
 /** An object of the archive is truncated, altered, or was written by a later release. */
 export class ArchiveDamagedError extends Error {
   override readonly name = 'ArchiveDamagedError';
   readonly code = 'ARCHIVE_DAMAGED';
+  readonly key: string;
 
   constructor(key: string, reason: string, options?: ErrorOptions) {
     super(`Cannot read ${key}: ${reason}`, options);
+    this.key = key;
   }
 }
 
@@ -98,11 +105,17 @@ interface StoredLine {
 }
 
 /** Null for an object that is not a segment. */
-export function parseSegmentKey(key: string, bytes: number): SegmentRef | null {
+export function parseSegmentKey({ key, bytes, modifiedMs }: StoredObject): SegmentRef | null {
   const [, to, from, time = '', source] = SEGMENT_KEY.exec(key) ?? [];
   if (source === undefined) return null;
   const iso = time.replace(/^(....)(..)(..T..)(..)(..)/, '$1-$2-$3:$4:$5.');
-  return { key, bytes, source, from: Number(from), to: Number(to), lastCommitMs: Date.parse(iso) };
+  const counts = { from: Number(from), to: Number(to) };
+  return { key, bytes, modifiedMs, source, ...counts, lastCommitMs: Date.parse(iso) };
+}
+
+/** An empty object that marks a segment as damaged. It does not apply to a new upload of the key. */
+export function damageKey({ key, modifiedMs }: StoredObject): string {
+  return `${key}.damaged-${Math.floor(modifiedMs)}`;
 }
 
 /** Null for an object that is not a marker. */
@@ -132,10 +145,6 @@ function checkedJson<Value>(key: string, line: Buffer): Value {
     throw new ArchiveDamagedError(key, 'it was written in the format of a later release');
   const { format: _format, ...fields } = value;
   return fields as Value;
-}
-
-export function digestOf(content: Buffer | string): string {
-  return createHash('sha256').update(content).digest('hex').slice(0, 32);
 }
 
 function lineOf(fields: object): Buffer {

@@ -71,8 +71,16 @@ export class ArchiveHealth {
     };
   }
 
+  /** Why the archive after the newest backup cannot be replayed to its end. */
+  #gap(state: ArchiverState, around: Surroundings): string | null {
+    const lost = this.#lost(state, around);
+    if (lost !== null) return `the archive lacks transactions that no member can supply: ${lost}`;
+    const failed = state.survey?.failedReplay;
+    return failed === undefined ? null : `MySQL could not replay transaction ${failed}`;
+  }
+
   /** The transactions after the newest backup that no member is going to archive. */
-  #gap({ unprotected }: ArchiverState, around: Surroundings): string | null {
+  #lost({ unprotected }: ArchiverState, around: Surroundings): string | null {
     const hole = intersectGtids(parseGtidSet(unprotected), around.purged);
     const gtids = String(hole);
     if (gtids !== this.#hole.gtids) this.#hole = { gtids, sinceMs: around.nowMs };
@@ -101,7 +109,7 @@ export class ArchiveHealth {
       return { reason: 'ArchiveLagging', message };
     }
     if (gap === null) return undefined;
-    const message = `Later times cannot be restored until the next backup, because the archive lacks transactions that no member can supply: ${gap}`;
+    const message = `Later times cannot be restored until the next backup, because ${gap}`;
     return { reason: 'ArchiveGap', message };
   }
 }

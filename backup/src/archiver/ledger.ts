@@ -7,6 +7,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import type { ReplayFailure } from '../backups/records.ts';
 import {
   type Archive,
   type BackupPoint,
@@ -15,6 +16,16 @@ import {
   windowsOf,
 } from './chain.ts';
 import type { ArchiveWriter } from './format.ts';
+
+export interface History {
+  /** Those that a restore may choose, oldest first. */
+  readonly backups: readonly BackupPoint[];
+  /** The fork point, if it can be restored through the parent timeline. */
+  readonly inherited?: readonly BackupPoint[];
+  /** What retention has deleted from the archive. */
+  readonly pruned?: GtidSet;
+  readonly replayFailures?: readonly ReplayFailure[];
+}
 
 export class Ledger {
   /** B5: what may be purged. Only a reading of the store or an upload adds to it. */
@@ -26,18 +37,22 @@ export class Ledger {
   #duringSurvey: Archive[] | null = null;
 
   /** Replaces what is known. An object that has disappeared no longer counts as archived. */
-  async survey(read: () => Promise<[Archive, readonly BackupPoint[]]>): Promise<void> {
+  async survey(read: () => Promise<[Archive, History]>): Promise<void> {
     const during: Archive[] = [];
     this.#duringSurvey = during;
-    const [archive, backups] = await read().finally(() => {
+    const [archive, history] = await read().finally(() => {
       this.#duringSurvey = null;
     });
+    const { backups, inherited = [], pruned = EMPTY_GTIDS, replayFailures = [] } = history;
     const sets = backups.map(({ gtids }) => gtids);
-    // Retention deletes the segments that every backup contains.
-    const inAllBackups = sets.reduce(intersectGtids, sets[0] ?? EMPTY_GTIDS);
-    this.archived = archive.spans.reduce((all, it) => unionGtids(all, it.gtids), inAllBackups);
+    // These need no segments. An old pinned backup does not keep the archive that follows it.
+    const backedUp = unionGtids(
+      sets.reduce(intersectGtids, sets[0] ?? EMPTY_GTIDS),
+      intersectGtids(pruned, sets.at(-1) ?? EMPTY_GTIDS),
+    );
+    this.archived = archive.spans.reduce((all, it) => unionGtids(all, it.gtids), backedUp);
     this.backups = backups;
-    this.windows = windowsOf(backups, archive);
+    this.windows = windowsOf([...inherited, ...backups], { ...archive, replayFailures });
     for (const added of during) this.add(added);
   }
 

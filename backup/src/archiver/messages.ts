@@ -44,6 +44,8 @@ export interface ArchiverState {
   readonly survey: {
     readonly hasBackup: boolean;
     readonly windows: readonly ArchiveWindow[];
+    /** The GTID of a transaction after the newest backup that cannot be replayed. */
+    readonly failedReplay?: string | undefined;
   } | null;
   /** Transactions in the store that this cluster never had; empty when there are none. */
   readonly foreign: string;

@@ -5,6 +5,7 @@ import {
   type ScannedTransaction,
   TransactionScanner,
 } from '@radondb/mysql/binlog';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { decodeObject } from '../backups/codec.ts';
 import { type Chunks, isNotFound, type Store, type StoreCall } from '../store/store.ts';
 import { listSegments, openSegment } from './catalog.ts';
@@ -20,7 +21,7 @@ export interface OpenedSegment {
   readonly header: SegmentHeader;
   /**
    * A valid binlog file. Damage may be detected only at its end, so apply nothing before that.
-   * @throws ArchiveDamagedError, BackupError (BackupDamaged or KeyInvalid), StoreError
+   * @throws ArchiveDamagedError, BackupError KeyInvalid, StoreError
    */
   readonly binlog: AsyncIterable<Buffer>;
   /** Grows while `binlog` is read. Offsets count from the start of `binlog`. */
@@ -71,7 +72,7 @@ function checked(segment: SegmentRef, header: SegmentHeader, decoded: Chunks): O
   async function* binlog(): AsyncIterable<Buffer> {
     const gtids = new GtidSetBuilder();
     let bytes = 0;
-    for await (const piece of decoded) {
+    for await (const piece of ofSegment(segment, decoded)) {
       const chunk = Buffer.from(piece.buffer, piece.byteOffset, piece.length);
       bytes += chunk.length;
       for (const transaction of scan(chunk)) {
@@ -95,6 +96,16 @@ function checked(segment: SegmentRef, header: SegmentHeader, decoded: Chunks): O
     }
   }
   return { segment, header, binlog: binlog(), transactions, format: () => scanner.format };
+}
+
+/** Damage to a segment says nothing about a backup. */
+async function* ofSegment({ key }: SegmentRef, decoded: Chunks): Chunks {
+  try {
+    yield* decoded;
+  } catch (cause) {
+    if (codeOf(cause) !== 'BackupDamaged') throw cause;
+    throw new ArchiveDamagedError(key, messageOf(cause).replace(key, 'it'), { cause });
+  }
 }
 
 async function findMerged(

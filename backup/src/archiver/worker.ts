@@ -2,10 +2,10 @@
 import { storeMounts, timelineFolder } from '@radondb/api/backup';
 import { parseGtidSet } from '@radondb/api/gtid';
 import type { WorkerMain } from '@radondb/runtime/worker';
-import { listBackups } from '../backups/catalog.ts';
 import { openStore } from '../store/open-store.ts';
 import { Archiver, type ArchiverParts } from './archiver.ts';
 import { archiveGtids } from './fill.ts';
+import { historyReader } from './history.ts';
 import type { ArchiverInput, WatermarkMessage } from './messages.ts';
 import type { Watermark } from './tail.ts';
 
@@ -38,11 +38,7 @@ export const main: WorkerMain<ArchiverInput> = async (input, context) => {
   const parts: ArchiverParts = {
     target,
     onState: (state) => context.send(state),
-    readBackups: async () =>
-      (await listBackups(store, timeline, { signal })).backups.map(({ manifest }) => ({
-        gtids: parseGtidSet(manifest.gtids),
-        consistentAtMs: Date.parse(manifest.consistentAt),
-      })),
+    readHistory: historyReader(store, timeline, { signal }),
   };
   const archiver = new Archiver(parts, watermarkOf(start));
   context.onMessage((message: WatermarkMessage) => archiver.advance(watermarkOf(message)));

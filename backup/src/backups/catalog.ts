@@ -1,4 +1,5 @@
 /** Reads which backups a store contains. */
+import { recordOf } from '@radondb/api';
 import {
   BACKUP_FILES,
   BackupFormatError,
@@ -15,12 +16,17 @@ import {
 import { BackupError } from '../errors.ts';
 import { readObject, type Store, type StoreCall, StoreError } from '../store/store.ts';
 import { heldUntilMs } from './hold.ts';
+import { keepersOf } from './marks.ts';
 
 const CONCURRENT_READS = 8;
 
 export interface StoredBackup {
   readonly manifest: BackupManifest;
   readonly verified: BackupVerified | null;
+  /** Why its last verification or restore failed. */
+  readonly failure: string | null;
+  /** See `keeperOf`. */
+  readonly keepers: readonly string[];
   /** A restore reads it until this Unix time, or 0. */
   readonly heldUntilMs: number;
 }
@@ -137,6 +143,17 @@ async function readFolder(
     // A timeline may have been copied to the folder of another namespace or name.
     manifest: { ...manifest, timeline },
     verified: await read(BACKUP_FILES.verified, parseBackupVerified),
+    failure: await read(BACKUP_FILES.failed, failureIn),
+    keepers: keepersOf(files.keys()),
     heldUntilMs: heldUntilMs(files.keys()),
   };
+}
+
+/** The record counts even if it is itself damaged. */
+function failureIn(json: string): string {
+  try {
+    return String(recordOf(JSON.parse(json))['message']);
+  } catch {
+    return 'the cause is not known';
+  }
 }

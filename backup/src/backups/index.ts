@@ -1,2 +1,3 @@
 export * from './encryption.ts';
 export * from './hold.ts';
+export * from './records.ts';

@@ -1,44 +1,151 @@
-/** Decides which backups of a timeline are deleted, and how much of its archive (B8). */
-import type { Retention } from '@radondb/api/backup';
+/** Decides which backups of a cluster are deleted, and how much of its archive (B8). Pure. */
+import { parseDurationMs } from '@radondb/api';
+import {
+  type BackupManifest,
+  KEEPERS,
+  keeperOf,
+  type RetentionPolicy,
+  scheduleKeeper,
+} from '@radondb/api/backup';
 import { type GtidSet, intersectGtids, parseGtidSet } from '@radondb/api/gtid';
+import { DEFAULT_KEEP } from '@radondb/api/v1';
 import type { Catalog, StoredBackup } from './catalog.ts';
+import type { Records } from './records.ts';
 
+const DAY_MS = 24 * 3_600_000;
 /** An upload that has not finished after this long belongs to a Job that is gone. */
-const ABANDONED_MS = 7 * 24 * 3_600_000;
-/** The IDs must fit in the termination message of the Job. */
-const MAX_DELETIONS = 50;
+const ABANDONED_MS = 7 * DAY_MS;
+/** The rule of a deleted schedule stays in effect for its `keep.for`, and at least this long. */
+const REMEMBERED_MS = 30 * DAY_MS;
+
+export interface RetentionInput {
+  /** Of the current timeline. */
+  readonly catalog: Catalog;
+  readonly records: Partial<Pick<Records, 'retention' | 'origin'>>;
+  /** The backups of the timelines that the current one has replaced, oldest first. */
+  readonly earlier?: readonly StoredBackup[];
+  readonly policy: RetentionPolicy;
+  readonly nowMs: number;
+}
 
 export interface RetentionPlan {
   /** Oldest first. */
-  readonly expired: readonly string[];
+  readonly expired: readonly BackupManifest[];
   readonly abandoned: readonly string[];
-  /** What every kept backup contains. Segments within it can go. Null: keep the whole archive. */
+  /** Segments that have only these transactions can go. Null: keep the whole archive. */
   readonly covered: GtidSet | null;
+  /** Whether the current timeline alone covers `spec.backup.recoveryWindow`. */
+  readonly coversWindow: boolean;
+  /** What the store remembers. Null if the policy is not known. */
+  readonly schedules: Records['retention']['schedules'] | null;
+  /** Why nothing is deleted. */
+  readonly suspended?: string;
 }
 
 /** Unusable backups count for nothing, and are left for the user to examine. */
-export function planRetention(catalog: Catalog, rules: Retention, nowMs: number): RetentionPlan {
+export function planRetention(input: RetentionInput): RetentionPlan {
+  const { catalog, records, earlier = [], policy, nowMs } = input;
   const { backups } = catalog;
-  const { inUse = [], exempt = [] } = rules;
-  const isInWindow = ({ manifest }: StoredBackup): boolean =>
-    Date.parse(manifest.consistentAt) > nowMs - rules.forMs;
-  const kept = new Set([
-    ...backups.slice(-Math.max(1, rules.last)),
-    ...backups.filter(isInWindow),
-    // The start of the window is restored from this one.
-    backups.findLast((backup) => !isInWindow(backup)),
-    backups.findLast(({ verified }) => verified !== null),
-    ...backups.filter((it) => it.heldUntilMs > nowMs || inUse.includes(it.manifest.id)),
+  const schedules = knownSchedules(input);
+  const keeperFor = keeperFinder(policy);
+  const nothing = { expired: [], abandoned: [], covered: null, coversWindow: false };
+  if (policy.schedules.length === 0 && policy.windowMs === undefined) {
+    const advice = 'Create a BackupSchedule, or set spec.backup.recoveryWindow';
+    if (schedules.length > 0) {
+      const names = schedules.map(({ name }) => name).join(', ');
+      const suspended = `Nothing is deleted, because the BackupSchedule ${names} no longer exists. ${advice}`;
+      return { ...nothing, schedules, suspended };
+    }
+    if (records.retention === undefined && backups.some((it) => keeperFor(it) === undefined)) {
+      const suspended = `Nothing is deleted, because the store has backups without a Backup object, and no BackupSchedule says how long to keep them. ${advice}`;
+      return { ...nothing, schedules: null, suspended };
+    }
+  }
+  const rules = schedules.length > 0 ? schedules : [defaultRule()];
+  const windowMs = policy.windowMs ?? Math.max(...rules.map(({ forMs }) => forMs));
+  const isWithin = (forMs: number) => (it: StoredBackup) => timeOf(it) > nowMs - forMs;
+  const isHeld = ({ heldUntilMs }: StoredBackup): boolean => heldUntilMs > nowMs;
+  const good = backups.filter(({ failure }) => failure === null);
+  const start = good.findLast((it) => !isWithin(windowMs)(it));
+  const verified = good.findLast((it) => it.verified !== null);
+  const last = Math.max(1, ...rules.map((rule) => rule.last));
+  // These are kept with the archive that follows them.
+  const replayable = new Set([
+    start,
+    ...backups.filter((it) => isWithin(windowMs)(it) || isHeld(it)),
+    ...(policy.windowMs === undefined
+      ? [
+          verified,
+          backups.findLast((it) => !isWithin(windowMs)(it)),
+          ...[backups, good].flatMap((it) => it.slice(-last)),
+        ]
+      : // The newest backup may yet fail its verification.
+        good.slice(good.at(-1) === verified ? -1 : -2)),
   ]);
-  const sets = backups.filter((it) => kept.has(it)).map((it) => parseGtidSet(it.manifest.gtids));
+  const coversWindow = policy.windowMs !== undefined && start !== undefined;
+  const all = coversWindow ? [...earlier, ...backups] : backups;
+  const scheduled = policy.schedules.flatMap((rule) => {
+    const own = all.filter(
+      (it) => it.failure === null && keeperFor(it) === scheduleKeeper(rule.name),
+    );
+    return [...own.slice(-rule.last), ...own.filter(isWithin(rule.forMs))];
+  });
+  const kept = new Set([
+    ...replayable,
+    verified,
+    backups.at(-1),
+    ...all.filter(isHeld),
+    ...(policy.windowMs === undefined ? [] : scheduled),
+  ]);
+  // The backups of a deleted schedule are left alone, like those that a user asked for.
+  const expiring = [KEEPERS.automatic, ...policy.schedules.map(({ name }) => scheduleKeeper(name))];
+  const sets = backups
+    .filter((it) => replayable.has(it))
+    .map((it) => parseGtidSet(it.manifest.gtids));
+  // The start of the window is then restored from a backup of the parent.
+  const needsParent =
+    records.origin !== undefined &&
+    (start === undefined || (verified === undefined && good.length < 2));
   return {
-    expired: backups
-      .filter((it) => !kept.has(it) && !exempt.includes(it.manifest.id))
-      .map((it) => it.manifest.id)
-      .slice(0, MAX_DELETIONS),
+    expired: all
+      .filter((it) => !kept.has(it) && expiring.includes(keeperFor(it) ?? KEEPERS.pinned))
+      .map(({ manifest }) => manifest),
     abandoned: catalog.unfinished
       .filter(({ modifiedMs }) => modifiedMs < nowMs - ABANDONED_MS)
       .map(({ id }) => id),
-    covered: sets.length === 0 ? null : sets.reduce((all, set) => intersectGtids(all, set)),
+    covered: good.length === 0 || needsParent ? null : sets.reduce((a, b) => intersectGtids(a, b)),
+    coversWindow,
+    schedules,
   };
+}
+
+/** A backup's keeper by its Backup object, or else by the store. Undefined if neither names one. */
+export function keeperFinder({
+  keepers,
+}: RetentionPolicy): (backup: StoredBackup) => string | undefined {
+  const byId = new Map(
+    Object.entries(keepers).flatMap(([keeper, ids]) => ids.map((id) => [id, keeper] as const)),
+  );
+  return ({ manifest, keepers: marks }) =>
+    byId.get(manifest.id) ?? (marks.length === 0 ? undefined : keeperOf(marks));
+}
+
+/** A schedule that has disappeared may have been lost rather than deleted on purpose. */
+function knownSchedules({
+  records,
+  policy,
+  nowMs,
+}: RetentionInput): Records['retention']['schedules'] {
+  const missing = (records.retention?.schedules ?? [])
+    .filter(({ name }) => !policy.schedules.some((it) => it.name === name))
+    .filter(({ seenAtMs, forMs }) => seenAtMs + Math.max(forMs, REMEMBERED_MS) > nowMs);
+  return [...policy.schedules.map((rule) => ({ ...rule, seenAtMs: nowMs })), ...missing];
+}
+
+function defaultRule(): { last: number; forMs: number } {
+  return { last: DEFAULT_KEEP.last, forMs: parseDurationMs(DEFAULT_KEEP.for) };
+}
+
+function timeOf({ manifest }: StoredBackup): number {
+  return Date.parse(manifest.consistentAt);
 }

@@ -11,8 +11,12 @@ export async function deleteBackup(job: Job, id: string, timelineEnded: boolean)
   await removeBackup(job, id);
   if (!timelineEnded) return;
   const { backups, unusable } = await listBackups(store, timeline, { signal });
-  if (backups.length + unusable.length > 0) return;
-  job.report({ phase: 'Deleting', message: 'Deleting the archive of the timeline' });
+  if (backups.length + unusable.length === 0) await removeTimeline(job);
+}
+
+/** @throws StoreError */
+export async function removeTimeline({ store, timeline, signal, report }: Job): Promise<void> {
+  report({ phase: 'Deleting', message: `Deleting the archive of timeline ${timeline.clusterId}` });
   for await (const { key } of store.list(timelineFolder(timeline), { signal })) {
     await store.delete(key, { signal });
   }

@@ -4,6 +4,7 @@ import { BACKUP_FILES, type BackupManifest, backupFolder } from '@radondb/api/ba
 import { readBackup } from '../backups/catalog.ts';
 import { encodeObject, measure } from '../backups/codec.ts';
 import { listData, packData } from '../backups/data-archive.ts';
+import { asJson } from '../backups/marks.ts';
 import { BackupError } from '../errors.ts';
 import type { Chunks } from '../store/store.ts';
 import type { BackupSource, Job } from './job.ts';
@@ -34,10 +35,6 @@ export async function publish(job: Job, publication: Publication): Promise<Backu
   await store.put(folder + BACKUP_FILES.manifest, asJson(manifest), { signal });
   // Reading it back proves that a restore can, and that no cleanup removed the data meanwhile.
   return (await readBackup(store, timeline, id, { signal })).manifest;
-}
-
-export function asJson(value: unknown): Buffer {
-  return Buffer.from(`${JSON.stringify(value, null, 2)}\n`);
 }
 
 async function isSettled(job: Job, { source, manifest }: Publication): Promise<boolean> {

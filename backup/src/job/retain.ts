@@ -1,46 +1,133 @@
-import { type JobResult, type Retention, timelineFolder } from '@radondb/api/backup';
+/** The `retain` task: applies the retention policy, and records it and the spec in the store. */
+import {
+  type JobResult,
+  type RetentionPolicy,
+  type Timeline,
+  timelineFolder,
+  type Upkeep,
+} from '@radondb/api/backup';
+import { EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api/gtid';
 import { deleteSegmentsWithin } from '../archiver/catalog.ts';
-import { listBackups } from '../backups/catalog.ts';
-import { planRetention } from '../backups/retention-plan.ts';
-import { removeBackup } from './delete-backup.ts';
+import { beganBefore, isRelated, periodOf } from '../archiver/lineage.ts';
+import { TimelineReader } from '../archiver/timeline-reader.ts';
+import { listBackups, listTimelines, type StoredBackup } from '../backups/catalog.ts';
+import { markKeeper } from '../backups/marks.ts';
+import { readRecords, writeRecord } from '../backups/records.ts';
+import { keeperFinder, planRetention } from '../backups/retention-plan.ts';
+import { removeBackup, removeTimeline } from './delete-backup.ts';
 import { failureOf } from './failure.ts';
 import type { Job } from './job.ts';
 
-/** The `retain` task. What cannot be deleted is reported, and the rest is still deleted. */
-export async function retain(
-  job: Job,
-  rules: Retention,
-): Promise<NonNullable<JobResult['retention']>> {
+/** The IDs must fit in the termination message of the Job. */
+const MAX_DELETIONS = 50;
+
+type Retained = NonNullable<JobResult['retention']>;
+/** Runs a step whose failure is reported, and does not stop the other steps. */
+type Attempt = (step: () => Promise<unknown>) => Promise<void>;
+
+/**
+ * Deletions come before writes, so that a full store recovers.
+ * @param before the result of an earlier run in the same Job
+ */
+export async function retain(job: Job, upkeep: Upkeep, before?: Retained): Promise<Retained> {
   const { store, timeline, signal } = job;
-  job.report({ phase: 'Deleting', message: 'Deleting expired backups and binary logs' });
+  const { policy, spec, recipients = [] } = upkeep;
+  job.report({ phase: 'Deleting', message: 'Applying the retention policy' });
+  const deleted = new Set(before?.deleted);
   const errors: unknown[] = [];
-  const deleted: string[] = [];
-  const plan = planRetention(await listBackups(store, timeline, { signal }), rules, Date.now());
-  for (const id of [...plan.expired, ...plan.abandoned]) {
-    try {
-      await removeBackup(job, id);
-      if (plan.expired.includes(id)) deleted.push(id);
-    } catch (error) {
+  const attempt: Attempt = async (step) => {
+    await step().catch((error: unknown) => {
       signal.throwIfAborted();
       errors.push(error);
-    }
-  }
-  // A restore may have begun meanwhile, so the archive is pruned by a new listing.
-  const catalog = await listBackups(store, timeline, { signal });
-  const { covered } = planRetention(catalog, rules, Date.now());
-  if (covered !== null) {
-    await deleteSegmentsWithin(store, timelineFolder(timeline), covered, { signal }).catch(
-      (error: unknown) => errors.push(error),
+    });
+  };
+  if (policy !== undefined) await attempt(() => apply(job, policy, { deleted, attempt }));
+  if (spec !== undefined)
+    await attempt(() =>
+      writeRecord(store, timeline, ['cluster', { spec, recipients }], { signal }),
     );
-  }
-  signal.throwIfAborted();
-  const [oldest] = [...catalog.backups.map(({ manifest }) => manifest), ...catalog.unusable]
-    .map(({ id }) => id)
-    .filter((id) => !rules.exempt?.includes(id))
-    .toSorted();
   return {
-    deleted,
-    ...(oldest !== undefined && { oldest }),
+    deleted: [...deleted].slice(-MAX_DELETIONS),
     ...(errors.length > 0 && { problem: failureOf(errors[0]) }),
   };
+}
+
+async function apply(
+  job: Job,
+  policy: RetentionPolicy,
+  { deleted, attempt }: { readonly deleted: Set<string>; readonly attempt: Attempt },
+): Promise<void> {
+  const { store, timeline, signal } = job;
+  const records = await readRecords(store, timeline, ['retention', 'origin'], { signal });
+  // The result of a killed Job is lost, and the controller still has the objects of its deletions.
+  const named = Object.values(policy.keepers).flat();
+  for (const id of records.retention?.deleted ?? []) if (named.includes(id)) deleted.add(id);
+  const read = async (earlier: readonly StoredBackup[] = []) => {
+    const catalog = await listBackups(store, timeline, { signal });
+    return { catalog, ...planRetention({ catalog, records, earlier, policy, nowMs: Date.now() }) };
+  };
+  const ended = (await read()).coversWindow ? await endedTimelines(job, policy) : [];
+  const earlier: StoredBackup[] = [];
+  for (const it of ended) earlier.push(...(await listBackups(store, it, { signal })).backups);
+  const plan = await read(earlier.toSorted((a, b) => a.manifest.id.localeCompare(b.manifest.id)));
+  for (const backup of plan.expired.slice(0, MAX_DELETIONS - deleted.size)) {
+    await attempt(async () => {
+      await removeBackup({ ...job, timeline: backup.timeline }, backup.id);
+      deleted.add(backup.id);
+    });
+  }
+  for (const id of plan.abandoned) await attempt(() => removeBackup(job, id));
+  for (const it of ended) await attempt(() => expireTimeline({ ...job, timeline: it }));
+  // A restore may have begun meanwhile, so the archive is pruned by a new listing.
+  const { catalog, covered, schedules, suspended } = await read();
+  const pruned = String(
+    unionGtids(parseGtidSet(records.retention?.pruned ?? ''), covered ?? EMPTY_GTIDS),
+  );
+  const record = async (): Promise<void> => {
+    if (schedules === null) return;
+    const retention = { schedules, pruned, deleted: [...deleted] };
+    await writeRecord(store, timeline, ['retention', retention], { signal });
+  };
+  // The archiver uploads deleted segments again unless it finds the record. A full store refuses it.
+  await record().catch(() => {});
+  if (covered !== null)
+    await attempt(() => deleteSegmentsWithin(store, timelineFolder(timeline), covered, { signal }));
+  await attempt(record);
+  const keeperFor = keeperFinder(policy);
+  for (const backup of catalog.backups) {
+    const marks = { keeper: keeperFor(backup) ?? '', stored: backup.keepers };
+    if (marks.keeper !== '')
+      await attempt(() => markKeeper(store, backup.manifest, marks, { signal }));
+  }
+  if (suspended !== undefined) throw new Error(suspended);
+}
+
+/** The timelines that the data came from, if they ended before the window began. */
+async function endedTimelines(
+  { store, timeline, signal }: Job,
+  { windowMs = 0 }: RetentionPolicy,
+): Promise<readonly Timeline[]> {
+  const all = await listTimelines(store, timeline, { signal });
+  const reader = new TimelineReader(store, { signal });
+  const ended: Timeline[] = [];
+  for (const it of all.filter(({ clusterId }) => clusterId !== timeline.clusterId)) {
+    const [own, other] = [await reader.own(timeline), await reader.own(it)];
+    const hasEnded = (periodOf(other)?.untilMs ?? Infinity) < Date.now() - windowMs;
+    if (hasEnded && isRelated(other, own) && beganBefore(other, own)) ended.push(it);
+  }
+  return ended;
+}
+
+/** Deletes its archive, and everything else once its last backup has expired. */
+async function expireTimeline(job: Job): Promise<void> {
+  const { store, timeline, signal } = job;
+  const { backups, unusable } = await listBackups(store, timeline, { signal });
+  if (backups.some(({ heldUntilMs }) => heldUntilMs > Date.now())) return;
+  if (backups.length + unusable.length === 0) return await removeTimeline(job);
+  const { spans } = (await new TimelineReader(store, { signal }).own(timeline)).archive;
+  if (spans.length === 0) return;
+  const all = spans.reduce<GtidSet>((set, it) => unionGtids(set, it.before, it.gtids), EMPTY_GTIDS);
+  await deleteSegmentsWithin(store, timelineFolder(timeline), all, { signal });
+  const retention = { schedules: [], pruned: String(all), deleted: [] };
+  await writeRecord(store, timeline, ['retention', retention], { signal });
 }

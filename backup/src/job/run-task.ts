@@ -4,12 +4,12 @@ import {
   type BackupManifest,
   type JobResult,
   type JobTask,
+  KEEPERS,
   storeMounts,
 } from '@radondb/api/backup';
 import type { Workplace } from '@radondb/mysql/server';
 import type { EventLog } from '@radondb/runtime';
 import { deleteBackup } from './delete-backup.ts';
-import { failureOf } from './failure.ts';
 import type { BackupSource, Job } from './job.ts';
 import { retain } from './retain.ts';
 import { takeBackup } from './take-backup.ts';
@@ -29,7 +29,7 @@ export async function runTask(
 ): Promise<void> {
   if (task.kind === 'delete') return await deleteBackup(job, task.id, task.timelineEnded === true);
   if (task.kind === 'retain') {
-    result.retention = await retain(job, task.retention);
+    result.retention = await retain(job, task);
     return;
   }
   const place = pod.workplace();
@@ -42,16 +42,16 @@ export async function runTask(
     result.verification = await verify(task.id);
     return;
   }
+  // Expired backups go first, because the store may have no room for the new one.
+  result.retention = await retain(job, task);
   const source = await pod.openSource(job.timeline.clusterId, log);
   const manifest = await takeBackup(job, task, { place, source });
   result.backup = summaryOf(manifest);
   if (task.verify) result.verification = await verify(manifest.id);
-  // A backup that cannot be restored must not displace an older one.
-  if (task.retention === undefined || result.verification?.outcome === 'Failed') return;
-  result.retention = await retain(job, task.retention).catch((error: unknown) => ({
-    deleted: [],
-    problem: failureOf(error),
-  }));
+  const { policy, keeper = KEEPERS.pinned } = task;
+  const ids = [...(policy?.keepers[keeper] ?? []), manifest.id];
+  const after = policy && { policy: { ...policy, keepers: { ...policy.keepers, [keeper]: ids } } };
+  result.retention = await retain(job, { ...task, ...after }, result.retention);
 }
 
 function summaryOf(manifest: BackupManifest): NonNullable<JobResult['backup']> {

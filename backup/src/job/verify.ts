@@ -1,4 +1,4 @@
-/** The `verify` task: restores a backup from the store and checks its tables. */
+/** The `verify` task: checks the new part of the archive, restores a backup and checks its tables. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -7,29 +7,31 @@ import {
   type BackupManifest,
   backupFolder,
   type JobResult,
-  timelineFolder,
 } from '@radondb/api/backup';
-import { parseGtidSet } from '@radondb/api/gtid';
+import { containsGtids, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import type { Workplace } from '@radondb/mysql/server';
 import { codeOf, messageOf } from '@radondb/runtime';
-import { readArchive } from '../archiver/catalog.ts';
 import { followArchive } from '../archiver/chain.ts';
-import { readBackup } from '../backups/catalog.ts';
+import type { TimelineContent } from '../archiver/lineage.ts';
+import { TimelineReader } from '../archiver/timeline-reader.ts';
+import { readBackup, type StoredBackup } from '../backups/catalog.ts';
 import { readIdentities } from '../backups/encryption.ts';
 import { withHold } from '../backups/hold.ts';
+import { asJson, markFailed } from '../backups/marks.ts';
+import { type Records, updateChecks } from '../backups/records.ts';
 import { downloadData } from '../backups/unpack-backup.ts';
+import { recordFailure } from '../restore/failures.ts';
 import { withRestoredData } from '../restore/restore-data.ts';
+import { checkSegments, gapsAround } from './check-archive.ts';
 import { checkTables } from './check-tables.ts';
 import { shortened } from './failure.ts';
 import type { Job } from './job.ts';
-import { asJson } from './publish.ts';
 
 type Verification = NonNullable<JobResult['verification']>;
 
 /** These say that the backup cannot be restored. Other errors say nothing about the backup. */
-const VERDICTS = ['BackupDamaged', 'MYSQLD_START', 'MYSQL_UNREACHABLE', 'MYSQL_STATEMENT'];
-/** The verification fails, but the backup itself may be good. */
-const NOT_THE_BACKUP = ['KeyInvalid', 'ReplayFailed', 'ArchiveDamaged', 'ARCHIVE_DAMAGED'];
+const OF_THE_BACKUP = ['BackupDamaged', 'MYSQLD_START', 'MYSQL_UNREACHABLE', 'MYSQL_STATEMENT'];
+const OF_THE_ARCHIVE = ['ReplayFailed', 'ArchiveDamaged', 'ARCHIVE_DAMAGED'];
 
 export async function verifyBackup(
   job: Job,
@@ -37,67 +39,88 @@ export async function verifyBackup(
   { place, keyDir }: { readonly place: Workplace; readonly keyDir: string | undefined },
 ): Promise<Verification> {
   const { store, timeline, signal } = job;
-  const key = backupFolder(timeline, id) + BACKUP_FILES.verified;
-  const verdict = (outcome: Verification['outcome'], message: string): Verification => ({
-    outcome,
-    message: shortened(message),
-    at: new Date().toISOString(),
-  });
   try {
-    const { manifest, verified } = await readBackup(store, timeline, id, { signal });
-    return await withHold(store, manifest, async () => {
-      const identities = await readIdentities(keyDir);
-      if (manifest.data.recipients.length > 0 && identities.length === 0) {
-        for await (const _ of downloadData(store, manifest, downloading(job)));
-        return verdict(
-          'KeyMissing',
-          'The stored object has the expected SHA-256 digest, but it was not restored, because it is encrypted and no private key is configured',
-        );
-      }
-      const found = await restoreAndCheck(job, manifest, place, identities);
-      const result = verdict(
-        'Verified',
-        `Restored the backup, replayed the archive and checked ${found.tables} tables`,
-      );
-      // B2: the record of the first verification is not replaced.
-      if (verified === null) {
-        const record = { formatVersion: BACKUP_FORMAT_VERSION, verifiedAt: result.at, ...found };
-        await store.put(key, asJson(record), { signal });
-      }
-      return result;
-    });
+    const backup = await readBackup(store, timeline, id, { signal });
+    const identities = await readIdentities(keyDir);
+    return await withHold(store, backup.manifest, () => check(job, backup, place, identities));
   } catch (error) {
     signal.throwIfAborted();
-    if (NOT_THE_BACKUP.includes(codeOf(error))) return verdict('Failed', messageOf(error));
-    if (!VERDICTS.includes(codeOf(error))) throw error;
-    // B8: retention must not rely on a damaged backup. A server may also fail for lack of memory.
-    if (codeOf(error) === 'BackupDamaged') await store.delete(key, { signal }).catch(() => {});
-    return verdict('Failed', messageOf(error));
+    const [code, message] = [codeOf(error), messageOf(error)];
+    if (OF_THE_ARCHIVE.includes(code)) {
+      await recordFailure(store, { timeline, backup: { timeline, id } }, error, { signal });
+      return verdict(
+        'ArchiveDamaged',
+        `The archive after the backup cannot be replayed. ${message}`,
+      );
+    }
+    if (code === 'KeyInvalid') return verdict('Failed', message);
+    if (!OF_THE_BACKUP.includes(code)) throw error;
+    // B8: retention must not rely on a damaged backup. The verdict is reported even if this fails.
+    const verified = backupFolder(timeline, id) + BACKUP_FILES.verified;
+    if (code === 'BackupDamaged') await store.delete(verified, { signal }).catch(() => {});
+    await markFailed(store, { timeline, id }, shortened(message), { signal }).catch(() => {});
+    return verdict('Failed', message);
   }
 }
 
-function downloading({ signal, report }: Job) {
-  const onProgress = (bytes: { bytesDone: number; bytesTotal: number }): void =>
-    report({ phase: 'Downloading', ...bytes });
-  return { signal, onProgress };
+function verdict(outcome: Verification['outcome'], message: string): Verification {
+  return { outcome, message: shortened(message), at: new Date().toISOString() };
+}
+
+async function check(
+  job: Job,
+  { manifest, verified, failure }: StoredBackup,
+  place: Workplace,
+  identities: readonly string[],
+): Promise<Verification> {
+  const { store, timeline, signal, report } = job;
+  if (manifest.data.recipients.length > 0 && identities.length === 0) {
+    const onProgress = (bytes: object): void => report({ phase: 'Downloading', ...bytes });
+    for await (const _ of downloadData(store, manifest, { signal, onProgress }));
+    return verdict(
+      'KeyMissing',
+      'The stored object has the expected SHA-256 digest, but neither it nor the archive was read, because they are encrypted and no private key is configured',
+    );
+  }
+  const { segments, problems } = await checkSegments(job, identities);
+  const content = await new TimelineReader(store, { signal }).own(timeline);
+  const { gtids, tables } = await restoreAndCheck(job, { manifest, content }, place, identities);
+  const folder = backupFolder(timeline, manifest.id);
+  // B2: the record of the first verification is not replaced.
+  if (verified === null) {
+    const record = { formatVersion: BACKUP_FORMAT_VERSION, verifiedAt: new Date(), gtids, tables };
+    await store.put(folder + BACKUP_FILES.verified, asJson(record), { signal });
+  }
+  if (failure !== null) await store.delete(folder + BACKUP_FILES.failed, { signal });
+  const replayed = subtractGtids(gtids, parseGtidSet(manifest.gtids));
+  const unrefuted = ({ replayFailures }: Records['checks']) => ({
+    replayFailures: replayFailures.filter((it) => !containsGtids(replayed, parseGtidSet(it.gtid))),
+  });
+  if (content.archive.replayFailures?.length)
+    await updateChecks(store, timeline, unrefuted, { signal });
+  const found = [...problems, ...gapsAround(content, manifest)];
+  const done = `Restored the backup, replayed the archive and checked ${tables} tables and ${segments} segments`;
+  if (found.length === 0) return verdict('Verified', done);
+  const more = found.length > 1 ? ` (and ${found.length - 1} more problems)` : '';
+  return verdict(
+    'ArchiveDamaged',
+    `The backup is intact, but the binlog archive is not. ${found[0]}${more}`,
+  );
 }
 
 async function restoreAndCheck(
-  job: Job,
-  manifest: BackupManifest,
+  { store, signal, report }: Job,
+  { manifest, content }: { readonly manifest: BackupManifest; readonly content: TimelineContent },
   place: Workplace,
   identities: readonly string[],
-): Promise<{ gtids: string; tables: number }> {
-  const { store, signal, report } = job;
+): Promise<{ gtids: GtidSet; tables: number }> {
   const folder = join(place.directory, 'verify');
-  const archive = await readArchive(store, timelineFolder(manifest.timeline), { signal });
-  // A gap is reported by the archiver, and says nothing about this backup.
-  const { spans } = followArchive(parseGtidSet(manifest.gtids), archive);
+  const { spans } = followArchive(parseGtidSet(manifest.gtids), content.archive);
   const plan = { backup: manifest, spans, point: { kind: 'archive-end' } } as const;
   const options = { place, folder, identities, signal, report };
   try {
     return await withRestoredData(store, plan, options, async ({ session, gtids }) => ({
-      gtids: String(gtids),
+      gtids,
       tables: await checkTables(session, report),
     }));
   } finally {

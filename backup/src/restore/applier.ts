@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { quote } from '@radondb/mysql/client';
 import { spaceOf } from '@radondb/runtime/files';
-import { RestoreError } from './errors.ts';
+import { ReplayError, RestoreError } from './errors.ts';
 import type { RelayFile } from './relay-file.ts';
 
 const CHANNEL = 'restore';
@@ -21,7 +21,8 @@ const MIN_FREE_BYTES = 32 * 1024 ** 2;
 const ROW_CONFLICTS = [1032, 1062];
 
 const WORKERS = `SELECT w.LAST_ERROR_NUMBER AS errno, w.LAST_ERROR_MESSAGE AS message,
-    w.APPLYING_TRANSACTION AS gtid, t.PROCESSLIST_STATE AS state
+    w.APPLYING_TRANSACTION AS gtid, t.PROCESSLIST_STATE AS state,
+    UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP) AS seconds
   FROM performance_schema.replication_applier_status_by_worker w
   LEFT JOIN performance_schema.threads t USING (THREAD_ID) WHERE w.CHANNEL_NAME = '${CHANNEL}'`;
 
@@ -115,13 +116,13 @@ function stoppedError(workers: readonly Row[], coordinatorError: string): Restor
   const cause = failed.find(({ errno }) => Number(errno) !== 3030) ?? failed[0];
   if (cause === undefined)
     return new RestoreError('ReplayFailed', `The replay stopped: ${coordinatorError}`);
-  const { errno, gtid, message } = cause;
+  const { errno, gtid, message, seconds } = cause;
   const detail = String(message).replace(/^Worker \d+ failed executing [^;]*; /, '');
   const force = ROW_CONFLICTS.includes(Number(errno))
     ? ', or ignore row conflicts (--ignore-conflicts, or ignoreConflicts: true)'
     : '';
-  return new RestoreError(
-    'ReplayFailed',
-    `MySQL cannot replay transaction ${String(gtid)} (error ${String(errno)}). Restore to before that GTID, start from a backup taken after it${force}. MySQL reported: ${detail}`,
-  );
+  const problem = `MySQL cannot replay transaction ${String(gtid)} (error ${String(errno)}). Restore to before that GTID, start from a backup taken after it${force}. MySQL reported: ${detail}`;
+  const atMs = Math.floor(Number(seconds) * 1_000);
+  if (!(atMs > 0) || gtid === '') return new RestoreError('ReplayFailed', problem);
+  return new ReplayError({ gtid: String(gtid), atMs }, problem);
 }

@@ -1,5 +1,6 @@
 import type { RestoreReport } from '@radondb/api/agent-protocol';
 import { codeOf, messageOf } from '@radondb/runtime';
+import type { ReplayFailure } from '../backups/records.ts';
 
 /** Each reason, and whether the same request can succeed later. */
 export const RESTORE_FAILURE_REASONS = Object.freeze({
@@ -26,6 +27,16 @@ export class RestoreError extends Error {
   constructor(code: RestoreFailureReason, message: string, options?: ErrorOptions) {
     super(message, options);
     this.code = code;
+  }
+}
+
+/** The applier has stopped at a transaction. */
+export class ReplayError extends RestoreError {
+  readonly failure: ReplayFailure;
+
+  constructor(failure: ReplayFailure, message: string) {
+    super('ReplayFailed', message);
+    this.failure = failure;
   }
 }
 

@@ -1,5 +1,7 @@
 export * from './applier.ts';
+export * from './describe.ts';
 export * from './errors.ts';
+export * from './failures.ts';
 export * from './inspect.ts';
 export * from './plan.ts';
 export * from './replay.ts';

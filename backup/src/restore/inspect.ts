@@ -8,11 +8,13 @@ import type {
   PlanRestoreRequest,
   RestoreSource,
 } from '@radondb/api/agent-protocol';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { parseIdentities } from '../backups/encryption.ts';
 import { openStore } from '../store/open-store.ts';
 import type { Store } from '../store/store.ts';
 import { findStatements } from './find.ts';
-import { readPlan, readTimeline, summarizePlan } from './source.ts';
+import { readPlan, readSpec, readTimeline, readTimelines, summarizePlan } from './source.ts';
+import { newestTimeline } from './timelines.ts';
 
 export interface SourceAccess {
   /** Where the volume of a volume store is mounted. */
@@ -37,13 +39,23 @@ export async function withSource<T>(
 }
 
 export async function inspectPlan(
-  { source, to }: PlanRestoreRequest,
+  { source, to, into }: PlanRestoreRequest,
   access: SourceAccess,
 ): Promise<PlanRestoreAnswer> {
   const { signal } = access;
-  return await withSource(source, access, async (store) =>
-    summarizePlan(await readPlan(store, source, restorePointOf(to), { signal })),
-  );
+  return await withSource(source, access, async (store, identities) => {
+    const plan = await readPlan(store, source, restorePointOf(to), { signal });
+    const answer = summarizePlan(plan);
+    const timelines = [{ ...source, clusterId: plan.timeline }, plan.backup.timeline];
+    const spec = await readSpec(store, timelines, { identities, signal }).catch(
+      (error: unknown) => {
+        if (!['KeyInvalid', 'STORE_DENIED'].includes(codeOf(error))) throw error;
+        answer.warnings?.push(`Cannot read the recorded spec of the cluster: ${messageOf(error)}.`);
+      },
+    );
+    const newest = into && newestTimeline(await readTimelines(store, into, { signal }));
+    return { ...answer, ...(spec && { spec }), ...(newest && { supersedes: newest.clusterId }) };
+  });
 }
 
 export async function inspectStatements(

@@ -2,75 +2,104 @@
 
 import { formatTimeUs, type RestorePoint } from '@radondb/api';
 import type { BackupManifest } from '@radondb/api/backup';
-import { containsGtids, countGtids, isEmptyGtids, parseGtidSet } from '@radondb/api/gtid';
-import { type Archive, type Chain, followArchive, type Span } from '../archiver/chain.ts';
+import {
+  containsGtids,
+  countGtids,
+  EMPTY_GTIDS,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+} from '@radondb/api/gtid';
+import { type Chain, followArchive, type Span } from '../archiver/chain.ts';
+import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
 import { RestoreError } from './errors.ts';
 
-export interface TimelineContent {
-  readonly clusterId: string;
-  /** Oldest first. */
-  readonly backups: readonly BackupManifest[];
-  /** Why other backups cannot be restored. */
-  readonly damaged: readonly string[];
-  readonly archive: Archive;
-}
+export type { TimelineContent };
 
 export interface RestorePlan {
+  /** The timeline that is restored. The backup can be that of an ancestor. */
+  readonly timeline: string;
   readonly backup: BackupManifest;
   readonly point: RestorePoint;
   /** In the order of replay. The point can lie inside the last one. */
   readonly spans: readonly Span[];
   /** The archive is complete from the backup up to this Unix time in milliseconds. */
   readonly recoverableUntilMs: number;
+  /** Sentences about what the user may not expect. */
+  readonly warnings: readonly string[];
 }
 
 /** @throws RestoreError that names the nearest point that can be restored */
 export function planRestore(content: TimelineContent, point: RestorePoint): RestorePlan {
   const backup = chooseBackup(content, point);
-  const chain = followArchive(parseGtidSet(backup.gtids), content.archive);
-  const recoverableUntilMs = Math.max(consistentAtMs(backup), chain.completeUntilMs ?? 0);
-  const plan = { backup, point, recoverableUntilMs };
-  const spans = spansUpTo(chain, point, recoverableUntilMs);
-  if (spans !== null) return { ...plan, spans };
+  const chain = chainFrom(content, backup);
+  const recoverableUntilMs = Math.max(Date.parse(backup.consistentAt), chain.completeUntilMs ?? 0);
   const until = new Date(recoverableUntilMs).toISOString();
-  const last = `The last point that can be restored is ${until}`;
-  const gap = describeGap(chain);
-  if (gap !== null) {
-    const later = content.backups.find(
-      (it) => !containsGtids(chain.reached, parseGtidSet(it.gtids)),
-    );
-    const next = later === undefined ? '' : `, and the next is ${later.consistentAt}`;
-    throw new RestoreError('ArchiveDamaged', `${gap}. ${last}${next}`);
+  const spans = spansUpTo(chain, point, recoverableUntilMs);
+  if (spans === null) throw unreachable(content, chain, point, until);
+  const skipped = (content.failed ?? []).filter(
+    ({ manifest }) =>
+      manifest.consistentAt > backup.consistentAt && precedes(content, manifest, point),
+  );
+  // Without an archive, the older backup alone would look like a complete restore.
+  const lost = skipped.find((it) => !containsGtids(chain.reached, parseGtidSet(it.manifest.gtids)));
+  if (lost !== undefined && point.kind === 'archive-end') {
+    const advice = `Backup ${backup.id} and the archive reach only ${until}. Name that backup to restore it`;
+    throw new RestoreError('BackupDamaged', `${describeFailed(lost)}. ${advice}`);
   }
-  const problem =
-    point.kind === 'time'
-      ? `The archive does not reach ${formatTimeUs(point.unixUs)}`
-      : `The archive does not contain ${'gtid' in point ? point.gtid : ''}`;
-  const advice = 'omit the target to restore everything that is archived';
-  throw new RestoreError('TargetUnreachable', `${problem}. ${last}; ${advice}`);
+  const warnings = [
+    ...skipped.map(describeFailed),
+    ...content.damaged,
+    ...(point.kind === 'backup-end' ? leftOut(backup, chain, until) : []),
+    ...failingReplays(content, spans, point),
+  ].map((it) => it.replace(/\.?$/, '.'));
+  return { timeline: content.clusterId, backup, point, spans, recoverableUntilMs, warnings };
 }
 
-export function consistentAtMs(backup: BackupManifest): number {
-  return Date.parse(backup.consistentAt);
+export function precedes(
+  content: TimelineContent,
+  backup: BackupManifest,
+  point: RestorePoint,
+): boolean {
+  if (point.kind === 'time') return startMsOf(content, backup) * 1_000 <= point.unixUs;
+  // The backup of an ancestor is not a state of this timeline.
+  if (point.kind === 'backup-end') return backup.timeline.clusterId === content.clusterId;
+  return !('gtid' in point) || !containsGtids(parseGtidSet(backup.gtids), point.gtid);
+}
+
+export function describeFailed({
+  manifest,
+  problem,
+}: NonNullable<TimelineContent['failed']>[number]): string {
+  return `Backup ${manifest.id} is marked as failed: ${problem}`;
+}
+
+function chainFrom({ archive, origin }: TimelineContent, backup: BackupManifest): Chain {
+  const chain = followArchive(parseGtidSet(backup.gtids), archive);
+  // A timeline without a segment of its own has only its record to say where it began.
+  const beforeFork = subtractGtids(parseGtidSet(origin?.forkGtids ?? ''), chain.reached);
+  return isEmptyGtids(chain.missing) ? { ...chain, missing: beforeFork } : chain;
 }
 
 function chooseBackup(content: TimelineContent, point: RestorePoint): BackupManifest {
-  const { clusterId, backups, damaged } = content;
-  const backup = backups.findLast((it) => precedes(it, point));
+  const { clusterId, backups, failed = [] } = content;
+  const backup = backups.findLast((it) => precedes(content, it, point));
   if (backup !== undefined) return backup;
-  const [oldest] = backups;
-  if (oldest === undefined && damaged.length > 0)
-    throw new RestoreError('BackupDamaged', damaged.join('; '));
+  const problems = [...content.damaged, ...failed.map(describeFailed)];
+  const [oldest] = point.kind === 'backup-end' ? [] : backups;
+  if (oldest === undefined && problems.length > 0) {
+    const advice = failed.length > 0 ? '. To try such a backup anyway, name it' : '';
+    throw new RestoreError('BackupDamaged', problems.join('; ') + advice);
+  }
   if (oldest === undefined)
     throw new RestoreError('BackupNotFound', `Timeline ${clusterId} has no complete backup`);
   const problem = `The target is earlier than backup ${oldest.id}`;
-  const earliest = `The earliest point that can be restored is ${oldest.consistentAt}`;
-  throw new RestoreError('TargetUnreachable', [problem, earliest, ...damaged].join('. '));
+  const earliest = `The earliest point that can be restored is ${startOf(content, oldest)}`;
+  throw new RestoreError('TargetUnreachable', [problem, earliest, ...problems].join('. '));
 }
 
-export function precedes(backup: BackupManifest, point: RestorePoint): boolean {
-  if (point.kind === 'time') return consistentAtMs(backup) * 1_000 <= point.unixUs;
-  return !('gtid' in point) || !containsGtids(parseGtidSet(backup.gtids), point.gtid);
+function startOf(content: TimelineContent, backup: BackupManifest): string {
+  return new Date(startMsOf(content, backup)).toISOString();
 }
 
 /** Null if the chain does not reach the point. */
@@ -90,15 +119,70 @@ function spansUpTo(chain: Chain, point: RestorePoint, untilMs: number): readonly
     case 'time': {
       const targetMs = Math.floor(point.unixUs / 1_000);
       const isLater = ({ lastCommitMs }: { lastCommitMs: number }) => lastCommitMs > targetMs;
-      const index = spans.findIndex(({ segments }) => segments.some(isLater));
+      const index = spans.findIndex((it) => it.isInherited !== true && it.segments.some(isLater));
       if (index >= 0) return spans.slice(0, index + 1);
       return targetMs <= untilMs ? spans : null;
     }
   }
 }
 
+function unreachable(
+  content: TimelineContent,
+  chain: Chain,
+  point: RestorePoint,
+  until: string,
+): RestoreError {
+  const last = `The last point that can be restored is ${until}`;
+  const gap = describeGap(chain);
+  if (gap !== null) {
+    const later = content.backups.find(
+      (it) => !containsGtids(chain.reached, parseGtidSet(it.gtids)),
+    );
+    const ends = `${last}${later === undefined ? '' : `, and the next is ${startOf(content, later)}`}`;
+    const { pruned = EMPTY_GTIDS } = content;
+    return !isEmptyGtids(chain.missing) && containsGtids(pruned, chain.missing)
+      ? new RestoreError(
+          'TargetUnreachable',
+          `Retention has deleted the binary logs of that period. ${ends}`,
+        )
+      : new RestoreError('ArchiveDamaged', `${gap}. ${ends}`);
+  }
+  const problem =
+    point.kind === 'time'
+      ? `The archive does not reach ${formatTimeUs(point.unixUs)}`
+      : `The archive does not contain ${'gtid' in point ? point.gtid : ''}`;
+  const advice = 'omit the target to restore everything that is archived';
+  return new RestoreError('TargetUnreachable', `${problem}. ${last}; ${advice}`);
+}
+
 function describeGap({ missing, unreadable }: Chain): string | null {
   if (unreadable[0] !== undefined) return unreadable[0].message;
   if (isEmptyGtids(missing)) return null;
   return `The archive has a gap of ${countGtids(missing)} transactions (${missing})`;
+}
+
+function leftOut(backup: BackupManifest, { reached }: Chain, until: string): readonly string[] {
+  const count = countGtids(reached) - countGtids(parseGtidSet(backup.gtids));
+  if (count === 0) return [];
+  return [
+    `Backup ${backup.id} is restored without a replay, which leaves out ${count} archived transaction(s) up to ${until}. To include them, give that time as the target, or set to.end to archive`,
+  ];
+}
+
+function failingReplays(
+  { archive }: TimelineContent,
+  spans: readonly Span[],
+  point: RestorePoint,
+): readonly string[] {
+  const isBeforeTarget = (atMs: number): boolean =>
+    point.kind !== 'time' || atMs * 1_000 <= point.unixUs;
+  return (archive.replayFailures ?? [])
+    .filter(
+      ({ gtid, atMs }) =>
+        isBeforeTarget(atMs) && !(point.kind === 'before' && String(point.gtid) === gtid),
+    )
+    .filter(({ gtid }) => spans.some(({ gtids }) => containsGtids(gtids, parseGtidSet(gtid))))
+    .map(
+      ({ gtid }) => `An earlier replay failed at transaction ${gtid}, and this one may fail too`,
+    );
 }

@@ -54,7 +54,10 @@ export async function writeRelayFile(
       await file.writeFile(binlogHead(format, EMPTY_GTIDS));
       hasHead = true;
     }
-    const { taken, reachesPoint } = select(segment.transactions, unionGtids(applied, gtids), point);
+    const wanted = span.isInherited
+      ? segment.transactions.filter(({ gtid }) => containsGtids(span.gtids, singleGtid(gtid)))
+      : segment.transactions;
+    const { taken, reachesPoint } = select(wanted, unionGtids(applied, gtids), point);
     for (const range of rangesOf(taken)) await copy(spool, range, file, buffer);
     const added = new GtidSetBuilder();
     for (const { gtid, commitUs } of taken) {
@@ -63,6 +66,8 @@ export async function writeRelayFile(
     }
     gtids = unionGtids(gtids, added.build());
     if (reachesPoint) return { path, gtids, lastCommitUs, reachesPoint };
+    // The later segments are what the parent timeline wrote after the fork.
+    if (span.isInherited && containsGtids(unionGtids(applied, gtids), span.gtids)) break;
   }
   return { path, gtids, lastCommitUs, reachesPoint: false };
 }

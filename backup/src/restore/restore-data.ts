@@ -1,5 +1,6 @@
 /** Restores a backup and the archive after it into a folder. */
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { formatBytes } from '@radondb/api';
 import type { BackupManifest } from '@radondb/api/backup';
 import { equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
@@ -10,6 +11,7 @@ import {
   type Workplace,
   withPrivateServer,
 } from '@radondb/mysql/server';
+import { codeOf } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
 import { unpackBackup } from '../backups/unpack-backup.ts';
 import { BackupError } from '../errors.ts';
@@ -18,12 +20,13 @@ import { executedGtids, type ReplayServer } from './applier.ts';
 import { RestoreError } from './errors.ts';
 import type { RestorePlan } from './plan.ts';
 import { type Replayed, replaySpans } from './replay.ts';
+import { memberMyCnf, replayMyCnf } from './replay-settings.ts';
+import { readSpec } from './source.ts';
 
 /** The redo log, the temporary files of the server and two relay log files. */
 const WORKING_BYTES = 256 * 1024 ** 2;
 /** After a crash the restore starts again, so nothing has to be durable before the end. */
 const REPLAY_ARGS = [
-  '--skip-log-bin',
   '--event-scheduler=OFF',
   '--innodb-flush-log-at-trx-commit=0',
   '--innodb-doublewrite=OFF',
@@ -34,6 +37,8 @@ const REPLAY_ARGS = [
   '--loose-mysql-native-password=ON',
   '--performance-schema-error-size=0',
   '--performance-schema-digests-size=0',
+  // A session may have switched it off for a statement, and the binlog does not say so.
+  '--innodb-strict-mode=OFF',
 ];
 
 export interface RestoreOptions {
@@ -43,6 +48,8 @@ export interface RestoreOptions {
   /** age private keys. */
   readonly identities?: readonly string[] | undefined;
   readonly ignoreConflicts?: boolean | undefined;
+  /** A member's my.cnf, for a timeline that has not recorded its spec. */
+  readonly myCnf?: string | undefined;
   /** @default 128 MiB */
   readonly bufferPoolBytes?: number | undefined;
   readonly signal: AbortSignal;
@@ -81,6 +88,10 @@ export async function withRestoredData<T>(
     const server: ReplayServer = { dataFolder: folder, rows: (sql) => session.rows(sql) };
     // Account statements fail while the grant tables are skipped. This session keeps its privileges.
     await session.execute('FLUSH PRIVILEGES');
+    const [{ binlog } = {}] = await server.rows('SELECT @@GLOBAL.log_bin AS binlog');
+    // With a binlog, MySQL refuses some routines, and the whole archive would be written again.
+    if (Number(binlog) !== 0)
+      throw new Error('The server for the replay has its binary log enabled');
     const unpacked = await executedGtids(server);
     if (!equalGtids(unpacked, parseGtidSet(backup.gtids))) {
       const problem = `The restored data has the GTID set ${unpacked} instead of ${backup.gtids}`;
@@ -97,16 +108,27 @@ export async function withRestoredData<T>(
     requireExactly(replayed.gtids, await executedGtids(server));
     return result;
   };
-  const start = {
-    folder,
-    settings: backup.mysql.settings,
-    args: replayArgs(backup, options),
-    signal,
+  let hasStarted = false;
+  const run = async (myCnf: string): Promise<T> => {
+    const optionFile = join(place.directory, 'replay.cnf');
+    await writeFile(optionFile, replayMyCnf(myCnf), { mode: 0o600 });
+    const [settings, args] = [backup.mysql.settings, replayArgs(backup, options)];
+    const start = { folder, settings, args, optionFile, hasBinlog: false, signal };
+    return await withPrivateServer(place, start, async ({ sql, stop }) => {
+      hasStarted = true;
+      const result = await sql.use({ what: 'restore', deadlineMs: UNLIMITED_MS, signal }, restore);
+      await stop();
+      return result;
+    });
   };
-  return await withPrivateServer(place, start, async ({ sql, stop }) => {
-    const result = await sql.use({ what: 'restore', deadlineMs: UNLIMITED_MS, signal }, restore);
-    await stop();
-    return result;
+  const ownMyCnf = options.myCnf ?? memberMyCnf({});
+  const myCnf = await readSpec(store, [backup.timeline], { identities, signal })
+    .then((spec) => (spec === undefined ? ownMyCnf : memberMyCnf(spec)))
+    .catch(() => ownMyCnf);
+  return await run(myCnf).catch((error: unknown) => {
+    // The recorded spec may have a value that the members rejected too.
+    if (hasStarted || codeOf(error) !== 'MYSQLD_START' || myCnf === ownMyCnf) throw error;
+    return run(ownMyCnf);
   });
 }
 
@@ -133,8 +155,8 @@ export function replayArgs(
 ): string[] {
   const { ignoreConflicts, bufferPoolBytes } = options;
   return [
-    ...REPLAY_ARGS,
     ...REPLAY_SETTINGS.flatMap((name) => (name in settings ? [`--${name}=${settings[name]}`] : [])),
+    ...REPLAY_ARGS,
     ...(ignoreConflicts === true ? ['--replica-exec-mode=IDEMPOTENT'] : []),
     ...(bufferPoolBytes === undefined ? [] : [`--innodb-buffer-pool-size=${bufferPoolBytes}`]),
   ];

@@ -1,29 +1,78 @@
 /** Decides between the timelines that a cluster has in a store (B3, B9). Pure. */
-import { isEarlierIncarnation, type RestorePoint } from '@radondb/api';
+import { formatBytes, isEarlierIncarnation, type RestorePoint } from '@radondb/api';
 import { containsGtids } from '@radondb/api/gtid';
+import {
+  beganBefore,
+  isRelated,
+  isSameCluster,
+  ownBackups,
+  periodOf,
+  type TimelineContent,
+} from '../archiver/lineage.ts';
 import { RestoreError } from './errors.ts';
-import { consistentAtMs, precedes, type RestorePlan, type TimelineContent } from './plan.ts';
+import { precedes, type RestorePlan } from './plan.ts';
+
+const MOST_LISTED = 5;
 
 /**
  * The newest timeline that can contain the point, or else the one whose error explains best why
  * none can. The end is always that of the newest: an older one would silently lack writes.
- * @throws RestoreError if two clusters of the same name were writing at that time
+ * @throws RestoreError if the store has timelines of two clusters, and the point fits both
  */
 export function chooseTimeline(
   timelines: readonly TimelineContent[],
   point: RestorePoint,
 ): TimelineContent | undefined {
-  const ordered = timelines.filter((it) => periodOf(it) !== null).toSorted(byAge);
+  const ordered = byAge(timelines);
   const fitting = ordered.findLast((timeline) => mayContain(timeline, point));
   const chosen = fitting ?? (point.kind === 'time' ? ordered[0] : ordered.at(-1));
   // A GTID identifies its history by itself.
   if (chosen === undefined || 'gtid' in point) return chosen ?? timelines.at(-1);
-  const rival = ordered.find((other) => !isRelated(other, chosen) && overlap(other, chosen));
-  if (rival === undefined) return chosen;
+  const rival = ordered.find((other) => !isSameCluster(other, chosen) && overlap(other, chosen));
+  if (rival !== undefined) {
+    const problem = `Two clusters of this name wrote to the store at the same time, as timelines ${chosen.clusterId} and ${rival.clusterId}`;
+    throw new RestoreError(
+      'TimelineAmbiguous',
+      `${problem}. Specify the timeline: ${listed([rival, chosen])}`,
+    );
+  }
+  // A cluster that was created again empty, as GitOps does after a disaster, must not hide the data.
+  const [first] = ordered.toSorted((a, b) => (beganBefore(a, b) ? -1 : 1));
+  if (first === undefined || point.kind === 'time' || isRelated(first, chosen)) return chosen;
+  const problem = `The newest timeline, ${chosen.clusterId}, does not continue the data of the earlier cluster of this name`;
   throw new RestoreError(
     'TimelineAmbiguous',
-    `Two clusters of this name wrote to the store at the same time, as timelines ${chosen.clusterId} and ${rival.clusterId}. Specify the timeline`,
+    `${problem}. Specify the timeline: ${listed(ordered)}`,
   );
+}
+
+/** The timelines of a running cluster: its own, and those that its data was restored from. */
+export function lineageOf(
+  timelines: readonly TimelineContent[],
+  clusterId: string,
+): readonly TimelineContent[] {
+  const isOwn = (it: TimelineContent): boolean =>
+    it.clusterId === clusterId || isEarlierIncarnation(it.clusterId, clusterId);
+  const own = timelines.filter(isOwn);
+  const precedesAll = (it: TimelineContent): boolean =>
+    own.every((child) => beganBefore(it, child) && !overlap(it, child));
+  const isAncestor = (it: TimelineContent): boolean =>
+    own.some((child) => isRelated(it, child)) && precedesAll(it);
+  const all = timelines.filter((it) => isOwn(it) || isAncestor(it));
+  // With a second cluster of this name in the store, only the cluster's own timelines are certain.
+  return all.some((a) => all.some((b) => !isSameCluster(a, b) && overlap(a, b))) ? own : all;
+}
+
+/** A sentence about the timelines that have nothing in common with the chosen one, if any. */
+export function describeUnrelated(
+  timelines: readonly TimelineContent[],
+  chosen: TimelineContent | undefined,
+): readonly string[] {
+  const others = byAge(timelines).filter((it) => chosen === undefined || !isRelated(it, chosen));
+  if (others.length === 0) return [];
+  return [
+    `The store also has data of another cluster of this name. To restore it, specify its timeline: ${listed(others)}.`,
+  ];
 }
 
 /**
@@ -34,55 +83,60 @@ export function chooseTimeline(
  */
 export function requireNoLaterTimeline(
   own: readonly TimelineContent[],
-  { backup, point, recoverableUntilMs }: RestorePlan,
+  { timeline, backup, point, recoverableUntilMs }: RestorePlan,
   supersedes: string | undefined,
 ): void {
-  const ordered = own.filter((it) => periodOf(it) !== null).toSorted(byAge);
-  const newest = ordered.at(-1);
-  if (newest === undefined || newest.clusterId === supersedes) return;
-  if (newest.clusterId === backup.timeline.clusterId) return;
+  const newest = newestTimeline(own);
+  if (newest === undefined || [supersedes, timeline].includes(newest.clusterId)) return;
   // A copy that has been written to since it was made is later even if the source has gone on.
-  const isCopy = ordered.every(({ clusterId }) => clusterId !== backup.timeline.clusterId);
+  const isCopy = own.every(({ clusterId }) => clusterId !== timeline);
   const untilMs = periodOf(newest)?.untilMs ?? 0;
-  const pointMs = point.kind === 'archive-end' ? recoverableUntilMs : consistentAtMs(backup);
+  const pointMs =
+    point.kind === 'archive-end' ? recoverableUntilMs : Date.parse(backup.consistentAt);
   if (!isCopy && untilMs <= pointMs) return;
   throw new RestoreError(
     'LaterTimelineExists',
-    `A cluster of this namespace and name has already written timeline ${newest.clusterId}, until ${new Date(untilMs).toISOString()}, and this restore would not contain its writes. Restore that timeline instead, or set supersedes to ${newest.clusterId} to leave it behind`,
+    `A cluster of this namespace and name has already written timeline ${listed([newest])}, and this restore would not contain its writes. Restore that timeline instead, or set supersedes to ${newest.clusterId} to leave it behind`,
   );
 }
 
-function mayContain({ backups, archive }: TimelineContent, point: RestorePoint): boolean {
-  if (point.kind === 'time') return backups.some((backup) => precedes(backup, point));
+export function newestTimeline(timelines: readonly TimelineContent[]): TimelineContent | undefined {
+  return byAge(timelines).at(-1);
+}
+
+function mayContain(content: TimelineContent, point: RestorePoint): boolean {
+  const hasBackup = content.backups.some((backup) => precedes(content, backup, point));
+  if (point.kind === 'time') return hasBackup;
   if (!('gtid' in point)) return true;
-  const isArchived = archive.spans.some(({ gtids }) => containsGtids(gtids, point.gtid));
-  return isArchived && backups.some((backup) => precedes(backup, point));
+  const own = content.archive.spans.filter(({ isInherited }) => isInherited !== true);
+  return hasBackup && own.some(({ gtids }) => containsGtids(gtids, point.gtid));
 }
 
-/** Null for a timeline that has nothing. */
-function periodOf(timeline: TimelineContent): { fromMs: number; untilMs: number } | null {
-  const { backups, archive } = timeline;
-  const times = [
-    ...backups.map(consistentAtMs),
-    ...archive.spans.map(({ lastCommitMs }) => lastCommitMs),
-    ...(archive.marker === null ? [] : [archive.marker.atMs]),
-  ].toSorted((a, b) => a - b);
-  const [fromMs, untilMs] = [times[0], times.at(-1)];
-  return fromMs === undefined || untilMs === undefined ? null : { fromMs, untilMs };
-}
-
-function byAge(a: TimelineContent, b: TimelineContent): number {
-  if (isEarlierIncarnation(a.clusterId, b.clusterId)) return -1;
-  if (isEarlierIncarnation(b.clusterId, a.clusterId)) return 1;
-  return (periodOf(a)?.untilMs ?? 0) - (periodOf(b)?.untilMs ?? 0);
-}
-
-function isRelated({ clusterId: a }: TimelineContent, { clusterId: b }: TimelineContent): boolean {
-  return a === b || isEarlierIncarnation(a, b) || isEarlierIncarnation(b, a);
+/** Oldest first, without those that have nothing. */
+function byAge(timelines: readonly TimelineContent[]): readonly TimelineContent[] {
+  return timelines
+    .filter((it) => periodOf(it) !== null)
+    .toSorted((a, b) => {
+      if (isEarlierIncarnation(a.clusterId, b.clusterId)) return -1;
+      if (isEarlierIncarnation(b.clusterId, a.clusterId)) return 1;
+      return (periodOf(a)?.untilMs ?? 0) - (periodOf(b)?.untilMs ?? 0);
+    });
 }
 
 function overlap(a: TimelineContent, b: TimelineContent): boolean {
   const [one, other] = [periodOf(a), periodOf(b)];
   if (one === null || other === null) return false;
   return one.fromMs < other.untilMs && other.fromMs < one.untilMs;
+}
+
+function listed(timelines: readonly TimelineContent[]): string {
+  const described = timelines.slice(-MOST_LISTED).map((timeline) => {
+    const { fromMs = 0, untilMs = 0 } = periodOf(timeline) ?? {};
+    const period = [fromMs, untilMs].map((ms) => new Date(ms).toISOString()).join(' to ');
+    const bytes = ownBackups(timeline).at(-1)?.data.bytes;
+    const size = bytes === undefined ? 'no backup' : `${formatBytes(bytes)} of data`;
+    return `${timeline.clusterId} (${period}, ${size})`;
+  });
+  const more = timelines.length - described.length;
+  return [...described, ...(more > 0 ? [`and ${more} older`] : [])].join(', ');
 }

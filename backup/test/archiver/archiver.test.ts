@@ -28,7 +28,7 @@ async function running(member, store, options, work) {
   const archiver = new Archiver(
     {
       target: member.target(store, { writer, signal: stop.signal }),
-      readBackups: async () => backups,
+      readHistory: async () => ({ backups }),
       onState: (next) => (state = next),
       times: { ...TIMES, ...times },
     },

@@ -2,32 +2,48 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { timelineFolder } from '@radondb/api/backup';
 import { readArchive } from '../../src/archiver/catalog.ts';
+import { historyReader } from '../../src/archiver/history.ts';
+import { Ledger } from '../../src/archiver/ledger.ts';
+import { listBackups, listTimelines } from '../../src/backups/catalog.ts';
 import { planRetention } from '../../src/backups/retention-plan.ts';
 import { retain } from '../../src/job/retain.ts';
 import { StoreError } from '../../src/store/store.ts';
 import { aMember, gtids } from '../archiver/an-archive.ts';
 import { aJob, aManifest, HOUR_MS, idOf, storeBackup } from './a-backup.ts';
 
-/** Backups 1 to 5 are 50, 40, 30, 20 and 10 hours old. */
-function plan(rules, changes = {}) {
+const DAY_MS = 24 * HOUR_MS;
+const rule = (name, last, forMs = 0) => ({ name, last, forMs });
+
+/** Backups 1 to 5 of the schedule `daily` are 50, 40, 30, 20 and 10 hours old. */
+function planOf(policy, changes = {}, records = {}) {
   const backups = [1, 2, 3, 4, 5].map((last) => ({
     manifest: aManifest(last, 60 - last * 10),
     verified: null,
+    failure: null,
+    keepers: ['schedule-daily'],
     heldUntilMs: 0,
     ...changes[last],
   }));
   const catalog = { backups, unusable: [], unfinished: [] };
-  const { expired, covered } = planRetention(catalog, { last: 1, forMs: 0, ...rules }, Date.now());
-  return [expired.map((id) => Number(id.slice(-8))), covered];
+  const whole = { schedules: [rule('daily', 1)], keepers: {}, ...policy };
+  return planRetention({ catalog, records, policy: whole, nowMs: Date.now() });
 }
 
+function plan(...args) {
+  const { expired, covered } = planOf(...args);
+  return [expired.map(({ id }) => Number(id.slice(-8))), covered];
+}
+
+const daily = (last, forMs) => ({ schedules: [rule('daily', last, forMs)] });
+const NOTHING = [[], null];
+
 test('B8: the newest backups are kept whatever their age, and always at least one', () => {
-  assert.deepEqual(plan({ last: 2 }), [[1, 2, 3], gtids('1-4')]);
-  assert.deepEqual(plan({ last: 0 }), [[1, 2, 3, 4], gtids('1-5')]);
+  assert.deepEqual(plan(daily(2)), [[1, 2, 3], gtids('1-4')]);
+  assert.deepEqual(plan(daily(0)), [[1, 2, 3, 4], gtids('1-5')]);
 });
 
 test('B8: the newest backup before the window is kept, with the archive after it', () => {
-  assert.deepEqual(plan({ forMs: 25 * HOUR_MS }), [[1, 2], gtids('1-3')]);
+  assert.deepEqual(plan(daily(1, 25 * HOUR_MS)), [[1, 2], gtids('1-3')]);
 });
 
 test('B8: the newest verified backup is kept, with the archive after it', () => {
@@ -37,14 +53,67 @@ test('B8: the newest verified backup is kept, with the archive after it', () => 
   ]);
 });
 
+test('B8: a failed backup displaces no good one, as the newest or at the start of the window', () => {
+  const failed = { failure: 'a corrupt page', verified: {} };
+  assert.deepEqual(plan({}, { 5: failed }), [[1, 2, 3], gtids('1-4')]);
+  assert.deepEqual(plan(daily(1, 25 * HOUR_MS), { 3: failed }), [[1], gtids('1-2')]);
+});
+
 test('B8: what a restore reads is kept until its hold expires', () => {
   const holds = { 1: { heldUntilMs: Date.now() - 1 }, 2: { heldUntilMs: Date.now() + HOUR_MS } };
   assert.deepEqual(plan({}, holds), [[1, 3, 4], gtids('1-2')]);
-  assert.deepEqual(plan({ inUse: [idOf(3)] }), [[1, 2, 4], gtids('1-3')]);
 });
 
-test('an exempt backup is kept, but does not keep the archive', () => {
-  assert.deepEqual(plan({ exempt: [idOf(1)] }), [[2, 3, 4], gtids('1-5')]);
+test('a backup is pinned by its object, by its mark, or by having neither', () => {
+  const expected = [[2, 3, 4], gtids('1-5')];
+  assert.deepEqual(plan({ keepers: { pinned: [idOf(1)] } }), expected);
+  for (const keepers of [['pinned'], [], ['schedule-gone'], ['automatic', 'pinned']])
+    assert.deepEqual(plan({}, { 1: { keepers } }), expected, String(keepers));
+  assert.deepEqual(
+    plan({ keepers: { automatic: [idOf(1)] } }, { 1: { keepers: [] } })[0],
+    [1, 2, 3, 4],
+  );
+});
+
+test('without recoveryWindow, the largest values of all schedules apply to every backup', () => {
+  const schedules = [rule('daily', 1), rule('monthly', 3)];
+  assert.deepEqual(plan({ schedules }), [[1, 2], gtids('1-3')]);
+});
+
+test('a lost schedule deletes nothing, and its rule outlasts it', () => {
+  const seen = (days) => ({
+    retention: {
+      schedules: [{ ...rule('long', 1, 90 * DAY_MS), seenAtMs: Date.now() - days * DAY_MS }],
+    },
+  });
+  assert.deepEqual(plan({ schedules: [] }, {}, seen(1)), NOTHING);
+  assert.match(planOf({ schedules: [] }, {}, seen(1)).suspended, /BackupSchedule long no longer/);
+  assert.deepEqual(plan({}, {}, seen(89)), [[], gtids('1')]);
+  assert.deepEqual(plan({}, {}, seen(91)), [[1, 2, 3, 4], gtids('1-5')]);
+});
+
+test('a store of an earlier release is left alone while nothing says what its policy was', () => {
+  const unmarked = { 1: { keepers: [] } };
+  assert.deepEqual(plan({ schedules: [] }, unmarked), NOTHING);
+  assert.equal(planOf({ schedules: [] }, unmarked).schedules, null);
+});
+
+test('with recoveryWindow, each schedule keeps its own backups, and only the window keeps binlogs', () => {
+  const monthly = { keepers: ['schedule-monthly'] };
+  const policy = { schedules: [rule('daily', 1), rule('monthly', 1)], windowMs: 15 * HOUR_MS };
+  assert.deepEqual(plan(policy, { 1: monthly, 2: monthly }), [[1, 3], gtids('1-4')]);
+  const yearly = { ...policy, schedules: [rule('daily', 1), rule('monthly', 1, 365 * DAY_MS)] };
+  assert.deepEqual(plan(yearly, { 1: monthly, 2: monthly }), [[3], gtids('1-4')]);
+});
+
+test('with recoveryWindow, the archive from the previous backup stays until the newest is verified', () => {
+  assert.deepEqual(plan({ windowMs: 1 }), [[1, 2, 3], gtids('1-4')]);
+  assert.deepEqual(plan({ windowMs: 1 }, { 5: { verified: {} } }), [[1, 2, 3, 4], gtids('1-5')]);
+});
+
+test('the archive since a fork stays while the window begins before the first backup', () => {
+  assert.deepEqual(plan(daily(1, 60 * HOUR_MS), {}, { origin: {} }), NOTHING);
+  assert.deepEqual(plan(daily(1, 45 * HOUR_MS), {}, { origin: {} }), [[], gtids('1')]);
 });
 
 test('without a backup the whole archive is kept, and only abandoned uploads go', () => {
@@ -53,32 +122,103 @@ test('without a backup the whole archive is kept, and only abandoned uploads go'
     { id: 'abandoned', modifiedMs: Date.now() - 200 * HOUR_MS },
   ];
   const catalog = { backups: [], unusable: [], unfinished };
-  assert.deepEqual(planRetention(catalog, { last: 1, forMs: 0 }, Date.now()), {
-    expired: [],
-    abandoned: ['abandoned'],
-    covered: null,
+  const policy = { schedules: [], keepers: {} };
+  const { expired, abandoned, covered } = planRetention({
+    catalog,
+    records: {},
+    policy,
+    nowMs: Date.now(),
   });
+  assert.deepEqual([expired, abandoned, covered], [[], ['abandoned'], null]);
 });
 
-test('B8: retention deletes only covered segments, and reports a store that refuses', async (t) => {
+/** Three binlog files, and backups after the transactions 1 and 3. */
+async function aTimeline(t) {
   const job = await aJob(t);
   const member = aMember(t);
   member.commit(1, 2).rotate().commit(3, 4).rotate().commit(5, 6);
   await member.archive(job.store, '1-6');
-  await storeBackup(t, job, aManifest(1, 2));
-  await storeBackup(t, job, aManifest(3, 1));
-  const rules = { last: 1, forMs: 0 };
+  await storeBackup(t, job, aManifest(1, 48));
+  await storeBackup(t, job, aManifest(3, 24));
+  const archive = () => readArchive(job.store, timelineFolder(job.timeline));
+  const spans = async () => (await archive()).spans.map((span) => String(span.gtids).split(':')[1]);
+  return { job, archive, spans };
+}
+
+const BOTH_DAILY = { ...daily(1), keepers: { 'schedule-daily': [idOf(1), idOf(3)] } };
+
+test('B8: retention deletes only covered segments, and reports a store that refuses', async (t) => {
+  const { job, spans } = await aTimeline(t);
   job.hooks.before = () => Promise.reject(new StoreError('STORE_DENIED', 'object lock'));
-  assert.deepEqual(await retain(job, rules), {
+  assert.deepEqual(await retain(job, { policy: BOTH_DAILY }), {
     deleted: [],
-    oldest: idOf(1),
     problem: { reason: 'StoreAccessDenied', message: 'object lock' },
   });
   job.hooks.before = async () => {};
-  assert.deepEqual(await retain(job, rules), { deleted: [idOf(1)], oldest: idOf(3) });
-  const { spans } = await readArchive(job.store, timelineFolder(job.timeline));
+  assert.deepEqual(await retain(job, { policy: BOTH_DAILY }), { deleted: [idOf(1)] });
+  assert.deepEqual(await spans(), ['3-4', '5-6']);
   assert.deepEqual(
-    spans.map((span) => span.gtids),
-    [gtids('3-4'), gtids('5-6')],
+    await retain(job, { policy: BOTH_DAILY }),
+    { deleted: [idOf(1)] },
+    'its object remains',
+  );
+});
+
+test('a full store recovers, because retention needs no upload to delete', async (t) => {
+  const { job, spans } = await aTimeline(t);
+  job.hooks.before = async (call) => {
+    if (call.startsWith('put')) throw new StoreError('STORE_FULL', 'no space');
+  };
+  const { deleted, problem } = await retain(job, { policy: BOTH_DAILY, spec: {} });
+  assert.deepEqual(
+    [deleted, problem.reason, await spans()],
+    [[idOf(1)], 'StoreFull', ['3-4', '5-6']],
+  );
+});
+
+test('the store remembers pins and the policy when every object is lost', async (t) => {
+  const { job, spans } = await aTimeline(t);
+  const keepers = { pinned: [idOf(1)], 'schedule-daily': [idOf(3)] };
+  await retain(job, { policy: { ...daily(1, 90 * DAY_MS), keepers } });
+  const lost = await retain(job, { policy: { schedules: [], keepers: {} } });
+  assert.deepEqual([lost.deleted, await spans()], [[], ['1-2', '3-4', '5-6']]);
+  assert.match(lost.problem.message, /BackupSchedule daily no longer exists/);
+  await storeBackup(t, job, aManifest(5, 1));
+  assert.deepEqual(await retain(job, { policy: { ...daily(1), keepers: {} } }), {
+    deleted: [idOf(3)],
+  });
+});
+
+test('the archiver does not take what retention has deleted after an old backup for a hole', async (t) => {
+  const { job, archive } = await aTimeline(t);
+  await retain(job, { policy: { ...daily(1), keepers: { pinned: [idOf(1)] } } });
+  const ledger = new Ledger();
+  const read = await archive();
+  await ledger.survey(async () => [read, await historyReader(job.store, job.timeline, {})(read)]);
+  assert.equal(String(ledger.missing(gtids('1-6'))), '');
+});
+
+test('earlier timelines expire only with recoveryWindow, once the current one covers it', async (t) => {
+  const { job: old, spans } = await aTimeline(t);
+  const job = { ...old, timeline: { ...old.timeline, clusterId: 'c1.1' } };
+  const other = { ...old, timeline: { ...old.timeline, clusterId: 'another' } };
+  const foreign = 'bbbbbbbb-bbbb-bbbb-bbbb-bbbbbbbbbbbb:1';
+  await storeBackup(t, other, { ...aManifest(7, 99), timeline: other.timeline, gtids: foreign });
+  await storeBackup(t, job, { ...aManifest(9, 2), timeline: job.timeline });
+  const keepers = { pinned: [idOf(1)], 'schedule-daily': [idOf(3), idOf(7), idOf(9)] };
+  const run = (more) => retain(job, { policy: { ...daily(1), keepers, ...more } });
+  for (const windowMs of [undefined, 3 * HOUR_MS])
+    assert.deepEqual(await run({ windowMs }), { deleted: [] });
+  assert.equal((await spans()).length, 3);
+  assert.deepEqual(await run({ windowMs: HOUR_MS }), { deleted: [idOf(3)] });
+  assert.deepEqual(
+    [await spans(), (await listBackups(old.store, old.timeline)).backups.length],
+    [[], 1],
+  );
+  await run({ windowMs: HOUR_MS, keepers: { automatic: [idOf(1)] } });
+  const left = await listTimelines(old.store, old.timeline);
+  assert.deepEqual(
+    left.map(({ clusterId }) => clusterId),
+    ['another', 'c1.1'],
   );
 });

@@ -28,6 +28,7 @@ const aBackup = (last, clusterId = 'c1') => ({
   consistentAt: timeOf(last),
   gtids: String(gtids(`1-${last}`)),
   mysql: { version: '9.7.4', settings: {} },
+  data: { bytes: 1024 },
 });
 
 /** Backups after 2 and 6, and one segment for each of the transactions 1 to 9. */

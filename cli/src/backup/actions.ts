@@ -24,6 +24,7 @@ import { waitForBackup } from './wait.ts';
 const OUTCOMES: Readonly<Record<string, string>> = {
   Verified: 'Verified',
   Failed: 'Verification failed',
+  ArchiveDamaged: 'Verification failed',
 };
 
 export interface Call {

@@ -1,17 +1,12 @@
 /** Questions about the Backups and schedules of one cluster. Pure. */
 import { isDeepStrictEqual } from 'node:util';
-import { parseDurationMs, recordOf } from '@radondb/api';
-import type { Retention } from '@radondb/api/backup';
+import { recordOf } from '@radondb/api';
 import {
-  AUTOMATIC_LABEL,
   type Backup,
   type BackupStoreSpec,
   type BackupTask,
-  DEFAULT_KEEP,
-  SCHEDULE_LABEL,
   VERIFY_ANNOTATION,
 } from '@radondb/api/v1';
-import { validateBackupSchedule } from '@radondb/api/validate';
 import { changedBeyondStatus, type KubeObject, keyOf, type Store } from '@radondb/kube';
 
 /** The API server has checked the schema, which is all that a Backup needs to be valid. */
@@ -63,31 +58,6 @@ export function isSamePlace(one: Place | undefined, other: Place | undefined): b
     return JSON.stringify(parts.map((part) => part?.replace(/\/$/, '')));
   };
   return name(one) === name(other);
-}
-
-/** Retention leaves alone what a user asked for, and the backups of a deleted schedule. */
-function isUnderRetention(backup: StoredBackup, schedules: readonly KubeObject[]): boolean {
-  const { labels = {} } = backup.metadata;
-  if (labels[AUTOMATIC_LABEL] !== undefined) return true;
-  return schedules.some(({ metadata }) => metadata.name === labels[SCHEDULE_LABEL]);
-}
-
-/** Undefined if a schedule is invalid, because it may ask for more than the others. */
-export function retentionOf(
-  backups: readonly StoredBackup[],
-  schedules: readonly KubeObject[],
-): Retention | undefined {
-  const valid = schedules.flatMap((it) => validateBackupSchedule(it).value ?? []);
-  if (valid.length < schedules.length) return undefined;
-  const keeps = valid.map(({ spec }) => ({ ...DEFAULT_KEEP, ...spec.keep }));
-  if (keeps.length === 0) keeps.push(DEFAULT_KEEP);
-  return {
-    last: Math.max(...keeps.map((keep) => keep.last)),
-    forMs: Math.max(...keeps.map((keep) => parseDurationMs(keep.for))),
-    exempt: backups
-      .filter((backup) => !isUnderRetention(backup, schedules))
-      .flatMap(({ status }) => status?.id ?? []),
-  };
 }
 
 /** The task that is still to be done, whether or not its Job runs. */

@@ -59,6 +59,22 @@ describe('an automatic backup', () => {
     assert.equal((await world.names()).length, 3);
   });
 
+  it('replaces a backup that failed its verification, ever more rarely', async () => {
+    await using world = await BackupWorld.start();
+    const verify = async (name, outcome) => {
+      await world.finish(name);
+      await world.finish(name, { verification: { outcome, message: 'bad', at: world.now } });
+    };
+    await verify(await automatic(world), 'Failed');
+    await verify(await automatic(world), 'Failed');
+    assert.equal(await automatic(world), undefined);
+    world.nowMs += HOUR / 6;
+    await verify(await automatic(world), 'ArchiveDamaged');
+    world.nowMs += 2 * HOUR;
+    assert.equal(await automatic(world), undefined);
+    assert.equal((await world.maintain()).status, 'True');
+  });
+
   it('is not taken with automatic: false or without a store', async () => {
     for (const backup of [{ automatic: false }, null]) {
       await using world = await BackupWorld.start(backup);

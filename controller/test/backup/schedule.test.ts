@@ -67,37 +67,40 @@ describe('a BackupSchedule', () => {
 });
 
 describe('retention', () => {
-  async function retentionAfter(world, name) {
+  async function taskOf(world, name) {
     await world.addBackup(name, { verify: false });
-    const { retention } = world.job(name).request.task;
+    const { task } = world.job(name).request;
     await world.finish(name);
-    return retention;
+    return task;
   }
+  const setSpec = async (world, spec) => {
+    await world.put(MYSQL_CLUSTERS, named('demo'), { spec });
+    await world.setCluster({ Available: 'True', Ready: 'True' });
+    await world.settle();
+  };
 
-  it('uses the largest values, and spares Backups that no existing schedule made', async () => {
-    await using world = await BackupWorld.start();
-    assert.deepEqual(await retentionAfter(world, 'a'), { last: 2, forMs: 168 * 3.6e6, exempt: [] });
+  it('gets the rule of each schedule, and who keeps each backup', async () => {
+    await using world = await BackupWorld.start({ recoveryWindow: '2h' });
     await world.addSchedule('nightly', { ...NIGHTLY, keep: { last: 5, for: '1h' } });
-    await world.addSchedule('yearly', { schedule: '0 0 1 6 *', keep: { last: 1, for: '2h' } });
+    assert.equal((await taskOf(world, 'a')).keeper, 'pinned');
     const [, nightly] = await at(world, '2026-01-01T02:00:00Z');
+    assert.equal(world.job(nightly).request.task.keeper, 'schedule-nightly');
     await world.finish(nightly);
     const idOf = (name) => world.backup(name).status.id;
-    assert.deepEqual(await retentionAfter(world, 'b'), {
-      last: 5,
-      forMs: 7.2e6,
-      exempt: [idOf('a')],
+    assert.deepEqual((await taskOf(world, 'b')).policy, {
+      schedules: [{ name: 'nightly', last: 5, forMs: 3.6e6 }],
+      windowMs: 7.2e6,
+      keepers: { pinned: [idOf('a')], 'schedule-nightly': [idOf(nightly)] },
     });
-    await world.delete(BACKUP_SCHEDULES, named('nightly'));
-    assert.ok((await retentionAfter(world, 'c')).exempt.includes(idOf(nightly)));
   });
 
   it('still spares a Backup after the same bucket gets another endpoint', async () => {
     await using world = await BackupWorld.start();
-    await retentionAfter(world, 'a');
+    await taskOf(world, 'a');
     const store = { s3: { ...STORE.s3, endpoint: 'https://s3.example.com' } };
-    await world.put(MYSQL_CLUSTERS, named('demo'), { spec: { backup: { store } } });
-    await world.setCluster({ Available: 'True', Ready: 'True' });
-    assert.deepEqual((await retentionAfter(world, 'b')).exempt, [world.backup('a').status.id]);
+    await setSpec(world, { backup: { store } });
+    const { keepers } = (await taskOf(world, 'b')).policy;
+    assert.deepEqual(keepers, { pinned: [world.backup('a').status.id] });
     assert.deepEqual(world.backup('b').status.store, store);
   });
 
@@ -105,7 +108,43 @@ describe('retention', () => {
     await using world = await BackupWorld.start();
     await world.addSchedule('nightly', { schedule: '61 * * * *', keep: { for: '9000h' } });
     assert.equal(conditionsOf(scheduleOf(world)).Stalled, 'True InvalidSpec');
-    assert.equal(await retentionAfter(world, 'a'), undefined);
+    assert.equal((await taskOf(world, 'a')).policy, undefined);
+  });
+
+  it('runs without a backup when the policy or the spec changes, and once a day', async () => {
+    await using world = await BackupWorld.start();
+    await taskOf(world, 'a');
+    const run = async (result = undefined) => {
+      const { task } = world.job('a').request;
+      assert.deepEqual(
+        [task.kind, conditionsOf(world.backup('a')).Ready],
+        ['retain', 'True Completed'],
+      );
+      await world.finish('a', result);
+      assert.equal(world.backup('a').status.job, undefined);
+      return task;
+    };
+    await world.addSchedule('yearly', { schedule: '0 0 1 6 *', keep: { last: 1 } });
+    assert.equal((await run()).policy.schedules[0].last, 1);
+    const recorded = { backup: { store: STORE }, mysql: { config: { max_connections: 9 } } };
+    const env = [{ name: 'TOKEN', value: 'secret' }];
+    await setSpec(world, { ...recorded, initSql: { inline: "SET @a = 'secret'" }, pod: { env } });
+    assert.deepEqual((await run()).spec, recorded);
+    await at(world, '2026-01-02T01:00:00Z');
+    await run({ failure: { reason: 'StoreUnavailable', message: 'down' } });
+    assert.equal(world.backup('a').status.retention.problem, 'down');
+    await at(world, '2026-01-02T02:00:00Z');
+    await run();
+    assert.equal(world.backup('a').status.retention.problem, undefined);
+  });
+
+  it('removes the Backups whose data it deleted before a backup that then failed', async () => {
+    await using world = await BackupWorld.start();
+    await taskOf(world, 'a');
+    await world.addBackup('b');
+    const retention = { deleted: [world.backup('a').status.id] };
+    await world.finish('b', { retention, failure: { reason: 'StoreFull', message: 'full' } });
+    assert.deepEqual(world.backup('b').status.retention.deleted, retention.deleted);
   });
 
   it('removes the Backups whose data it deleted', async () => {

@@ -138,11 +138,14 @@ export class BackupWorld extends World {
     if (kind === 'verify')
       return { verification: { outcome: 'Verified', message: 'ok', at: this.now } };
     if (kind === 'delete') return {};
+    const retention = { deleted: [] };
+    if (kind === 'retain') return { retention };
     this.#ids += 1;
     const id = `20260101T000000Z-${String(this.#ids).padStart(8, '0')}`;
     const sizes = { bytes: 100, storedBytes: 10, encrypted: false };
     return {
       backup: { id, donor: 'demo-1', consistentAt: this.now, mysqlVersion: '9.7.4', ...sizes },
+      retention,
     };
   }
 

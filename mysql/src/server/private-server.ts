@@ -21,7 +21,7 @@ export const DATA_SETTINGS = [
   'character_set_filesystem',
 ] as const;
 
-/** A replay must create tables and fill full-text indexes as the cluster did. */
+/** A replay takes these from the backup, because the spec may have changed since it was taken. */
 export const REPLAY_SETTINGS = [
   'disabled_storage_engines',
   'innodb_default_row_format',
@@ -41,6 +41,10 @@ export interface ServerOptions {
   readonly folder: string;
   readonly settings: Readonly<Record<string, string>>;
   readonly args?: readonly string[];
+  /** An option file. The arguments take precedence over it. */
+  readonly optionFile?: string;
+  /** @default true */
+  readonly hasBinlog?: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -86,7 +90,7 @@ export async function withPrivateServer<T>(
         '--skip-replica-start',
         '--gtid-mode=ON',
         '--enforce-gtid-consistency=ON',
-        '--log-bin=binlog',
+        options.hasBinlog === false ? '--skip-log-bin' : '--log-bin=binlog',
         '--relay-log=relay-log',
         '--pid-file=mysqld.pid',
         `--socket=${socketPath}`,
@@ -112,9 +116,10 @@ export async function withPrivateServer<T>(
   }
 }
 
-function argsOf(place: Workplace, { folder, settings, args = [] }: ServerOptions): string[] {
+function argsOf(place: Workplace, options: ServerOptions): string[] {
+  const { folder, settings, args = [], optionFile } = options;
   return [
-    '--no-defaults',
+    optionFile === undefined ? '--no-defaults' : `--defaults-file=${optionFile}`,
     ...place.serverArgs,
     ...(process.getuid?.() === 0 ? ['--user=root'] : []),
     `--datadir=${folder}`,

@@ -52,7 +52,7 @@ function verdictOf({ metadata, spec }: StoredBackup, status: BackupStatus): Verd
     reason,
     message,
   });
-  if (job !== undefined) {
+  if (job !== undefined && job.task !== 'retain') {
     const [reason, doing] = RUNNING[job.task];
     return waiting(reason, `The Job ${job.name} ${doing}.`);
   }
@@ -78,6 +78,8 @@ function verifiedOf({ verification }: BackupStatus): ConditionDraft {
   const { outcome, message = 'The backup has not been verified.' } = verification ?? {};
   if (outcome === 'Verified') return { type, status: 'True', reason: R.verified, message };
   if (outcome === 'Failed') return { type, status: 'False', reason: R.verificationFailed, message };
+  if (outcome === 'ArchiveDamaged')
+    return { type, status: 'False', reason: R.archiveDamaged, message };
   return { type, status: 'Unknown', reason: R.notVerified, message };
 }
 

@@ -84,9 +84,9 @@ export function backupJob(input: JobInput): ObjectToWrite {
 }
 
 function podSpec({ request, cluster, operator }: JobInput): V1PodSpec {
-  const server = request.task.kind === 'delete' ? null : cluster;
+  const server = ['backup', 'verify'].includes(request.task.kind) ? cluster : null;
   const parts = [storeAccess(request.store), ...(server ? [serverVolumes(request, server)] : [])];
-  const resources = resourcesOf(cluster, server !== null);
+  const resources = resourcesOf(cluster, request.task.kind !== 'delete');
   const initResources = resources.limits?.['cpu'] === undefined ? undefined : resources;
   const container: V1Container = {
     name: JOB_CONTAINER,

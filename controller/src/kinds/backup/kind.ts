@@ -1,4 +1,11 @@
-import { type KubeObject, keyOf, keysFrom } from '@radondb/kube';
+import { KEEPERS } from '@radondb/api/backup';
+import {
+  changedBeyondStatus,
+  type KubeObject,
+  keyOf,
+  keysFrom,
+  type Resource,
+} from '@radondb/kube';
 import {
   BACKUP_SCHEDULES,
   BACKUPS,
@@ -8,10 +15,11 @@ import {
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
 import type { Kind } from '../kind.ts';
-import { BY_CLUSTER, changedBeyondProgress } from '../stored-backups.ts';
+import { BY_CLUSTER, backupsOf, changedBeyondProgress, clusterKeyOf } from '../stored-backups.ts';
 import { fetchProgress } from './job-run.ts';
 import { BACKUP_EVENT_REASONS } from './reasons.ts';
 import { createBackupReconcile } from './reconcile.ts';
+import { keeperOfObject } from './upkeep.ts';
 
 /** A Backup that waits for its cluster or for another Backup looks again every second. */
 export const backupKind: Kind = {
@@ -19,18 +27,36 @@ export const backupKind: Kind = {
   cache: { indexes: BY_CLUSTER, keeping: 'as-text' },
   children: [JOBS],
   eventReasons: Object.values(BACKUP_EVENT_REASONS),
-  triggers: (caches) => [
-    keysFrom({
-      source: caches.of(BACKUPS),
-      keysOf: ({ metadata }) => [keyOf(metadata)],
-      isRelevant: changedBeyondProgress,
-    }),
-    keysFrom({ source: caches.of(JOBS), keysOf: ownerKeys, isDependent: true }),
-    // These trigger nothing, but retention must not be decided before their caches are filled.
-    ...[BACKUP_SCHEDULES, MYSQL_CLUSTERS, CONFIG_MAPS, STATEFUL_SETS].map((resource) =>
-      keysFrom({ source: caches.of(resource), keysOf: () => [], isDependent: true }),
-    ),
-  ],
+  triggers: (caches) => {
+    // The newest stored Backup records a changed spec or policy in the store.
+    const newestOf = (cluster: string): readonly string[] =>
+      backupsOf(caches.of(BACKUPS).store, cluster)
+        .filter(({ status }) => status?.id !== undefined)
+        .slice(-1)
+        .map(({ metadata }) => keyOf(metadata));
+    const upkeep = (resource: Resource, clusterOf: (object: KubeObject) => string) =>
+      keysFrom({
+        source: caches.of(resource),
+        keysOf: (object) => newestOf(clusterOf(object)),
+        isRelevant: changedBeyondStatus,
+        isDependent: true,
+      });
+    return [
+      keysFrom({
+        source: caches.of(BACKUPS),
+        keysOf: ({ metadata }) => [keyOf(metadata)],
+        isRelevant: changedBeyondProgress,
+      }),
+      keysFrom({ source: caches.of(JOBS), keysOf: ownerKeys, isDependent: true }),
+      upkeep(BACKUPS, (it) => (keeperOfObject(it) === KEEPERS.pinned ? clusterKeyOf(it) : '')),
+      upkeep(BACKUP_SCHEDULES, clusterKeyOf),
+      upkeep(MYSQL_CLUSTERS, ({ metadata }) => keyOf(metadata)),
+      // These trigger nothing, but retention must not be decided before their caches are filled.
+      ...[CONFIG_MAPS, STATEFUL_SETS].map((resource) =>
+        keysFrom({ source: caches.of(resource), keysOf: () => [], isDependent: true }),
+      ),
+    ];
+  },
   reconciler: (context, caches) =>
     createBackupReconcile({
       ...context,

@@ -5,6 +5,7 @@ import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../sources.ts';
 import { backupsOf, isUsable } from '../stored-backups.ts';
+import { isFailure } from './outcome.ts';
 import { currentBackups, maxAgeMs } from './protection.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
 
@@ -19,7 +20,7 @@ const METRICS = {
   failed: ['radondb_backup_failed', '1 if the last finished backup failed.'],
   unverified: [
     'radondb_backup_verification_failed',
-    '1 if the newest backup with a verification failed it, or it could not finish.',
+    '1 if the newest backup with a verification failed it, or it found the archive damaged or could not finish.',
   ],
 } as const;
 
@@ -64,7 +65,7 @@ function* valuesOf(caches: Caches): Iterable<readonly [string, Values]> {
       size: newest?.storedBytes ?? 0,
       duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
       failed: Number(statuses.findLast((it) => it?.completedAt)?.failure !== undefined),
-      unverified: Number(outcome === 'Failed' || outcome === 'Incomplete'),
+      unverified: Number(isFailure(outcome) || outcome === 'Incomplete'),
     };
     yield [key, values];
   }

@@ -23,17 +23,32 @@ export interface Outcome {
   readonly isDeleted?: true;
 }
 
+type Job = NonNullable<BackupStatus['job']>;
+
 export function outcomeOf(
   before: BackupStatus,
-  job: NonNullable<BackupStatus['job']>,
+  job: Job,
   result: JobResult,
   nowMs: number,
 ): Outcome {
+  const outcome = outcomeOfTask(before, job, result, nowMs);
+  if (job.task !== 'backup' && job.task !== 'retain') return outcome;
+  const { status, events } = retained(outcome.status, result, job.task);
+  // The failure of a backup has usually caused that of its retention.
+  const isRepeated = job.task === 'backup' && result.backup === undefined;
+  return { status, events: isRepeated ? outcome.events : [...outcome.events, ...events] };
+}
+
+function outcomeOfTask(before: BackupStatus, job: Job, result: JobResult, nowMs: number): Outcome {
   const { job: _job, progress: _progress, retry, ...status } = before;
   const { task, request } = job;
   const now = new Date(nowMs).toISOString();
-  if (task === 'backup' && result.backup !== undefined)
-    return stored({ ...status, ...result.backup, completedAt: now }, result);
+  if (task === 'retain') return { status, events: [] };
+  if (task === 'backup' && result.backup !== undefined) {
+    const note = `Stored backup ${result.backup.id}, cloned from ${result.backup.donor}`;
+    const events = [{ type: 'Normal', reason: E.completed, note } as const];
+    return { status: { ...status, ...result.backup, completedAt: now }, events };
+  }
   if (task === 'verify' && result.verification !== undefined)
     return verified(status, { ...result.verification, request });
   if (task === 'delete' && (result.failure?.reason ?? 'BackupNotFound') === 'BackupNotFound')
@@ -64,14 +79,23 @@ function isRetried(task: BackupTask, { reason }: Failure, failures: number): boo
   return task === 'delete' || (!isPermanent && failures < ATTEMPTS);
 }
 
-function stored(status: BackupStatus, { retention, failure }: JobResult): Outcome {
-  const note = `Stored backup ${status.id}, cloned from ${status.donor}`;
-  const completed: BackupEvent = { type: 'Normal', reason: E.completed, note };
-  if (retention === undefined && failure === undefined) return { status, events: [completed] };
-  const { problem: failed = failure, ...done } = retention ?? { deleted: [] };
+/** A Job reports what retention has done even if its backup fails. */
+function retained(
+  status: BackupStatus,
+  { retention, failure, backup }: JobResult,
+  task: BackupTask,
+): Outcome {
+  const { digest, problem: _earlier, ...run } = status.retention ?? { deleted: [] };
+  const problem = retention?.problem ?? (task === 'retain' || backup ? failure : undefined);
+  const done = {
+    deleted: retention?.deleted ?? run.deleted,
+    ...(problem && { problem: problem.message }),
+  };
+  // Without a digest, retention runs again soon.
+  const recorded = retention !== undefined && digest !== undefined && { digest };
   return {
-    status: { ...status, retention: { ...done, ...(failed && { problem: failed.message }) } },
-    events: failed ? [completed, warning(E.retentionFailed, failed.message)] : [completed],
+    status: { ...status, retention: { ...run, ...done, ...recorded } },
+    events: problem ? [warning(E.retentionFailed, problem.message)] : [],
   };
 }
 
@@ -79,15 +103,21 @@ function verified(status: BackupStatus, result: Verification): Outcome {
   const { outcome, message, request } = result;
   const earlier = status.verification;
   // Only a full verification can clear a backup that was found damaged.
-  const staysFailed = earlier?.outcome === 'Failed' && !['Verified', 'Failed'].includes(outcome);
+  const staysFailed =
+    earlier?.outcome === 'Failed' && ['KeyMissing', 'Incomplete'].includes(outcome);
   const event: BackupEvent =
     outcome === 'Verified'
       ? { type: 'Normal', reason: E.verified, note: message }
-      : warning(outcome === 'Failed' ? E.verificationFailed : E.notVerified, message);
+      : warning(isFailure(outcome) ? E.verificationFailed : E.notVerified, message);
   return {
     status: { ...status, verification: staysFailed ? { ...earlier, request } : result },
     events: [event],
   };
+}
+
+/** Whether a verification has found damage, in the backup or in the archive. */
+export function isFailure(outcome: string | undefined): boolean {
+  return outcome === 'Failed' || outcome === 'ArchiveDamaged';
 }
 
 function warning(reason: string, note: string): BackupEvent {

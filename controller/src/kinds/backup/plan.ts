@@ -15,13 +15,7 @@ import {
 } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import type { Verdict } from '../accounts/verdict.ts';
-import {
-  isSamePlace,
-  isUnfinished,
-  retentionOf,
-  type StoredBackup,
-  taskOf,
-} from '../stored-backups.ts';
+import { isSamePlace, isUnfinished, type StoredBackup, taskOf } from '../stored-backups.ts';
 import { withConditions } from './conditions.ts';
 import { type JobInput, jobNameOf } from './job.ts';
 import type { JobRun } from './job-run.ts';
@@ -29,6 +23,7 @@ import { type BackupEvent, outcomeOf } from './outcome.ts';
 import { currentBackups } from './protection.ts';
 import { BACKUP_REASONS as R } from './reasons.ts';
 import { type SourceCluster, whyNoStore, whyNotAvailable } from './source-cluster.ts';
+import { keeperOfObject, upkeepDigest, upkeepDueMs, upkeepOf } from './upkeep.ts';
 
 export interface BackupObservation {
   readonly nowMs: number;
@@ -51,8 +46,9 @@ export type BackupPlan =
       readonly do: 'write-status';
       readonly status: BackupStatus;
       readonly events: readonly BackupEvent[];
-      /** Nothing is left to do until the object changes. */
+      /** Nothing is left to do until the object changes, or until `upkeepAtMs`. */
       readonly isSettled: boolean;
+      readonly upkeepAtMs: number | null;
     };
 
 export function planBackup(seen: BackupObservation): BackupPlan {
@@ -72,6 +68,7 @@ export function planBackup(seen: BackupObservation): BackupPlan {
     status: withConditions(backup, next, waiting, nowMs),
     events: [],
     isSettled: taskOf({ ...backup, status: next }) === null && next.job === undefined,
+    upkeepAtMs: upkeepDueMs(seen, backup),
   });
   const { job, progress, ...idle } = status;
   if (job === undefined) return write(...start(seen, idle));
@@ -102,20 +99,30 @@ function start(
   status: BackupStatus,
 ): [BackupStatus, Verdict<string> | null] {
   const { backup, cluster, nowMs } = seen;
-  const task = taskOf(backup);
+  // A backup that is about to start applies retention itself.
+  const isUpkeepDue =
+    (upkeepDueMs(seen, backup) ?? Infinity) <= nowMs && !seen.backups.some(isUnfinished);
+  const task = taskOf(backup) ?? (isUpkeepDue ? 'retain' : null);
   const { retry } = status;
   if (task === null || (retry?.task === task && Date.parse(retry.at) > nowMs))
     return [status, null];
   const waiting = whyWait(seen, task);
-  if (waiting !== null) return [status, waiting];
+  // A stored backup stays Ready while its Job applies retention.
+  if (waiting !== null) return [status, task === 'retain' ? null : waiting];
   const jobs = (status.jobs ?? 0) + 1;
   const request = backup.metadata.annotations?.[VERIFY_ANNOTATION] ?? '';
-  const started = { ...status, jobs, job: { name: jobNameOf(backup, jobs), task, request } };
+  const at = new Date(nowMs).toISOString();
+  const retention = { deleted: status.retention?.deleted ?? [], at, digest: upkeepDigest(seen) };
+  const started = {
+    ...status,
+    jobs,
+    job: { name: jobNameOf(backup, jobs), task, request },
+    ...((task === 'backup' || task === 'retain') && { retention }),
+  };
   const { timeline } = cluster ?? {};
   const store = cluster?.spec.backup?.store;
   if (store === undefined || timeline === undefined) return [started, null];
-  if (task === 'backup')
-    return [{ ...started, store, timeline, startedAt: new Date(nowMs).toISOString() }, null];
+  if (task === 'backup') return [{ ...started, store, timeline, startedAt: at }, null];
   // The cluster may reach the same store with other Secrets by now.
   return [isSamePlace(status, { ...status, store }) ? { ...started, store } : started, null];
 }
@@ -149,7 +156,7 @@ function requestOf(seen: BackupObservation, task: BackupTask): JobInput['request
 }
 
 function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
-  const { backup, backups, schedules, cluster } = seen;
+  const { backup, cluster } = seen;
   const { metadata, status: { id = '' } = {} } = backup;
   if (task === 'delete') {
     const timelineEnded = cluster === null || currentBackups(cluster, [backup]).length === 0;
@@ -158,17 +165,15 @@ function jobTaskOf(seen: BackupObservation, task: BackupTask): JobTask | null {
   if (task === 'verify') return cluster && { kind: task, id };
   const settings = cluster?.spec.backup;
   if (settings === undefined) return null;
+  if (task === 'retain') return { kind: task, ...upkeepOf(seen) };
   const bandwidth = readQuantity(settings.job?.maxBandwidth ?? '');
-  // The store is not compared, because another endpoint or claim can lead to the same objects.
-  const here = backups.filter(({ status }) => status?.timeline === backup.status?.timeline);
-  const retention = retentionOf(here, schedules);
   return {
     kind: task,
     owner: { name: metadata.name, uid: metadata.uid },
-    recipients: settings.encryption?.recipients ?? [],
+    keeper: keeperOfObject(backup),
     // A second Job verifies, so the backup is recorded as soon as it is stored.
     verify: false,
     ...(bandwidth !== null && { maxBytesPerSecond: Math.floor(bandwidth) }),
-    ...(retention && { retention }),
+    ...upkeepOf(seen),
   };
 }

@@ -70,12 +70,24 @@ export function automaticBackupReason(
   const failed = current.slice(current.findLastIndex((it) => it.status?.id !== undefined) + 1);
   const failedAtMs = Date.parse(failed.at(-1)?.status?.completedAt ?? '');
   if (nowMs - failedAtMs < PATIENCE_MS * failed.length) return null;
+  const stored = current.filter(({ status }) => status?.id !== undefined);
+  const damaged = stored.slice(stored.findLastIndex((it) => !hasFailed(it)) + 1);
+  if (damaged.length > 0) {
+    // If the database itself is damaged, every backup fails its verification.
+    const waitMs = damaged.length === 1 ? 0 : PATIENCE_MS * 6 ** (damaged.length - 2);
+    const foundMs = Date.parse(damaged.at(-1)?.status?.verification?.at ?? '');
+    return nowMs - foundMs >= waitMs ? R.verificationFailed : null;
+  }
   const reason = unmetRequest(object.status, current);
   if (reason !== R.noBackup) return reason;
   // The first backup would slow down the members that are still starting.
   const availableMs = Date.parse(conditionOf(object.status, 'Available')?.lastTransitionTime ?? '');
   const isReady = conditionOf(object.status, 'Ready')?.status === 'True';
   return isReady || nowMs - availableMs > PATIENCE_MS ? reason : null;
+}
+
+function hasFailed({ status }: StoredBackup): boolean {
+  return status?.verification?.outcome === 'Failed';
 }
 
 function unmetRequest(

@@ -20,6 +20,7 @@ export const BACKUP_REASONS = Object.freeze({
   verified: 'Verified',
   notVerified: 'NotVerified',
   verificationFailed: 'VerificationFailed',
+  archiveDamaged: 'ArchiveDamaged',
   deleteFailed: 'DeleteFailed',
   jobNotStarted: 'JobNotStarted',
   scheduled: 'Scheduled',

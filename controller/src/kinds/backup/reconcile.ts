@@ -20,6 +20,7 @@ import type { KindContext } from '../kind.ts';
 import { backupsOf, clusterKeyOf, type StoredBackup } from '../stored-backups.ts';
 import { backupJob, jobNameOf } from './job.ts';
 import { type fetchProgress, type JobRun, jobRunOf } from './job-run.ts';
+import { isFailure } from './outcome.ts';
 import { type BackupObservation, planBackup } from './plan.ts';
 import { readSourceCluster } from './source-cluster.ts';
 
@@ -67,7 +68,12 @@ export function createBackupReconcile(deps: BackupDeps): Reconcile {
         await writeStatus(client, BACKUPS, backup, plan.status, signal);
         for (const event of plan.events)
           deps.events.record({ regarding: backup, action: 'Reconcile', ...event });
-        return plan.isSettled ? { outcome: 'up to date' } : { outcome: 'in progress', ...again };
+        if (!plan.isSettled) return { outcome: 'in progress', ...again };
+        if (plan.upkeepAtMs === null) return { outcome: 'up to date' };
+        return {
+          outcome: 'up to date',
+          requeueAfterMs: Math.max(again.requeueAfterMs, plan.upkeepAtMs - deps.now()),
+        };
     }
   };
 }
@@ -114,8 +120,7 @@ async function deleteEndedJobs(
   signal: AbortSignal,
 ): Promise<void> {
   const { jobs = 0, job, retry, failure, verification } = backup.status ?? {};
-  const problem =
-    retry ?? failure ?? (verification?.outcome === 'Failed' ? verification : undefined);
+  const problem = retry ?? failure ?? (isFailure(verification?.outcome) ? verification : undefined);
   const keepsLast = job !== undefined || problem !== undefined;
   for (const number of keepsLast ? [jobs - 1] : [jobs - 1, jobs]) {
     const ended = ownJob(deps, backup, jobNameOf(backup, number));

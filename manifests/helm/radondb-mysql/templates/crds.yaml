@@ -2110,6 +2110,14 @@ spec:
                       type: boolean
                       default: true
                       description: "Whether the operator takes a backup whenever the archive has none to start from: for a new, recovered or restored cluster, a new store, or a gap in the archive."
+                    recoveryWindow:
+                      type: string
+                      maxLength: 32
+                      description: Every moment of this period stays recoverable, and older binary logs are deleted. With this field, each BackupSchedule keeps its own backups, and earlier timelines expire.
+                      x-kubernetes-validations:
+                        - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
+                          message: must be a duration in hours, such as 168h for 7 days
+                          reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -4887,6 +4895,13 @@ spec:
                           items:
                             type: string
                             description: One name.
+                        warnings:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: Backups that were skipped, and archived transactions that were left out.
+                          items:
+                            type: string
+                            description: One name.
                     cutover:
                       type: object
                       required:
@@ -6344,7 +6359,7 @@ spec:
                     - Delete
                   type: string
                   default: Retain
-                  description: Whether deleting this object also deletes the backup from the store. With Retain, it stays until retention removes it.
+                  description: Whether deleting this object also deletes the backup from the store. With Retain, a scheduled or automatic backup stays until retention removes it, and any other stays until you delete it.
             status:
               type: object
               description: Observed state of the backup.
@@ -6519,10 +6534,11 @@ spec:
                       enum:
                         - Verified
                         - Failed
+                        - ArchiveDamaged
                         - KeyMissing
                         - Incomplete
                       type: string
-                      description: "KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish."
+                      description: "ArchiveDamaged: a part of the binlog archive cannot be read or replayed. KeyMissing: only the checksum was checked, because there is no private key. Incomplete: the Job could not finish."
                     message:
                       type: string
                       description: Details.
@@ -6536,7 +6552,7 @@ spec:
                   type: object
                   required:
                     - deleted
-                  description: What retention did after this backup.
+                  description: The last run of retention. It runs with each backup. Until the next backup, it also runs daily and when the policy changes.
                   properties:
                     deleted:
                       type: array
@@ -6546,7 +6562,13 @@ spec:
                         type: string
                     problem:
                       type: string
-                      description: Why something could not be deleted.
+                      description: Why something could not be deleted or recorded.
+                    at:
+                      type: string
+                      description: When it started.
+                    digest:
+                      type: string
+                      description: Identifies the spec and the policy that it recorded in the store.
                 progress:
                   type: object
                   required:
@@ -6584,6 +6606,7 @@ spec:
                         - backup
                         - verify
                         - delete
+                        - retain
                       type: string
                       description: What the Job does.
                     request:
@@ -6606,6 +6629,7 @@ spec:
                         - backup
                         - verify
                         - delete
+                        - retain
                       type: string
                       description: What the Job does.
                     failures:
@@ -6752,7 +6776,7 @@ spec:
                   description: Whether the backup is restored from the store, with the archive, and its tables are checked.
                 keep:
                   type: object
-                  description: Retention of backups and of the archive. If a cluster has several schedules, the largest values apply to all of them.
+                  description: Retention. If the cluster has spec.backup.recoveryWindow, it applies to the backups of this schedule. Otherwise the largest values of all schedules apply to all backups and to the archive.
                   properties:
                     last:
                       type: integer
@@ -6764,7 +6788,7 @@ spec:
                       type: string
                       maxLength: 32
                       default: 168h
-                      description: Every moment of this period stays recoverable.
+                      description: Backups are kept for this period. Unless the cluster has spec.backup.recoveryWindow, every moment of it also stays recoverable.
                       x-kubernetes-validations:
                         - rule: self.matches("^([0-9]{1,6}(ms|s|m|h)){1,4}$")
                           message: must be a duration in hours, such as 168h for 7 days
@@ -7300,6 +7324,13 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                       description: Scheduled events that are not disabled. They can run as soon as the cluster accepts writes. At most 20 are listed.
+                      items:
+                        type: string
+                        description: One name.
+                    warnings:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: Backups that were skipped, and archived transactions that were left out.
                       items:
                         type: string
                         description: One name.

@@ -1,0 +1,45 @@
+/** What is recorded beside a backup after it has been stored: its verdict, and who keeps it. */
+import {
+  BACKUP_FILES,
+  BACKUP_FORMAT_VERSION,
+  type BackupManifest,
+  backupFolder,
+} from '@radondb/api/backup';
+import type { Store, StoreCall } from '../store/store.ts';
+
+type Named = Pick<BackupManifest, 'timeline' | 'id'>;
+
+const KEEPER_PREFIX = 'keeper-';
+
+export function asJson(value: unknown): Buffer {
+  return Buffer.from(`${JSON.stringify(value, null, 2)}\n`);
+}
+
+/** Restores, windows and retention then pass over the backup, until a verification succeeds. */
+export async function markFailed(
+  store: Store,
+  { timeline, id }: Named,
+  message: string,
+  call: StoreCall,
+): Promise<void> {
+  const record = { formatVersion: BACKUP_FORMAT_VERSION, failedAt: new Date(), message };
+  await store.put(backupFolder(timeline, id) + BACKUP_FILES.failed, asJson(record), call);
+}
+
+/** The keepers among the names of a backup's objects. */
+export function keepersOf(names: Iterable<string>): readonly string[] {
+  const marks = [...names].filter((name) => name.startsWith(KEEPER_PREFIX));
+  return marks.map((name) => name.slice(KEEPER_PREFIX.length));
+}
+
+/** A keeper is an empty object, so the listing of the backups shows it. @throws StoreError */
+export async function markKeeper(
+  store: Store,
+  { timeline, id }: Named,
+  { keeper, stored }: { readonly keeper: string; readonly stored: readonly string[] },
+  call: StoreCall,
+): Promise<void> {
+  const prefix = backupFolder(timeline, id) + KEEPER_PREFIX;
+  if (!stored.includes(keeper)) await store.put(prefix + keeper, new Uint8Array(), call);
+  for (const other of stored) if (other !== keeper) await store.delete(prefix + other, call);
+}

@@ -1,0 +1,101 @@
+/** What a Job records in the store and deletes from it, and when that needs a Job of its own. Pure. */
+import { createHash } from 'node:crypto';
+import { parseDurationMs } from '@radondb/api';
+import { KEEPERS, type RetentionPolicy, scheduleKeeper, type Upkeep } from '@radondb/api/backup';
+import { AUTOMATIC_LABEL, DEFAULT_KEEP, SCHEDULE_LABEL } from '@radondb/api/v1';
+import { validateBackupSchedule } from '@radondb/api/validate';
+import type { KubeObject } from '@radondb/kube';
+import type { StoredBackup } from '../stored-backups.ts';
+import { currentBackups } from './protection.ts';
+import { isStandby, type SourceCluster } from './source-cluster.ts';
+
+const EVERY_MS = 24 * 3_600_000;
+const AFTER_FAILURE_MS = 3_600_000;
+/** The request is an environment variable. Newer backups have had their mark from the start. */
+const MOST_EXPIRING_IDS = 2_000;
+
+export interface UpkeepObservation {
+  readonly cluster: SourceCluster | null;
+  /** All Backups of the cluster, oldest first. */
+  readonly backups: readonly StoredBackup[];
+  readonly schedules: readonly KubeObject[];
+}
+
+export function upkeepOf(seen: UpkeepObservation): Upkeep {
+  if (seen.cluster === null) return {};
+  // These can contain secrets, and the way in which a cluster began does not apply to its copies.
+  const { initSql: _sql, pod: _pod, bootstrap: _bootstrap, ...spec } = seen.cluster.object.spec;
+  const policy = policyOf(seen);
+  return { spec, recipients: spec.backup?.encryption?.recipients ?? [], ...(policy && { policy }) };
+}
+
+/** Retention leaves alone what a user asked for. */
+export function keeperOfObject({ metadata: { labels = {} } }: KubeObject): string {
+  if (labels[AUTOMATIC_LABEL] !== undefined) return KEEPERS.automatic;
+  const schedule = labels[SCHEDULE_LABEL];
+  return schedule === undefined ? KEEPERS.pinned : scheduleKeeper(schedule);
+}
+
+/** Changes when the store's record of the spec or of the policy is out of date. */
+export function upkeepDigest(seen: UpkeepObservation): string {
+  const { spec, policy } = upkeepOf(seen);
+  // An autoscaler changes the number of readers all day.
+  const settings = { ...spec, readers: undefined };
+  // A backup that is pinned later was requested by a schedule or by the operator.
+  const pinned = seen.backups.filter((it) => keeperOfObject(it) === KEEPERS.pinned);
+  const content = [settings, policy?.schedules, pinned.map(({ metadata }) => metadata.name)];
+  return createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16);
+}
+
+/** The Backup whose Jobs apply retention between backups: the newest one that is stored. */
+export function upkeepOwner({
+  cluster,
+  backups,
+}: Omit<UpkeepObservation, 'schedules'>): StoredBackup | undefined {
+  if (cluster === null || cluster.spec.paused || isStandby(cluster.object.status)) return undefined;
+  return currentBackups(cluster, backups).findLast(
+    ({ metadata, status }) => status?.id !== undefined && metadata.deletionTimestamp === undefined,
+  );
+}
+
+/**
+ * When the Backup starts a Job for retention, or null. After an upgrade of the operator, the first
+ * run is that of the next backup, so that a fleet does not start all its Jobs at once.
+ */
+export function upkeepDueMs(seen: UpkeepObservation, backup: StoredBackup): number | null {
+  if (upkeepOwner(seen)?.metadata.uid !== backup.metadata.uid) return null;
+  const runs = seen.backups.flatMap(({ status }) =>
+    status?.retention?.at ? [status.retention] : [],
+  );
+  const { at, digest } =
+    runs.toSorted((a, b) => (a.at ?? '').localeCompare(b.at ?? '')).at(-1) ?? {};
+  if (at === undefined) return null;
+  if (digest === undefined) return Date.parse(at) + AFTER_FAILURE_MS;
+  return Date.parse(at) + (digest === upkeepDigest(seen) ? EVERY_MS : 0);
+}
+
+/** Undefined if a schedule is invalid, because it may ask for more than the others. */
+function policyOf({ cluster, backups, schedules }: UpkeepObservation): RetentionPolicy | undefined {
+  const valid = schedules.flatMap((it) => validateBackupSchedule(it).value ?? []);
+  if (valid.length < schedules.length) return undefined;
+  const rules = valid.map(({ metadata, spec }) => {
+    const keep = { ...DEFAULT_KEEP, ...spec.keep };
+    return { name: metadata.name, last: keep.last, forMs: parseDurationMs(keep.for) };
+  });
+  // The store is not compared, because another endpoint or claim can lead to the same objects.
+  const stored = backups.filter(({ status }) => status?.id !== undefined);
+  const isPinned = (it: StoredBackup): boolean => keeperOfObject(it) === KEEPERS.pinned;
+  const expiring = stored.filter((it) => !isPinned(it)).slice(0, MOST_EXPIRING_IDS);
+  const keepers: Record<string, string[]> = {};
+  for (const backup of [...stored.filter(isPinned), ...expiring]) {
+    const ids = keepers[keeperOfObject(backup)] ?? [];
+    keepers[keeperOfObject(backup)] = ids;
+    ids.push(backup.status?.id ?? '');
+  }
+  const window = cluster?.spec.backup?.recoveryWindow;
+  return {
+    schedules: rules.toSorted((a, b) => a.name.localeCompare(b.name)),
+    ...(window !== undefined && { windowMs: parseDurationMs(window) }),
+    keepers,
+  };
+}
