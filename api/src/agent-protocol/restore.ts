@@ -91,7 +91,13 @@ const planAnswerSchema = Type.Object({
 
 const findRequestSchema = Type.Object({
   source: sourceSchema,
-  match: Type.String({ minLength: 1, maxLength: 1_000 }),
+  /** Absent with `table`, so that an agent of release B refuses such a request. */
+  match: Type.Optional(Type.String({ minLength: 1, maxLength: 1_000 })),
+  table: Type.Optional(Type.Object({ schema: text, name: text })),
+  /** With `table`: leaves out changes of fewer rows. */
+  minRows: Type.Optional(count),
+  /** After this long, the answer may stop early and have `resumeUs`. */
+  searchMs: Type.Optional(amount),
   sinceUs: Type.Optional(amount),
   untilUs: Type.Optional(amount),
   limit: Type.Integer({ minimum: 1, maximum: 1_000 }),
@@ -99,10 +105,26 @@ const findRequestSchema = Type.Object({
 
 const foundSchema = Type.Object({ time: text, gtid: text, schema: text, statement: text });
 
+/** What one transaction did to a table: a statement, or all its row changes of one kind. */
+const changeSchema = Type.Object({
+  time: text,
+  gtid: text,
+  schema: text,
+  table: text,
+  /** INSERT, UPDATE, DELETE, or the first word of `statement`. */
+  kind: text,
+  rows: Type.Optional(count),
+  statement: Type.Optional(text),
+});
+
 const findAnswerSchema = Type.Object({
   timeline: text,
   /** The newest matches, oldest first. */
   statements: Type.Array(foundSchema),
+  /** The same for a request with `table`. */
+  changes: Type.Optional(Type.Array(changeSchema)),
+  /** The search is unfinished. It continues with this as `untilUs`. */
+  resumeUs: Type.Optional(amount),
   /** Whether there may be earlier matches beyond the limit. */
   isLimited: flag,
   /** Why segments could not be searched. */
@@ -118,6 +140,12 @@ export type PlanRestoreAnswer = Static<typeof planAnswerSchema>;
 export type FindRequest = Static<typeof findRequestSchema>;
 export type FindAnswer = Static<typeof findAnswerSchema>;
 export type FoundStatement = Static<typeof foundSchema>;
+export type FoundChange = Static<typeof changeSchema>;
+
+/** The same for a match that is found twice. */
+export function foundKey(found: FoundStatement | FoundChange): string {
+  return 'kind' in found ? [found.gtid, found.kind, found.schema, found.table].join() : found.gtid;
+}
 
 export const restoreReportSchema = reportSchema;
 

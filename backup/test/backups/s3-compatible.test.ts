@@ -4,16 +4,16 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { test } from 'node:test';
 import { openStore } from '../../src/store/open-store.ts';
-import { collect, inChunks } from './chunks.ts';
+import { inChunks } from './chunks.ts';
 
 process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 const credentials = { AWS_ACCESS_KEY_ID: 'id', AWS_SECRET_ACCESS_KEY: 'secret' };
 const BYTES = 8 * 1024 ** 2 + 1;
 
 async function aStore(t, answer, options = {}) {
-  const server = createServer(async (request, response) => {
-    await collect(request);
-    answer(request.method, new URL(request.url, 'http://store').searchParams, response);
+  const server = createServer((request, response) => {
+    const { searchParams } = new URL(request.url, 'http://store');
+    request.resume().on('end', () => answer(request.method, searchParams, response));
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const s3 = { bucket: 'bucket', endpoint: `http://127.0.0.1:${server.address().port}` };

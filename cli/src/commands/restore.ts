@@ -1,7 +1,9 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
+import { parseName } from '../dump/selection.ts';
 import { UsageError } from '../exit-codes.ts';
+import type { Query } from '../find/pages.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { parseGtid, parseTime, parseTimeOrAge } from '../restore/options.ts';
@@ -16,7 +18,9 @@ interface Options extends KubeOptions, Omit<RestoreOptions, 'to' | 'localFolder'
 }
 
 interface FindOptions extends KubeOptions {
-  readonly match: string;
+  readonly match?: string;
+  readonly table?: string;
+  readonly minRows?: number;
   readonly since?: number;
   readonly until?: number;
   readonly limit: number;
@@ -82,9 +86,19 @@ export function restoreCommand(context: Context): Command {
 /** A subcommand of `backup`, which has the connection options. */
 export function findCommand(context: Context): Command {
   const command = new Command('find')
-    .description('Find statements such as DROP TABLE in the archive, with their times and GTIDs')
+    .description('Find statements or the changes of a table in the archive, with times and GTIDs')
     .argument('<name>', 'name of the cluster')
-    .requiredOption('--match <text>', 'text to find; case, spacing and backticks are ignored')
+    .option('--match <text>', 'text of a statement; case, spacing and backticks are ignored')
+    .addOption(
+      new Option('--table <db.table>', 'list the row changes and DDL of a table').conflicts(
+        'match',
+      ),
+    )
+    .addOption(
+      new Option('--min-rows <count>', 'with --table, leave out changes of fewer rows')
+        .argParser(between(1, 1_000_000_000))
+        .conflicts('match'),
+    )
     .option('--since <time>', 'a time, or an age such as 2h', parseTimeOrAge)
     .option('--until <time>', 'a time, or an age such as 30m', parseTimeOrAge)
     .option('--limit <count>', 'show the newest matches, at most 1000', between(1, 1_000), 20)
@@ -92,17 +106,28 @@ export function findCommand(context: Context): Command {
   for (const option of sourceOptions()) command.addOption(option);
   return command.action(async (name: string) => {
     const given = command.optsWithGlobals<FindOptions>();
-    const { match, limit, since: sinceUs, until: untilUs } = given;
-    if (match.trim() === '' || match.length > 1_000)
-      throw new UsageError('--match must have 1 to 1000 characters');
-    const query = { match, limit, ...(sinceUs && { sinceUs }), ...(untilUs && { untilUs }) };
-    const { find } = await import('../restore/run.ts');
+    const { limit, since: sinceUs, until: untilUs } = given;
+    const period = { ...(sinceUs && { sinceUs }), ...(untilUs && { untilUs }) };
+    const query = { ...subjectOf(given), limit, ...period };
+    const { find } = await import('../find/find.ts');
     const localFolder = layoutOf(context, given).backups;
     const options = { ...given, query, localFolder, isJson: given.output === 'json' };
     await withAccess(context, given, (access) =>
       find({ access, terminal: context.terminal }, name, options),
     );
   });
+}
+
+function subjectOf({ match, table, minRows }: FindOptions): Omit<Query, 'limit'> {
+  if (table !== undefined) {
+    const [schema, name] = parseName(table);
+    if (name === undefined) throw new UsageError('--table must be DB.TABLE');
+    return { table: { schema, name }, ...(minRows && { minRows }) };
+  }
+  if (match === undefined) throw new UsageError('Specify --match TEXT or --table DB.TABLE');
+  if (match.trim() === '' || match.length > 1_000)
+    throw new UsageError('--match must have 1 to 1000 characters');
+  return { match };
 }
 
 function sourceOptions(): readonly Option[] {

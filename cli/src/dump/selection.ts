@@ -14,7 +14,7 @@ export function select(names: readonly string[], schemas: readonly string[]): Se
   const own = schemas.filter((schema) => !isSystemSchema(schema));
   const selection = new Map<string, Set<string> | null>();
   for (const name of names.length === 0 ? own : names) {
-    const [schema, table] = schemas.includes(name) ? [name] : parse(name);
+    const [schema, table] = schemas.includes(name) ? [name] : parseName(name);
     if (isSystemSchema(schema))
       throw new UsageError(`${quoteName(schema)} is a system schema and cannot be dumped.`);
     if (!own.includes(schema))
@@ -28,7 +28,8 @@ export function select(names: readonly string[], schemas: readonly string[]): Se
   return selection;
 }
 
-function parse(name: string): [string, string | undefined] {
+/** `DB` or `DB.TABLE`. @throws UsageError */
+export function parseName(name: string): [string, string | undefined] {
   const [, schema, table] = ARGUMENT.exec(name) ?? [];
   if (schema === undefined)
     throw new UsageError(

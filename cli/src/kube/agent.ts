@@ -61,7 +61,7 @@ export async function withAgent<T>(
   } catch (error) {
     if (!(error instanceof MemberError)) throw error;
     if (error.code === 'REFUSED') throw new NotDoneError(error.message.replace(/^\S+: /, ''));
-    throw new ConnectionError(forwarding?.failure() ?? error.message);
+    throw new ConnectionError(forwarding?.failure() ?? error.message, { cause: error });
   } finally {
     members.close();
     await forwarding?.close();

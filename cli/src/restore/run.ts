@@ -1,19 +1,18 @@
-/** What `radondb restore` and `radondb backup find` do once their options are parsed. */
+/** What `radondb restore` does once its options are parsed. */
 
 import { createInterface } from 'node:readline/promises';
 import { describeRestoreTo, formatBytes, targetOrDefault } from '@radondb/api';
-import type { FindRequest, PlanRestoreAnswer } from '@radondb/api/agent-protocol';
+import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol';
 import type { RestoreTo } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
 import { ConnectionError, ForbiddenError, NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { explainKubeError } from '../kube/explain-error.ts';
-import { renderTable } from '../output/table.ts';
-import { count, withProgress } from '../transfer/progress.ts';
+import { count } from '../transfer/progress.ts';
 import type { Call } from './follow.ts';
 import { pendingRestore, restoreInPlace, setOutcome } from './in-place.ts';
 import { restoreInto } from './into.ts';
-import { findIn, findSource, planOf, type Source, type SourceOptions } from './source.ts';
+import { findSource, planOf, type Source, type SourceOptions } from './source.ts';
 
 export interface RestoreOptions extends SourceOptions {
   readonly localFolder: string;
@@ -86,36 +85,4 @@ async function confirm(question: string, name: string, yes: boolean | undefined)
   using questions = createInterface({ input: process.stdin, output: process.stderr });
   const answer = await questions.question(`${question} Type ${name} to confirm: `);
   if (answer.trim() !== name) throw new NotDoneError('Nothing was changed');
-}
-
-export interface FindOptions extends SourceOptions {
-  readonly localFolder: string;
-  readonly query: Omit<FindRequest, 'source'>;
-  readonly isJson: boolean;
-}
-
-export async function find(
-  { access, terminal }: Omit<Call, 'waitMs'>,
-  name: string,
-  options: FindOptions,
-): Promise<void> {
-  const source = await findSource(access, name, options);
-  const search = () => findIn(source, options.query);
-  const answer = await withProgress(terminal, () => 'Searching the archive, newest first', search);
-  const { timeline, statements, isLimited, problems } = answer;
-  const rows = statements.map(({ time, gtid, schema, statement }) =>
-    [time, gtid, schema || '-', statement.replaceAll(/\s+/g, ' ')].map(printable),
-  );
-  if (options.isJson) terminal.out(`${JSON.stringify(answer, null, 2)}\n`);
-  else if (rows.length > 0)
-    terminal.out(`${renderTable(['TIME', 'GTID', 'SCHEMA', 'STATEMENT'], rows).join('\n')}\n`);
-  else
-    terminal.err(
-      `No statement in timeline ${timeline} matches. INSERT, UPDATE and DELETE are archived as row changes, without their text.\n`,
-    );
-  if (isLimited) terminal.err('There are earlier matches: use --until or a larger --limit.\n');
-  if (problems.length > 0)
-    throw new NotDoneError(
-      `Not all of the archive was searched: ${printable(problems.join('; '))}`,
-    );
 }

@@ -3,6 +3,7 @@
 export { isMissing } from '@radondb/runtime/files';
 export * from './binlog-files.ts';
 export { BinlogTail } from './binlog-tail.ts';
+export * from './changes.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';
 export * from './event-reader.ts';
 export { EVENT_TYPE } from './event-types.ts';

@@ -6,7 +6,7 @@ import type { BinlogTransaction } from './transactions.ts';
 import { decodeXaPrepare, type XaChange } from './xa.ts';
 
 /** Fields before the compressed events, each a type, a length and a value. */
-const FIELD = { END: 0, COMPRESSION: 2 } as const;
+const FIELD = { END: 0, COMPRESSION: 2, UNPACKED_SIZE: 3 } as const;
 const ZSTD = 0;
 /** Longest XID with all that is around it. */
 const XA_PREPARE_BYTES = HEADER_BYTES + 13 + 128;
@@ -23,7 +23,7 @@ export async function xaInPayload(
   let at = 0;
   while (readHeader(bytes, at).type !== EVENT_TYPE.TRANSACTION_PAYLOAD)
     at += readHeader(bytes, at).size;
-  const { compression, begin } = compressedPart(bytes, at + HEADER_BYTES);
+  const { isZstd, begin } = compressedPart(bytes, at + HEADER_BYTES);
   const events = handle.createReadStream({
     start: offset + begin,
     end: offset + at + readHeader(bytes, at).size - CHECKSUM_BYTES - 1,
@@ -35,23 +35,25 @@ export async function xaInPayload(
     for await (const chunk of chunks)
       last = Buffer.concat([last, chunk]).subarray(-XA_PREPARE_BYTES);
   };
-  if (compression === ZSTD) await pipeline(events, createZstdDecompress(), keepLast);
+  if (isZstd) await pipeline(events, createZstdDecompress(), keepLast);
   else await pipeline(events, keepLast);
   return lastXaPrepare(last);
 }
 
-function compressedPart(
+export function compressedPart(
   bytes: Buffer,
   fields: number,
-): { readonly compression: number; readonly begin: number } {
+): { readonly isZstd: boolean; readonly begin: number; readonly unpackedBytes: number } {
   let at = fields;
   let compression = ZSTD;
+  let unpackedBytes = Number.POSITIVE_INFINITY;
   for (;;) {
     const type = lengthEncoded(bytes, at);
     at = type.end;
-    if (type.value === FIELD.END) return { compression, begin: at };
+    if (type.value === FIELD.END) return { isZstd: compression === ZSTD, begin: at, unpackedBytes };
     const length = lengthEncoded(bytes, at);
     if (type.value === FIELD.COMPRESSION) compression = lengthEncoded(bytes, length.end).value;
+    if (type.value === FIELD.UNPACKED_SIZE) unpackedBytes = lengthEncoded(bytes, length.end).value;
     at = length.end + length.value;
   }
 }
@@ -67,7 +69,7 @@ function lastXaPrepare(events: Buffer): XaChange | null {
 }
 
 /** The client protocol's integers: one byte, or a mark and two, three or eight. */
-function lengthEncoded(
+export function lengthEncoded(
   bytes: Buffer,
   at: number,
 ): { readonly value: number; readonly end: number } {

@@ -1,0 +1,35 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemberError } from '@radondb/agent-client';
+import { searchInPages } from '../src/find/pages.ts';
+
+const table = { schema: 'shop', name: 'orders' };
+const EMPTY = { timeline: 't', statements: [], isLimited: false, problems: [] };
+const page = (numbers, resumeUs) => ({
+  ...EMPTY,
+  changes: numbers.map((n) => ({ time: `${n}`, gtid: `u:${n}`, kind: 'UPDATE', rows: n })),
+  ...(resumeUs && { resumeUs }),
+});
+
+test('each request continues in the same timeline, until there are enough matches', async () => {
+  const search = async (limit) => {
+    const pages = [page([7, 8], 70), page([5, 7], 40), page([3])];
+    const asked = [];
+    const ask = async ({ untilUs }, timeline) => pages[asked.push([untilUs, timeline]) - 1];
+    const { changes, isLimited, resumeUs } = await searchInPages({ table, limit }, ask, () => {});
+    assert.equal(resumeUs, undefined);
+    return [changes.map(({ rows }) => rows).join(), isLimited, asked.join(' ')];
+  };
+  assert.deepEqual(await search(4), ['3,5,7,8', false, ', 70,t 40,t']);
+  assert.deepEqual(await search(2), ['7,8', true, ', 70,t']);
+});
+
+test('an agent that cannot search by table does not look like an empty result', async () => {
+  const cause = new MemberError('not a FindRequest', 'PROTOCOL', undefined, ['match: is required']);
+  for (const ask of [() => Promise.reject(new Error('', { cause })), async () => EMPTY]) {
+    await assert.rejects(
+      searchInPages({ table, limit: 1 }, ask, () => {}),
+      /agent is from an earlier release/,
+    );
+  }
+});

@@ -1,0 +1,189 @@
+/**
+ * Reads the statements of a binlog, and counts the row changes of chosen tables. Its memory depends
+ * on neither the size of a transaction nor that of a row. It does not verify checksums.
+ */
+import { pipeline } from 'node:stream/promises';
+import { createZstdDecompress, zstdDecompressSync } from 'node:zlib';
+import { codeOf } from '@radondb/runtime';
+import { ByteInput } from './byte-input.ts';
+import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
+import { compressedPart, lengthEncoded } from './payload.ts';
+import { type ColumnSize, decodeTableMap, type TableMap } from './table-map.ts';
+
+export interface RowChange {
+  readonly schema: string;
+  readonly table: string;
+  readonly kind: 'INSERT' | 'UPDATE' | 'DELETE';
+  /** Null if the table has a column of an unknown type. */
+  readonly rows: number | null;
+}
+
+/** `offset` is where the event's transaction begins in the file. */
+export interface ChangeListener {
+  /** The body of a Query event, cut if it is long. */
+  onQuery(body: Buffer, offset: number): void;
+  /** Without it, compressed transactions are not unpacked. They contain no DDL. */
+  readonly rows?: {
+    isWanted(schema: string, table: string): boolean;
+    /** Called for each event. A statement can have many. */
+    onChange(change: RowChange, offset: number): void;
+  };
+}
+
+/** The events of a file, or those inside a compressed transaction. */
+interface EventStream {
+  readonly input: ByteInput;
+  readonly listener: ChangeListener;
+  /** The wanted tables by their IDs. */
+  readonly tables: Map<number, TableMap>;
+  readonly offset: number;
+  /** 0 inside a compressed transaction, which has no format description. */
+  checksumBytes: number;
+}
+
+/** The input is at the start of the event's body, of which `head` is the beginning. */
+interface OpenEvent {
+  readonly type: number;
+  readonly head: Buffer;
+  /** The position after the body. */
+  readonly end: number;
+}
+
+const KINDS: Readonly<Record<number, RowChange['kind']>> = {
+  [EVENT_TYPE.WRITE_ROWS]: 'INSERT',
+  [EVENT_TYPE.UPDATE_ROWS]: 'UPDATE',
+  [EVENT_TYPE.PARTIAL_UPDATE_ROWS]: 'UPDATE',
+  [EVENT_TYPE.DELETE_ROWS]: 'DELETE',
+};
+const MAGIC_BYTES = 4;
+/** Enough for everything in an event that comes before its rows, or for a statement's beginning. */
+const HEAD_BYTES = 0x1_04_00;
+/** A stream costs more than unpacking a transaction of this size at once. */
+const SMALL_PAYLOAD_BYTES = 1024 ** 2;
+
+/** Reads to the end of `binlog`. @throws RangeError if an event is malformed */
+export async function readChanges(
+  binlog: AsyncIterable<Buffer>,
+  listener: ChangeListener,
+): Promise<void> {
+  const input = new ByteInput(binlog);
+  input.at = MAGIC_BYTES;
+  await readEvents(input, listener);
+}
+
+async function readEvents(input: ByteInput, listener: ChangeListener, first = 0): Promise<void> {
+  const stream = { input, listener, tables: new Map(), offset: first, checksumBytes: 0 };
+  while (input.has(HEADER_BYTES) || (await input.fill(HEADER_BYTES))) {
+    const { type, size } = readHeader(input.bytes, input.at);
+    if (size < HEADER_BYTES + stream.checksumBytes) throw new RangeError('an event is too short');
+    if (type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED) stream.offset = input.position;
+    const next = input.position + size;
+    const end = next - stream.checksumBytes;
+    input.at += HEADER_BYTES;
+    const headBytes = Math.min(end - input.position, HEAD_BYTES);
+    if (!input.has(headBytes)) await input.need(headBytes);
+    const reading = readEvent(stream, { type, head: input.peek(headBytes), end });
+    if (reading !== null) await reading;
+    input.position = next;
+  }
+  if (input.at !== input.bytes.length) throw new RangeError('an event is incomplete');
+}
+
+/** Null if the event's head was enough, as it is for most. */
+function readEvent(stream: EventStream, event: OpenEvent): Promise<void> | null {
+  const { input, listener, tables, offset } = stream;
+  const { type, head } = event;
+  const { rows } = listener;
+  if (type === EVENT_TYPE.QUERY) listener.onQuery(head, offset);
+  if (type === EVENT_TYPE.FORMAT_DESCRIPTION) {
+    const algorithm = head.at(stream.checksumBytes - CHECKSUM_BYTES - 1);
+    stream.checksumBytes = algorithm === 0 ? 0 : CHECKSUM_BYTES;
+  }
+  if (rows === undefined) return null;
+  if (type === EVENT_TYPE.TRANSACTION_PAYLOAD)
+    return unpack(input, event, (events) => readEvents(events, listener, offset));
+  if (type === EVENT_TYPE.TABLE_MAP) {
+    const map = decodeTableMap(head);
+    if (rows.isWanted(map.schema, map.table)) tables.set(tableIdOf(head), map);
+    else tables.delete(tableIdOf(head));
+  }
+  const kind = KINDS[type];
+  const map = kind && tables.get(tableIdOf(head));
+  if (kind === undefined || map === undefined) return null;
+  return countRows(input, event, map.columns()).then((count) =>
+    rows.onChange({ schema: map.schema, table: map.table, kind, rows: count }, offset),
+  );
+}
+
+function tableIdOf(body: Buffer): number {
+  return body.readUIntLE(0, 6);
+}
+
+async function unpack(
+  input: ByteInput,
+  { head, end }: OpenEvent,
+  read: (events: ByteInput) => Promise<void>,
+): Promise<void> {
+  const { isZstd, begin, unpackedBytes } = compressedPart(head, 0);
+  const isSmall = input.position + head.length === end && unpackedBytes <= SMALL_PAYLOAD_BYTES;
+  input.at += begin;
+  try {
+    if (!isZstd) await read(new ByteInput(input.until(end)));
+    else if (isSmall) await read(new ByteInput([zstdDecompressSync(head.subarray(begin))]));
+    else await pipeline(input.until(end), createZstdDecompress(), (it) => read(new ByteInput(it)));
+  } catch (cause) {
+    if (!/^(ZSTD|Z)_/.test(codeOf(cause))) throw cause;
+    throw new RangeError('a compressed transaction cannot be unpacked', { cause });
+  }
+}
+
+/** An event does not say how many rows it has, so this steps over every value. */
+async function countRows(
+  input: ByteInput,
+  { type, head, end }: OpenEvent,
+  columns: readonly ColumnSize[] | null,
+): Promise<number | null> {
+  if (columns === null) return null;
+  const { value: width, end: bitmaps } = lengthEncoded(head, 8 + head.readUInt16LE(8));
+  const bitmapBytes = Math.ceil(width / 8);
+  const partialBytes = Math.ceil(columns.filter(({ isJson }) => isJson).length / 8);
+  // An update has the row before and after. With binlog_row_image, each can lack columns.
+  const images = (KINDS[type] === 'UPDATE' ? [0, 1] : [0]).map((image) => ({
+    present: columns.filter((_, index) => isSet(head, bitmaps + image * bitmapBytes, index)),
+    ...(image === 1 && type === EVENT_TYPE.PARTIAL_UPDATE_ROWS && { partialBytes }),
+  }));
+  if (images.every(({ present }) => present.length === 0)) return null;
+  input.at += bitmaps + images.length * bitmapBytes;
+  let rows = 0;
+  for (; input.position < end; rows += 1)
+    for (const image of images)
+      for (const bytes of skipImage(input, image)) await input.need(bytes);
+  if (input.position !== end) throw new RangeError('the rows of an event do not fit its table');
+  return rows;
+}
+
+/** Yields the number of bytes that it must have to continue, whenever they have not arrived. */
+function* skipImage(
+  input: ByteInput,
+  { present, partialBytes }: { present: readonly ColumnSize[]; partialBytes?: number },
+): Generator<number> {
+  if (partialBytes !== undefined) {
+    if (!input.has(1)) yield 1;
+    input.at += isSet(input.bytes, input.at, 0) ? 1 + partialBytes : 1;
+  }
+  const nullBytes = Math.ceil(present.length / 8);
+  if (!input.has(nullBytes)) yield nullBytes;
+  const { bytes: nulls, at: nullsAt } = input;
+  input.at += nullBytes;
+  for (const [index, { bytes, lengthBytes }] of present.entries()) {
+    if (isSet(nulls, nullsAt, index)) continue;
+    input.at += bytes;
+    if (lengthBytes === 0) continue;
+    if (!input.has(lengthBytes)) yield lengthBytes;
+    input.at += lengthBytes + input.bytes.readUIntLE(input.at, lengthBytes);
+  }
+}
+
+function isSet(bytes: Buffer, start: number, bit: number): boolean {
+  return (bytes.readUInt8(start + (bit >> 3)) & (1 << (bit & 7))) !== 0;
+}
