@@ -11,6 +11,8 @@ import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
 
+const NO_SCHEDULE = { schedules: [], keepers: {} };
+
 describe('a backup Job in a cluster', {
   skip: 'reason' in found ? found.reason : withoutMinio,
 }, () => {
@@ -45,7 +47,9 @@ describe('a backup Job in a cluster', {
 
   it('clones a replica that has every earlier commit, and verifies the backup', async () => {
     const committed = parseGtidSet(await demo.sql('SELECT @@GLOBAL.gtid_executed'));
-    const result = await (await backup('first', { verify: true })).done;
+    const result = await (
+      await backup('first', { verify: true, keeper: 'automatic', policy: NO_SCHEDULE })
+    ).done;
     assert.equal(result.verification?.outcome, 'Verified', result.log);
     assert.ok((await demo.replicas()).includes(result.backup.donor));
     assert.ok(containsGtids(parseGtidSet(result.backup.gtids), committed));
@@ -56,9 +60,8 @@ describe('a backup Job in a cluster', {
     const killed = await slowlyCloning('second', 1);
     killed.child.kill('SIGKILL');
     await killed.done;
-    const result = await (
-      await backup('second', { verify: true, retention: { last: 1, forMs: 0 } })
-    ).done;
+    const policy = { schedules: [{ name: 'nightly', last: 1, forMs: 0 }], keepers: {} };
+    const result = await (await backup('second', { verify: true, policy })).done;
     assert.equal(result.retention?.deleted.length, 1, result.log);
     assert.deepEqual(await owners(), ['second']);
   });

@@ -1,0 +1,47 @@
+/** The disaster of support/disaster.ts in real pods, with MinIO. Run by long/cluster/disaster.test.ts. */
+import { openStore } from '@radondb/backup/store';
+import { startNodeCluster } from '../nodes/cluster.ts';
+import { prepareImages } from '../nodes/images.ts';
+import { installOperator, ok } from '../nodes/operator.ts';
+import { enterOwnMachine } from '../nodes/own-machine.ts';
+import { HOST_ADDRESS } from '../nodes/places.ts';
+import { findPrograms } from '../nodes/programs.ts';
+import { surviveDisaster } from '../support/disaster.ts';
+import { startMinio } from '../support/minio.ts';
+import { DeployedCluster } from './deployed-cluster.ts';
+
+const say = (text) =>
+  process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
+const namespace = 'shop';
+
+const programs = await findPrograms(process.env);
+const images = await enterOwnMachine(prepareImages);
+const signal = AbortSignal.timeout(1_100_000);
+const nodes = await startNodeCluster({ nodes: 3, programs, signal, onStep: say });
+const minio = await startMinio({ host: HOST_ADDRESS });
+try {
+  for (const archive of images) await nodes.importImages(archive);
+  await installOperator(nodes);
+  await ok(nodes, ['create', 'namespace', namespace]);
+  const mysql = new DeployedCluster(nodes, namespace, 'demo');
+  const { accessKeyId, secretAccessKey } = minio.credentials;
+  const credentials = { AWS_ACCESS_KEY_ID: accessKeyId, AWS_SECRET_ACCESS_KEY: secretAccessKey };
+  const storeSpec = { s3: { ...minio.settings.s3, credentialsSecret: 's3' } };
+  const metadata = { name: 's3', namespace };
+  await surviveDisaster({
+    namespace,
+    folder: nodes.folder,
+    storeSpec,
+    storeSecrets: [{ apiVersion: 'v1', kind: 'Secret', metadata, stringData: credentials }],
+    store: await openStore(storeSpec, { credentials }),
+    storeAccess: { credentials },
+    kubectl: (args) => mysql.kubectl(args),
+    address: async () => ({ host: (await mysql.services()).any, port: 3306 }),
+    killPrimary: async (name) =>
+      void (await mysql.kubectl(['delete', 'pod', name, '--grace-period=0', '--force'])),
+    say,
+  });
+} finally {
+  await minio.stop();
+  await nodes.stop();
+}
