@@ -43,5 +43,5 @@ try {
   });
 } finally {
   await minio.stop();
-  await nodes.stop();
+  await nodes.down();
 }

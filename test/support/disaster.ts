@@ -63,7 +63,7 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
   const backups = async (count) => (await get('mybk')).items.filter(isReady).length >= count;
   const session = async (work) => {
     const login = { user: 'orders', password: PASSWORD, database: 'orders', dateStrings: true };
-    let connection;
+    let connection = null;
     await until('the application logs in', async () => {
       const options = { ...login, ...(await scene.address()) };
       connection = await MysqlConnection.open(options, {

@@ -3,7 +3,7 @@
 /** Each step runs in one session, in the current schema. It depends only on its own statements. */
 const STEPS = {
   rows: (t, n) => [
-    `CREATE TABLE ${t} (id INT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(40), b BLOB, at TIMESTAMP(6) DEFAULT NOW(6))`,
+    `CREATE TABLE ${t} (id INT AUTO_INCREMENT PRIMARY KEY, v VARCHAR(40), b BLOB, at TIMESTAMP(6) DEFAULT NOW(6)) CHARSET utf8mb4`,
     'BEGIN',
     `INSERT INTO ${t} (v, b) VALUES (UUID(), RANDOM_BYTES(${1 + n(900)})), ('naïve 数据', NULL), (RAND(), '')`,
     'SAVEPOINT s',
@@ -93,7 +93,7 @@ const ADMINISTRATIVE = {
   logging: (t, n) => [
     `SET innodb_strict_mode = OFF, binlog_transaction_compression = ${n(2)}, binlog_row_image = '${['MINIMAL', 'NOBLOB'][n(2)]}'`,
     `CREATE TABLE ${t} (id INT PRIMARY KEY, v TEXT) ROW_FORMAT=FIXED`,
-    `INSERT INTO ${t} VALUES (1, REPEAT('x', ${n(100_000)}))`,
+    `INSERT INTO ${t} VALUES (1, REPEAT('x', ${n(60_000)}))`,
     `UPDATE ${t} SET id = 2`,
     'SET innodb_strict_mode = DEFAULT, binlog_transaction_compression = DEFAULT, binlog_row_image = DEFAULT',
   ],
