@@ -6,11 +6,12 @@ import { backupTable } from '../backup/describe.ts';
 import { listBackups } from '../backup/objects.ts';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
-import { NotDoneError } from '../exit-codes.ts';
+import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { STATUS_FORMATS } from '../output/status-format.ts';
+import type { StoreOptions } from '../store/open.ts';
 import { findCommand } from './restore.ts';
 
 const WAIT_MS = 24 * 3_600_000;
@@ -37,12 +38,17 @@ function createCommand(context: Context): Command {
 }
 
 function listCommand(context: Context): Command {
-  return new Command('list')
-    .description('List the backups of a cluster, or of all clusters in the namespace')
+  return withStoreOptions(new Command('list'), 'list the timelines and backups in this store')
+    .description('List the backups of a cluster, of all clusters in the namespace, or in a store')
     .argument('[name]', 'name of the cluster')
     .addOption(new Option('-o, --output <format>', 'output format').choices(STATUS_FORMATS))
     .action(async (name: string | undefined, { output }: { output?: string }, command: Command) => {
       const { terminal } = context;
+      const direct = storeOptionsOf(command);
+      if (direct !== null) {
+        const { listStore } = await import('../store/list.ts');
+        return await listStore(context, { ...direct, name });
+      }
       await withAccess(context, command.optsWithGlobals<KubeOptions>(), async (access) => {
         const items = await listBackups(access, name);
         // A misspelled name must not look like a cluster without backups.
@@ -66,14 +72,46 @@ function verifyCommand(context: Context): Command {
 }
 
 function deleteCommand(context: Context): Command {
-  return waiting('delete')
+  return withStoreOptions(
+    waiting('delete'),
+    'delete a backup without a Backup object from this store',
+  )
     .description('Delete a Backup and its data in the store')
-    .argument('<backup>', 'name of the Backup')
+    .argument('<backup>', 'name of the Backup; with --store, ID or CLUSTER/ID')
     .option('--yes', 'do not ask for confirmation')
     .action(async (backup: string, { yes }: { yes?: boolean }, command: Command) => {
+      const direct = storeOptionsOf(command);
+      if (direct !== null) {
+        const { deleteFromStore } = await import('../store/delete.ts');
+        return await deleteFromStore(context, backup, direct);
+      }
       if (yes !== true && process.stdin.isTTY === true) await confirmDeletion(backup);
       await perform(context, command, (call) => deleteBackup(call, backup));
     });
+}
+
+function withStoreOptions(command: Command, purpose: string): Command {
+  const store = new Option('--store <store>', `${purpose}: a folder or s3://BUCKET[/PREFIX]`);
+  return command
+    .addOption(store.conflicts('timeout'))
+    .option('--endpoint <url>', 'endpoint of an S3-compatible store (default: AWS_ENDPOINT_URL)')
+    .option('--region <name>', 'region of the bucket (default: AWS_REGION)')
+    .option('--no-path-style', 'with --endpoint, put the bucket in the host name');
+}
+
+/** Null without `--store`. */
+function storeOptionsOf(command: Command): StoreOptions | null {
+  const given = command.optsWithGlobals<
+    Omit<StoreOptions, 'store'> & KubeOptions & { store?: string }
+  >();
+  const { store } = given;
+  if (store === undefined) {
+    if (given.endpoint === undefined && given.region === undefined && given.pathStyle) return null;
+    throw new UsageError('--endpoint, --region and --no-path-style need --store');
+  }
+  if (given.kubeconfig !== undefined || given.context !== undefined)
+    throw new UsageError('--store does not use Kubernetes: leave out --kubeconfig and --context');
+  return { ...given, store };
 }
 
 function waiting(name: string): Command {
