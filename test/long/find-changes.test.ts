@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
 import fc from 'fast-check';
+import { inherit } from '../../backup/src/archiver/lineage.ts';
 import { findStatements } from '../../backup/src/restore/find.ts';
 import { readTimeline } from '../../backup/src/restore/source.ts';
 import { searchInPages } from '../../cli/src/find/pages.ts';
@@ -84,6 +85,16 @@ describe('backup find --table', { skip: 'reason' in found && found.reason }, () 
     assert.equal(all.changes[2].gtid, String(mistake));
     const large = await search(queryOf('orders', { minRows: 3, limit: 3 }));
     assert.deepEqual([summary(large), large.isLimited], ['UPDATE 900, TRUNCATE -, DROP -', true]);
+  });
+
+  it('searches the parent of a timeline only up to the fork point', async () => {
+    const parent = await readTimeline(source.store, source.timeline, restorePointOf({}));
+    const { changes } = await search(queryOf('orders'));
+    const origin = { forkGtids: changes[0].gtid.replace(':', ':1-'), atMs: Date.now() };
+    const child = { ...parent, origin, archive: { spans: [], marker: null } };
+    const query = queryOf('orders', { sinceUs: 1_000_000 });
+    const answer = await findStatements(source.store, inherit(child, parent), query, {});
+    assert.equal(summary(answer), 'CREATE -');
   });
 
   it('gives the same answer in pages', async () => {

@@ -8,7 +8,7 @@ import {
   type FoundStatement,
   foundKey,
 } from '@radondb/api/agent-protocol';
-import { containsGtids } from '@radondb/api/gtid';
+import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { codeOf, messageOf } from '@radondb/runtime';
 import type { Archive, Span } from '../archiver/chain.ts';
 import { type OpenedSegment, type OpenOptions, openSegments } from '../archiver/open-segments.ts';
@@ -24,12 +24,13 @@ type Query = Omit<FindRequest, 'source'>;
 /** Reads the newest spans first, and stops when it has enough. @throws StoreError, BackupError */
 export async function findStatements(
   store: Store,
-  { clusterId: timeline, archive }: TimelineContent,
+  content: TimelineContent,
   query: Query,
   options: OpenOptions,
 ): Promise<FindAnswer> {
   const { table, match = '', minRows = 0 } = query;
-  const within = { store, archive, query, options };
+  const { clusterId: timeline } = content;
+  const within = { store, archive: withInheritedTimes(content), query, options };
   if (table === undefined) {
     const { found, ...rest } = await search(within, (opened) => statementsIn(opened, match));
     return { timeline, statements: found, ...rest };
@@ -52,10 +53,12 @@ async function search<T extends FoundStatement | FoundChange>(
   // Two members can have archived the same transaction.
   const found = new Map<string, T>();
   const isRecent = (part: { lastCommitMs: number }): boolean => lastUsOf(part) >= sinceUs;
-  const searchSpan = async (segments: Span['segments']): Promise<void> => {
+  const searchSpan = async ({ segments, gtids, isInherited }: Span): Promise<void> => {
+    // The parent's transactions after the fork point are not part of this timeline.
+    const isWanted = ({ time, gtid }: T): boolean =>
+      time >= since && time <= until && (!isInherited || containsGtids(gtids, parseGtidSet(gtid)));
     for await (const opened of openSegments(store, segments.filter(isRecent), options)) {
-      for (const it of await searchSegment(opened))
-        if (it.time >= since && it.time <= until) found.set(foundKey(it), it);
+      for (const it of await searchSegment(opened)) if (isWanted(it)) found.set(foundKey(it), it);
       if (opened.segment.lastCommitMs * 1_000 > untilUs) break;
     }
   };
@@ -67,7 +70,7 @@ async function search<T extends FoundStatement | FoundChange>(
       break;
     }
     try {
-      await searchSpan(span.segments);
+      await searchSpan(span);
     } catch (error) {
       if (!DAMAGE.includes(codeOf(error))) throw error;
       problems.push(messageOf(error));
@@ -81,10 +84,22 @@ async function search<T extends FoundStatement | FoundChange>(
   };
 }
 
+/** A span of an ancestor has no time of its own. Its transactions precede the fork. */
+function withInheritedTimes({ archive, origin }: TimelineContent): Archive {
+  const timeOf = ({ segments }: Span): number =>
+    segments.reduce((ms, { lastCommitMs }) => Math.max(ms, lastCommitMs), 0);
+  const spans = archive.spans.map((span) =>
+    span.isInherited
+      ? { ...span, lastCommitMs: Math.min(timeOf(span), origin?.atMs ?? Infinity) }
+      : span,
+  );
+  return { ...archive, spans };
+}
+
 /** Newest first, without those that begin after a span that already ends too late. */
 function spansUntil({ spans }: Archive, untilUs: number): readonly Span[] {
   const ordered = spans.toSorted((a, b) => b.lastCommitMs - a.lastCommitMs);
-  const edge = ordered.findLast(({ lastCommitMs }) => lastCommitMs * 1_000 > untilUs);
+  const edge = ordered.findLast((it) => !it.isInherited && it.lastCommitMs * 1_000 > untilUs);
   if (edge === undefined) return ordered;
   return ordered.filter(
     ({ lastCommitMs, before }) =>
