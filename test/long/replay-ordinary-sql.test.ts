@@ -19,7 +19,7 @@ const config = {
   log_bin_trust_function_creators: 'ON',
   default_time_zone: '+08:00',
   character_set_server: 'latin1',
-  innodb_file_per_table: 'OFF',
+  thread_stack: '2M',
   innodb_default_row_format: 'COMPACT',
   innodb_ft_min_token_size: 2,
   ngram_token_size: 1,
@@ -45,12 +45,11 @@ it(`replays ordinary SQL with the settings of the members (seed ${SEED})`, { ski
   await source.archive();
   const read = async (session) => ({
     ...(await contentOf((sql) => session.rows(sql), 'shop', AS_ADMINISTRATOR)),
-    spaces: await session.rows(
-      "SELECT DISTINCT SPACE_TYPE FROM information_schema.INNODB_TABLES WHERE NAME LIKE 'shop/gen%'",
-    ),
+    settings: await session.rows('SELECT @@GLOBAL.time_zone, @@GLOBAL.thread_stack'),
   });
   const expected = await source.session(read);
   assert.ok(Object.keys(expected).length > STEPS);
+  assert.ok(JSON.stringify(expected).includes('naïve 数据'), 'the sessions must speak UTF-8');
   const restore = async (work) => {
     const folder = join(await source.folder(), 'data');
     const plan = await readPlan(store, timeline, restorePointOf({}));

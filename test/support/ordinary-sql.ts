@@ -36,7 +36,8 @@ const STEPS = {
     `CREATE TABLE ${t} (id INT PRIMARY KEY) PARTITION BY RANGE (id) (PARTITION a VALUES LESS THAN (10), PARTITION b VALUES LESS THAN (20))`,
     `ALTER TABLE ${t} ADD PARTITION (PARTITION c VALUES LESS THAN (30))`,
     `INSERT INTO ${t} VALUES (${n(10)}), (${10 + n(10)}), (${20 + n(10)})`,
-    `CREATE TABLE ${t}_old (id INT PRIMARY KEY)`,
+    `CREATE TABLE ${t}_old LIKE ${t}`,
+    `ALTER TABLE ${t}_old REMOVE PARTITIONING`,
     `ALTER TABLE ${t} EXCHANGE PARTITION a WITH TABLE ${t}_old`,
     `ALTER TABLE ${t} ${['DROP', 'TRUNCATE'][n(2)]} PARTITION b`,
   ],
@@ -124,6 +125,8 @@ export function* ordinarySql(
  */
 export async function contentOf(rows, schema: string, { isAdministrator = false } = {}) {
   const content: Record<string, unknown> = {};
+  // The definition of a view depends on the current schema.
+  await rows(`USE ${schema}`);
   const listed = async (columns, view, column, order) => {
     const where = `${column} = '${schema}' AND ${order} LIKE 'gen\\_%'`;
     content[view] = await rows(
