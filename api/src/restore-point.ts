@@ -46,7 +46,7 @@ export function describeRestoreTo({ time, beforeGtid, afterGtid, end }: RestoreT
 }
 
 /** A named backup is restored as it is, unless a target is given. */
-export function targetOrDefault(from: RestoreFrom, to: RestoreTo = {}): RestoreTo {
+export function targetOrDefault(from: RestoreFrom = {}, to: RestoreTo = {}): RestoreTo {
   if (Object.keys(to).length > 0) return to;
   return { end: (from.backupRef ?? from.backup) === undefined ? 'archive' : 'backup' };
 }

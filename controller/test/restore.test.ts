@@ -129,7 +129,7 @@ describe('spec.bootstrap.restore', () => {
     bootstrap: { restore: { from: { cluster: metadata } } },
   };
   const kept = { clusterId: 'c', members: VOTERS.map((name) => ({ name })), isRestoring: true };
-  const plan = ({ first = {}, last = {}, status = {}, nowMs = 0 }) => {
+  const plan = ({ first = {}, last = {}, status = {}, nowMs = 0, changes = {} }) => {
     const empty = {
       clusterId: 'c',
       state: 'down',
@@ -140,7 +140,7 @@ describe('spec.bootstrap.restore', () => {
       [first, {}, last].map((it, i) => [VOTERS[i], { member: VOTERS[i], ...empty, ...it }]),
     );
     const observation = { cluster: { status }, reports, nowMs, bootstrapSource: source };
-    return planBootstrap(observation, { metadata, spec }, kept);
+    return planBootstrap(observation, { metadata, spec: { ...spec, ...changes } }, kept);
   };
 
   it('restores only while no voter has data (B9)', () => {
@@ -158,6 +158,27 @@ describe('spec.bootstrap.restore', () => {
     const retries = (mayPass, nowMs) =>
       plan({ first: failing(mayPass), status, nowMs }).actions.length;
     assert.deepEqual([retries(true, 1), retries(true, 30_000), retries(false, 30_000)], [0, 1, 0]);
+  });
+
+  it('may start empty only if it is optional and names no timeline', () => {
+    const may = (restore) =>
+      plan({ changes: { bootstrap: { restore } } }).actions[0].order.bootstrap.mayStartEmpty;
+    const from = { cluster: { name: 'demo' }, timeline: 'old' };
+    const all = [{ optional: true }, { optional: true, from }, spec.bootstrap.restore];
+    assert.deepEqual(all.map(may), [true, undefined, undefined]);
+  });
+
+  it('starts empty only for the store that was found empty, and says so', () => {
+    const changes = { bootstrap: { restore: { optional: true } }, backup: { store: source.store } };
+    const { id } = plan({ changes }).actions[0].order;
+    const first = { restore: { id, state: 'staged', isEmpty: true } };
+    const cutting = plan({ changes, first }).status;
+    assert.equal(cutting.phase, 'CuttingOver');
+    const open = { state: 'primary', log: { phase: 'open', epoch: 2 } };
+    const { phase, reason } = plan({ changes, last: open, status: { restore: cutting } }).status;
+    assert.deepEqual([phase, reason], ['Skipped', 'StoreEmpty']);
+    const corrected = { ...changes, backup: { store: { volume: { claimName: 'right' } } } };
+    assert.equal(plan({ changes: corrected, first }).actions[0].do, 'stage-restore');
   });
 
   it('reads no object of another namespace', () => {

@@ -69,6 +69,18 @@ spec:
             - spec
           description: A highly available cluster of MySQL servers.
           x-kubernetes-validations:
+            - rule: "!(has(self.spec) && has(self.spec.bootstrap) && has(self.spec.bootstrap.restore) && has(self.spec.bootstrap.restore.optional) && self.spec.bootstrap.restore.optional) || has(self.spec.backup) && !has(self.spec.sites)"
+              message: requires spec.backup, and cannot be combined with spec.sites
+              reason: FieldValueForbidden
+              fieldPath: .spec.bootstrap.restore.optional
+            - rule: "!(has(self.spec) && has(self.spec.bootstrap) && has(self.spec.bootstrap.restore) && has(self.spec.bootstrap.restore.optional) && self.spec.bootstrap.restore.optional) || !has(self.spec.bootstrap.restore.to)"
+              message: "cannot be combined with to: it restores to the end of the archive"
+              reason: FieldValueForbidden
+              fieldPath: .spec.bootstrap.restore.optional
+            - rule: "!(has(self.spec) && has(self.spec.bootstrap) && has(self.spec.bootstrap.restore) && has(self.spec.bootstrap.restore.optional) && self.spec.bootstrap.restore.optional) || !has(self.spec.bootstrap.restore.from) || has(self.spec.bootstrap.restore.from.cluster) && self.spec.bootstrap.restore.from.cluster.name == self.metadata.name && !has(self.spec.bootstrap.restore.from.cluster.__namespace__) && !has(self.spec.bootstrap.restore.from.store) && !has(self.spec.bootstrap.restore.from.backup)"
+              message: "restores only the cluster's own backups: omit from, or set only cluster.name (to the name of this cluster), timeline and identitySecret in it"
+              reason: FieldValueForbidden
+              fieldPath: .spec.bootstrap.restore.optional
             - rule: "!self.metadata.name.endsWith('-reader')"
               message: "must not end with -reader: that suffix is reserved for the readers of a cluster"
               reason: FieldValueForbidden
@@ -112,7 +124,7 @@ spec:
                   message: "cannot be removed from a standby: promote this site first, or delete the MysqlCluster"
                   reason: FieldValueRequired
                   fieldPath: .sites
-                - rule: "!has(self.bootstrap) || has(oldSelf.bootstrap)"
+                - rule: "!has(self.bootstrap) || has(oldSelf.bootstrap) || has(self.bootstrap) && has(self.bootstrap.restore) && has(self.bootstrap.restore.optional) && self.bootstrap.restore.optional"
                   message: "can be set only when the cluster is created: use a Restore, or create another cluster"
                   reason: FieldValueForbidden
                   fieldPath: .bootstrap
@@ -2129,14 +2141,20 @@ spec:
                     - rule: has(self.restore) != has(self.migrate)
                       message: must have exactly one of restore and migrate
                       reason: FieldValueInvalid
-                  description: The data that a new cluster starts with. It can be corrected until the data is restored or migrated, and removed afterwards. Volumes that already have data are never replaced.
+                  description: The data that a new cluster starts with. It can be corrected until the data is restored or migrated, and removed afterwards. An optional restore can also be set later. Volumes that already have data are never replaced.
                   properties:
                     restore:
                       type: object
-                      required:
-                        - from
+                      x-kubernetes-validations:
+                        - rule: has(self.from) || has(self.optional) && self.optional
+                          message: is required unless optional is true
+                          reason: FieldValueRequired
+                          fieldPath: .from
                       description: Restores a backup, and the archive up to a point.
                       properties:
+                        optional:
+                          type: boolean
+                          description: Restores this cluster's latest timeline from spec.backup.store, and starts empty if the store has nothing for its namespace and name. A store that cannot be read never counts as empty.
                         from:
                           type: object
                           description: The backups to restore.
@@ -4820,13 +4838,13 @@ spec:
                         - Restored
                         - Skipped
                       type: string
-                      description: "Skipped: the volumes already had data, which the cluster uses."
+                      description: "Skipped: the volumes already had data, which the cluster uses, or it started empty (reason StoreEmpty)."
                     message:
                       type: string
                       description: What is happening, or why it failed.
                     reason:
                       type: string
-                      description: Machine-readable cause of a failure.
+                      description: Machine-readable cause of a failure, or StoreEmpty if an optional restore found nothing.
                     retryAt:
                       type: string
                       description: When a failed restore is tried again.

@@ -19,6 +19,7 @@ import {
   restoreLayout,
 } from '../mysqld/restored-folders.ts';
 import { startWorker } from '../workers/start-worker.ts';
+import { stageEmptyServer } from './empty-start.ts';
 import type { RestoreInput } from './worker.ts';
 
 const KILL_MS = 10_000;
@@ -140,13 +141,17 @@ export class RestoreKeeper {
       log.info({ id, to: request.to }, 'restore started');
       const input: RestoreInput = { kind: 'stage', request, member, credentials, backup };
       const options = { signal, onMessage };
-      const restored = await start<Restored, RestoreProgress>('restore', input, options).done;
+      const restored = await start<Restored | null, RestoreProgress>('restore', input, options)
+        .done;
+      if (restored === null) await stageEmptyServer(this.#parts, signal);
+      const result = restored === null ? { isEmpty: true } : { restored };
       await removeDurably(this.#layout.work);
-      await writeJsonDurably(this.#layout.record, { id, state: 'staged', restored });
-      this.#report = { id, state: 'staged', restored };
+      await writeJsonDurably(this.#layout.record, { id, state: 'staged', ...result });
+      this.#report = { id, state: 'staged', ...result };
       // Every log record has its own `time`.
-      const { time: restoredUntil, ...fields } = restored;
-      log.info({ id, ...fields, restoredUntil }, 'restored data is ready');
+      const { time: restoredUntil, ...fields } = restored ?? {};
+      const outcome = restored ? 'restored data is ready' : 'the store is empty';
+      log.info({ id, ...fields, restoredUntil }, outcome);
     } catch (error) {
       if (signal.aborted) return;
       const failure = failureOf(error);

@@ -28,6 +28,7 @@ import type { WorkerContext } from '@radondb/runtime/worker';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { restoreLayout } from '../mysqld/restored-folders.ts';
 import { requireCompatible } from './adopt.ts';
+import { startsEmpty } from './empty-start.ts';
 import { stageData } from './stage.ts';
 
 const PATIENCE_MS = 5 * 60_000;
@@ -46,14 +47,19 @@ export type RestoreInput = { readonly backup: BackupConfig | undefined } & (
   | { readonly kind: 'find'; readonly request: FindRequest }
 );
 
-/** `stage` sends `RestoreProgress` messages. */
+/** `stage` sends `RestoreProgress` messages, and returns null if the cluster is to start empty. */
 export async function main(input: RestoreInput, context: WorkerContext): Promise<unknown> {
   const { source } = input.request;
   const access = { volumeDir: volumeOf(source, input.backup), signal: context.signal };
   if (input.kind === 'plan') return await inspectPlan(input.request, access);
   if (input.kind === 'find') return await inspectStatements(input.request, access);
-  return await withSource(source, { ...access, patienceMs: PATIENCE_MS }, (store, identities) =>
-    stage(input, { store, identities }, context),
+  return await withSource(
+    source,
+    { ...access, patienceMs: PATIENCE_MS },
+    async (store, identities) =>
+      (await startsEmpty(store, input.request, access))
+        ? null
+        : await stage(input, { store, identities }, context),
   );
 }
 

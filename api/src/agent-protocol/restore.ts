@@ -37,7 +37,13 @@ const stageSchema = Type.Object({
   to: toSchema,
   ignoreConflicts: Type.Optional(flag),
   /** Present for a new cluster, whose members must have no data. */
-  bootstrap: Type.Optional(Type.Object({ supersedes: Type.Optional(text) })),
+  bootstrap: Type.Optional(
+    Type.Object({
+      supersedes: Type.Optional(text),
+      /** If the store has nothing of the source cluster, an empty server is staged. */
+      mayStartEmpty: Type.Optional(flag),
+    }),
+  ),
 });
 
 const idSchema = Type.Object({ id });
@@ -53,6 +59,8 @@ const reportSchema = Type.Object({
   hasUndo: Type.Optional(flag),
   progress: Type.Optional(restoreProgressSchema),
   restored: Type.Optional(restoredSchema),
+  /** Instead of `restored`: the store had nothing, and the data is that of a new server. */
+  isEmpty: Type.Optional(flag),
   /** `mayPass`: the same request can succeed later, as when the store was unreachable. */
   failure: Type.Optional(Type.Object({ reason: text, message: text, mayPass: flag })),
 });

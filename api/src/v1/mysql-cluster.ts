@@ -1,5 +1,6 @@
 import { type Static, Type } from 'typebox';
 import { READERS_SUFFIX } from '../names.ts';
+import { OPTIONAL_RESTORE } from './bootstrap.ts';
 import { API_VERSION } from './group.ts';
 import { metadataSchema } from './metadata.ts';
 import { mysqlClusterSpecSchema } from './mysql-cluster-spec.ts';
@@ -22,6 +23,7 @@ export const mysqlClusterSchema = Type.Object(
     additionalProperties: false,
     description: 'A highly available cluster of MySQL servers.',
     ...rules(
+      ...Object.values(OPTIONAL_RESTORE),
       {
         rule: `!self.metadata.name.endsWith('${READERS_SUFFIX}')`,
         message: `must not end with ${READERS_SUFFIX}: that suffix is reserved for the readers of a cluster`,

@@ -6,8 +6,14 @@ const FIELD = 'spec.initSql';
 
 export const checkInitSql: ProblemRule = ({ spec: { initSql, bootstrap } }) => {
   if (initSql === undefined) return [];
-  if (bootstrap !== undefined)
-    return [forbidden(FIELD, 'cannot be combined with spec.bootstrap, which provides the data')];
+  // Restored data contains the record that the script has run.
+  if (bootstrap !== undefined && bootstrap.restore?.optional !== true)
+    return [
+      forbidden(
+        FIELD,
+        'cannot be combined with spec.bootstrap, which provides the data, unless restore.optional is true',
+      ),
+    ];
   return exactlyOne(initSql, FIELD, ['sql', 'configMapKeyRef', 'secretKeyRef']);
 };
 

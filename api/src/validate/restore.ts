@@ -3,7 +3,11 @@
 import { parseTimeUs } from '../restore-point.ts';
 import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
-import { BOOTSTRAP_ONLY_AT_CREATION } from '../v1/bootstrap.ts';
+import {
+  BOOTSTRAP_ONLY_AT_CREATION,
+  OPTIONAL_RESTORE,
+  RESTORE_NEEDS_SOURCE,
+} from '../v1/bootstrap.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import {
   FIXED_RESTORE_FIELDS,
@@ -41,10 +45,28 @@ export function validateRestore(value: unknown, old?: unknown): ObjectValidation
   return { value: problems.length === 0 ? restore : null, problems, warnings: [] };
 }
 
-export const checkBootstrap: ProblemRule = ({ spec }) =>
-  spec.bootstrap?.restore === undefined
-    ? []
-    : checkSourceAndTarget(spec.bootstrap.restore, 'spec.bootstrap.restore');
+export const checkBootstrap: ProblemRule = ({ metadata, spec }) => {
+  const restore = spec.bootstrap?.restore;
+  if (restore === undefined) return [];
+  const field = 'spec.bootstrap.restore';
+  const { optional, from, to } = restore;
+  const problems = checkSourceAndTarget(restore, field);
+  if (optional !== true) {
+    const { reason, message } = RESTORE_NEEDS_SOURCE;
+    return from === undefined
+      ? [...problems, { field: `${field}.from`, reason, message }]
+      : problems;
+  }
+  const isOwn =
+    from === undefined ||
+    (isSame(from.cluster, { name: metadata.name }) && (from.store ?? from.backup) === undefined);
+  const broken = [
+    ...(spec.backup === undefined || spec.sites !== undefined ? [OPTIONAL_RESTORE.store] : []),
+    ...(to === undefined ? [] : [OPTIONAL_RESTORE.target]),
+    ...(isOwn ? [] : [OPTIONAL_RESTORE.source]),
+  ];
+  return [...problems, ...broken.map(({ message }) => forbidden(`${field}.optional`, message))];
+};
 
 export function checkBootstrapUpdate(
   { spec: { bootstrap: before }, status }: MysqlCluster,
@@ -52,6 +74,11 @@ export function checkBootstrapUpdate(
 ): readonly FieldProblem[] {
   const refuse = (message: string) => [forbidden('spec.bootstrap', message)];
   if (isSame(before, after)) return [];
+  if (after?.restore?.optional === true) {
+    // It has no effect on a cluster that has opened, and prepares the manifest for a disaster.
+    if ((status?.epoch ?? 0) > 0) return [];
+    if (before === undefined) return refuse('can be added only after the cluster has been ready');
+  }
   if (before === undefined) return refuse(BOOTSTRAP_ONLY_AT_CREATION.message);
   const phase = status?.restore?.phase;
   if (phase === undefined) return [];

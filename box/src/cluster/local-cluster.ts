@@ -189,6 +189,7 @@ export class LocalCluster {
       ...(stored?.maintenance && { maintenance: stored.maintenance }),
       ...(stored?.verify && { verify: stored.verify }),
       ...(stored?.migration && { migration: stored.migration }),
+      ...(stored?.restore && { restore: stored.restore }),
       ...(stored?.placement && { placement: stored.placement }),
       ...(stored?.autoscale && { autoscale: stored.autoscale }),
       ...(stored?.recoverable && { recoverable: stored.recoverable }),

@@ -47,7 +47,34 @@ function sharedCases(kind: Kind, field: string, specOf: (fields: Spec) => Spec):
   }));
 }
 
+const BACKUP = { store: { s3: { bucket: 'abc' } } };
+
+function optional(fields: Spec = {}): Spec {
+  return { backup: BACKUP, bootstrap: { restore: { optional: true, ...fields } } };
+}
+
+const OPTIONAL_CASES: readonly RuleCase[] = [
+  ['no store', { bootstrap: optional().bootstrap }, 'requires spec.backup'],
+  ['a target', optional({ to: { time: TIME } }), 'cannot be combined with to'],
+  ['another cluster', optional({ from: { cluster: { name: 'other' } } }), 'own backups'],
+  ['a Backup', optional({ from: { backupRef: { name: 'b' } } }), 'own backups'],
+].map(([name, bad, message]) => ({
+  kind: 'MysqlCluster',
+  name: `an optional restore with ${name}`,
+  good: { ...optional(), initSql: { sql: 'DO 1' } },
+  bad,
+  refused: [{ field: 'spec.bootstrap.restore.optional', message }],
+}));
+
 export const RESTORE_CASES: readonly RuleCase[] = [
+  ...OPTIONAL_CASES,
+  {
+    kind: 'MysqlCluster',
+    name: 'a restore without a source',
+    good: optional(),
+    bad: optional({ optional: false }),
+    refused: [{ field: 'spec.bootstrap.restore.from', message: 'unless optional is true' }],
+  },
   ...sharedCases('MysqlCluster', 'spec.bootstrap.restore', (restore) => ({
     bootstrap: { restore },
   })),

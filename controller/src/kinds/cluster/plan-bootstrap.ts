@@ -1,6 +1,7 @@
 /**
  * `spec.bootstrap.restore`: the members start without data and without a cluster log. The first one
- * restores, and a cutover then founds the cluster on its data. Pure.
+ * restores, and a cutover then founds the cluster on its data. An optional restore that finds
+ * nothing takes the same path with an empty server, so that the cutover is the only decision. Pure.
  */
 import {
   type CompleteMysqlCluster,
@@ -21,6 +22,7 @@ import { openPrimary } from './open-primary.ts';
 const RETRY_MS = 30_000;
 /** The restored data counts as the result of this epoch, and the next one opens first. */
 const RESTORED_EPOCH = 1;
+const STORE_EMPTY = 'StoreEmpty';
 
 export interface BootstrapPlan {
   readonly status: BootstrapStatus | undefined;
@@ -38,19 +40,16 @@ export function planBootstrap(
   if (cluster?.spec.bootstrap?.restore === undefined || kept === null || isOver)
     return only(before);
   const { restore } = cluster.spec.bootstrap;
-  const id = contentDigest({ restore, version: cluster.spec.mysql.version });
+  const id = attemptId(cluster);
   const reports = kept.members.map(({ name }) => observation.reports.get(name) ?? null);
   const [first = null] = reports;
   const own = first?.restore?.id === id ? first.restore : null;
-  if (openPrimary(observation) !== null) {
-    const restored = before?.restored ?? own?.restored;
-    if (restored !== undefined)
-      return only({ phase: 'Restored', message: describeRestored(restored), restored });
-    const message = 'Nothing was restored, because the volumes already had data.';
-    return only({ phase: 'Skipped', message });
-  }
+  if (openPrimary(observation) !== null) return only(outcomeOf(before, own));
   if (before?.cutover?.from === kept.clusterId || kept.isRestoring !== true) return only(before);
-  if (first === null || !reports.every(isEmpty))
+  // A reader's data is also evidence that the cluster is not new.
+  const readers = own?.isEmpty === true ? (kept.readers ?? []) : [];
+  const all = [...reports, ...readers.map(({ name }) => observation.reports.get(name) ?? null)];
+  if (first === null || !all.every(isEmpty))
     return only({ phase: 'Restoring', message: 'Waiting for all members to start without data.' });
   const reported =
     own && statusOf(own, { first, retryAt: before?.retryAt, nowMs: observation.nowMs });
@@ -58,7 +57,9 @@ export function planBootstrap(
   const { bootstrapSource: source = new SourceError('The source is not known') } = observation;
   if (source instanceof SourceError)
     return only({ phase: 'Failed', reason: source.code, message: source.message });
-  const { from, to, ignoreConflicts = false, supersedes } = restore;
+  const { from, to, ignoreConflicts = false, supersedes, optional } = restore;
+  // Whoever names a timeline expects its data.
+  const mayStartEmpty = optional === true && from?.timeline === undefined;
   const order = {
     id,
     clusterId: kept.clusterId,
@@ -67,24 +68,51 @@ export function planBootstrap(
     source,
     to: targetOrDefault(from, to),
     ignoreConflicts,
-    bootstrap: supersedes === undefined ? {} : { supersedes },
+    bootstrap: { ...(supersedes && { supersedes }), ...(mayStartEmpty && { mayStartEmpty }) },
   };
   const status = { phase: 'Restoring', message: 'Starting.' } as const;
   return { status, actions: [{ do: 'stage-restore', member: first.member, order }] };
 }
 
+/** A member's result counts only for the settings that it was produced with. */
+function attemptId({ metadata, spec: { bootstrap, mysql, backup } }: CompleteMysqlCluster): string {
+  const restore = bootstrap?.restore;
+  // That the store was empty says nothing about another store, or to a later object of this name.
+  const own = restore?.optional === true && { store: backup?.store, uid: metadata.uid };
+  return contentDigest({ restore, version: mysql.version, ...own });
+}
+
+function outcomeOf(
+  before: BootstrapStatus | undefined,
+  own: RestoreReport | null,
+): BootstrapStatus {
+  const restored = before?.restored ?? own?.restored;
+  if (restored !== undefined)
+    return { phase: 'Restored', message: describeRestored(restored), restored };
+  if (before?.reason === STORE_EMPTY || (own?.isEmpty === true && own.state === 'applied')) {
+    const message = 'Started empty, because the store had nothing for this namespace and name.';
+    return { phase: 'Skipped', reason: STORE_EMPTY, message };
+  }
+  const message = 'Nothing was restored, because the volumes already had data.';
+  return { phase: 'Skipped', message };
+}
+
 /** Null when the restore is to be started again. */
 function statusOf(
-  { id, state, restored, progress, failure }: RestoreReport,
+  { id, state, restored, isEmpty: isStoreEmpty, progress, failure }: RestoreReport,
   seen: {
     readonly first: MemberReport;
     readonly retryAt: string | undefined;
     readonly nowMs: number;
   },
 ): BootstrapStatus | null {
-  if (state === 'staged' && restored !== undefined) {
+  if (state === 'staged' && (restored !== undefined || isStoreEmpty === true)) {
     const { member, clusterId: from } = seen.first;
     const cutover = { id, action: 'apply', member, from, epoch: RESTORED_EPOCH } as const;
+    if (restored === undefined) {
+      const message = 'Starting empty, because the store has nothing for this namespace and name.';
+      return { phase: 'CuttingOver', reason: STORE_EMPTY, message, cutover };
+    }
     const message = 'Starting the cluster on the restored data.';
     return { phase: 'CuttingOver', message, restored, cutover };
   }

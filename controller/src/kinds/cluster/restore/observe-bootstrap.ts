@@ -16,8 +16,9 @@ export async function observeBootstrap(
 ): Promise<Pick<Observation, 'bootstrapSource'>> {
   const cluster = object as unknown as Partial<MysqlCluster> & Pick<MysqlCluster, 'metadata'>;
   const { metadata, spec = {}, status } = cluster;
-  const from = spec.bootstrap?.restore?.from;
-  if (from === undefined || status?.epoch !== undefined) return {};
+  const restore = spec.bootstrap?.restore;
+  if (restore === undefined || status?.epoch !== undefined) return {};
+  const { from = { cluster: { name: metadata.name } } } = restore;
   const { namespace = 'default' } = metadata;
   const source = resolveSource(from, { metadata, spec }, (resource, name) =>
     read(resource, { namespace, name }),
