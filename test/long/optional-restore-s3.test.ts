@@ -27,7 +27,7 @@ test('only a bucket that can be listed counts as empty', { skip: withoutMinio },
   await put('shop/db2/c/binlog/segment');
   assert.equal(await check(), true);
   await assert.rejects(check({ bucket: 'missing' }), { code: 'STORE_MISCONFIGURED' });
-  await assert.rejects(check({ secret: 'wrong' }), { code: 'STORE_DENIED' });
+  await assert.rejects(check({ secret: 'wrong' }), { code: 'STORE_CREDENTIALS' });
   await put('shop/db/c/binlog/segment');
   assert.equal(await check(), false);
   await minio.kill();

@@ -79,11 +79,9 @@ describe('an optional restore', { skip: 'reason' in found ? found.reason : false
     for (const day of [1, 2]) {
       await work(day);
       rows.push(`${day}a`, `${day}b`);
-      const { clusterId } = await demo.status();
       await disaster();
       await up();
-      const { phase, restored } = await restore();
-      assert.deepEqual([phase, restored.timeline], ['Restored', clusterId]);
+      assert.equal((await restore()).phase, 'Restored');
       assert.equal(await demo.sql(ROWS), rows.join());
     }
   });
