@@ -5518,6 +5518,20 @@ spec:
                           items:
                             type: string
                             description: One name.
+                        accounts:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: "In a new cluster: the accounts that came with the data. Each keeps its password until a MysqlUser takes it over. At most 20 are named."
+                          items:
+                            type: string
+                            description: One name.
+                        lockedAccounts:
+                          type: array
+                          x-kubernetes-list-type: atomic
+                          description: "In place: the accounts that were locked because they were deleted after that point. At most 20 are named."
+                          items:
+                            type: string
+                            description: One name.
                     cutover:
                       type: object
                       required:
@@ -7336,6 +7350,20 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                       description: Backups that were skipped, and archived transactions that were left out.
+                      items:
+                        type: string
+                        description: One name.
+                    accounts:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: "In a new cluster: the accounts that came with the data. Each keeps its password until a MysqlUser takes it over. At most 20 are named."
+                      items:
+                        type: string
+                        description: One name.
+                    lockedAccounts:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: "In place: the accounts that were locked because they were deleted after that point. At most 20 are named."
                       items:
                         type: string
                         description: One name.

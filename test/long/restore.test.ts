@@ -126,7 +126,7 @@ describe('a restore', { skip: 'reason' in found ? found.reason : false }, () => 
         const [{ mark }] = await it.rows(
           "SELECT User_attributes->'$.metadata.radondb' AS mark FROM mysql.user WHERE User = 'web'",
         );
-        assert.deepEqual(mark, { owner: 'other/web', uid: 'u' });
+        assert.deepEqual(mark, { owner: 'other/web' });
         const locked =
           "SELECT 1 FROM mysql.user WHERE User = 'radondb_agent' AND account_locked = 'Y'";
         assert.deepEqual(await it.rows(locked), []);

@@ -54,7 +54,7 @@ export async function resetInternalAccounts(
   for (const statement of statements) await session.execute(statement);
 }
 
-/** Accounts and schemas belong to `NAMESPACE/NAME`. Objects of the same name then adopt them. */
+/** Accounts and schemas belong to `NAMESPACE/NAME`. Those of the cluster's own namespace move with it. */
 export async function moveOwners(session: Session, from: string, to: string): Promise<void> {
   if (from === to) return;
   const isOld = (owner: string): string => `SUBSTRING_INDEX(${owner}, '/', 1) = ${quote(from)}`;

@@ -131,8 +131,8 @@ export class RestoreKeeper {
   async #run(request: StageRestoreRequest, signal: AbortSignal): Promise<void> {
     const { config, credentials, log, startWorker: start = startWorker } = this.#parts;
     const { id } = request;
-    const { clusterName, directory, mysqld, backup } = config;
-    const member = { clusterName, directory, mysqld };
+    const { clusterName, directory, listen, mysqld, backup } = config;
+    const member = { clusterName, directory, listen, mysqld };
     const onMessage = (progress: RestoreProgress): void => {
       this.#report = { id, state: 'running', progress };
     };

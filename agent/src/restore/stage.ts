@@ -9,6 +9,7 @@ import type { Store } from '@radondb/backup/store';
 import { syncTree } from '@radondb/runtime/files';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { recordBase } from '../mysqld/disk-content.ts';
+import { lockDeleted, type Owners, releaseForCopy } from './accounts.ts';
 import { moveOwners, readLeftovers, resetInternalAccounts } from './adopt.ts';
 
 /** What the temporary server created for itself. */
@@ -19,6 +20,10 @@ export interface StageOptions extends RestoreOptions {
   readonly credentials: Pick<AgentCredentials, 'agent' | 'replication'>;
   /** Of the cluster that takes the data over. */
   readonly namespace: string;
+  /** The cluster sets the password of this account when it opens. */
+  readonly applicationUser: string;
+  /** Only in place: reads the accounts of the data that is being replaced. */
+  readonly currentOwners?: (() => Promise<Owners>) | undefined;
 }
 
 /** The folder is durable when this resolves. @throws what `withRestoredData` throws */
@@ -28,14 +33,18 @@ export async function stageData(
   options: StageOptions,
 ): Promise<Restored> {
   const { backup } = plan;
-  const { folder, credentials, namespace, report } = options;
+  const { folder, credentials, namespace, applicationUser, currentOwners, report } = options;
   const { gtids, lastCommitUs, ...found } = await withHold(store, backup, () =>
     withRestoredData(store, plan, options, async ({ session, ...replayed }) => {
       report({ phase: 'Finishing', bytesDone: 0, bytesTotal: 0 });
       // After the replay, which can bring old passwords back.
       await resetInternalAccounts(session, credentials);
       await moveOwners(session, backup.timeline.namespace, namespace);
-      return { ...replayed, ...(await readLeftovers(session)) };
+      // Read last, so that accounts that were deleted during the restore are locked too.
+      const accounts = await (currentOwners === undefined
+        ? releaseForCopy(session, applicationUser)
+        : lockDeleted(session, await currentOwners(), applicationUser));
+      return { ...replayed, ...accounts, ...(await readLeftovers(session)) };
     }),
   );
   for (const name of await readdir(folder)) if (LEFTOVERS.test(name)) await rm(join(folder, name));

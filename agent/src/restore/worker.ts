@@ -27,6 +27,7 @@ import { openStore, type Store } from '@radondb/backup/store';
 import type { WorkerContext } from '@radondb/runtime/worker';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { restoreLayout } from '../mysqld/restored-folders.ts';
+import { readCurrentOwners } from './accounts.ts';
 import { requireCompatible } from './adopt.ts';
 import { startsEmpty } from './empty-start.ts';
 import { stageData } from './stage.ts';
@@ -37,8 +38,8 @@ const PROGRESS_MS = 250;
 export interface StageInput {
   readonly kind: 'stage';
   readonly request: StageRestoreRequest;
-  readonly member: Pick<AgentConfig, 'clusterName' | 'directory' | 'mysqld'>;
-  readonly credentials: Pick<AgentCredentials, 'agent' | 'replication'>;
+  readonly member: Pick<AgentConfig, 'clusterName' | 'directory' | 'listen' | 'mysqld'>;
+  readonly credentials: Pick<AgentCredentials, 'agent' | 'application' | 'replication'>;
 }
 
 export type RestoreInput = { readonly backup: BackupConfig | undefined } & (
@@ -106,6 +107,7 @@ async function stagePlan(
   // An attempt with a damaged backup may have left files.
   await rm(folder, { recursive: true, force: true });
   await mkdir(directory, { recursive: true, mode: 0o750 });
+  const own = { ...member.listen.admin, ...credentials.agent };
   const tracker = trackProgress(() => performance.now());
   const timer = setInterval(() => {
     const { phase: step, bytesDone = 0, bytesTotal = 0, secondsLeft } = tracker.current();
@@ -123,6 +125,8 @@ async function stagePlan(
       bufferPoolBytes: bootstrap === undefined ? undefined : bufferPoolOf(myCnf),
       credentials,
       namespace,
+      applicationUser: credentials.application.user,
+      currentOwners: bootstrap === undefined ? () => readCurrentOwners(own, signal) : undefined,
       signal,
       report: tracker.report,
     });

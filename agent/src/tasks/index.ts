@@ -9,6 +9,7 @@ import { primaryKeys } from './primary-keys.ts';
 import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
+import { unclaimedAccounts } from './unclaimed-accounts.ts';
 import { volumeUsage } from './volume-usage.ts';
 
 /** Every member runs these, each in the role that it names. */
@@ -17,6 +18,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   initSql,
   primaryKeys,
   emptiedTables,
+  unclaimedAccounts,
   shipErrorLog,
   shipQueryLogs,
   rotateQueryLogs(),

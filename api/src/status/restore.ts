@@ -16,7 +16,7 @@ export function describeRestoreProgress(progress: RestoreProgress | undefined): 
 
 export function describeRestored(restored: Restored | undefined): string {
   if (restored === undefined) return 'The data is restored.';
-  const { backup, transactions, time, preparedXa, events } = restored;
+  const { backup, transactions, time, preparedXa, events, accounts, lockedAccounts } = restored;
   const sentences = [
     `Restored backup ${backup} and ${transactions} archived transactions, up to ${time}.`,
   ];
@@ -25,6 +25,14 @@ export function describeRestored(restored: Restored | undefined): string {
       `Prepared XA transactions hold locks until you commit or roll them back: ${preparedXa.join('; ')}.`,
     );
   if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
+  if (accounts !== undefined)
+    sentences.push(
+      `These accounts keep their restored passwords unless a MysqlUser takes them over: ${accounts.join(', ')}.`,
+    );
+  if (lockedAccounts !== undefined)
+    sentences.push(
+      `These accounts were deleted after that point, and are locked: ${lockedAccounts.join(', ')}.`,
+    );
   return [...sentences, ...(restored.warnings ?? [])].join(' ');
 }
 

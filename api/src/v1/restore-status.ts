@@ -35,6 +35,16 @@ export const restoredSchema = Type.Object(
     warnings: Type.Optional(
       names('Backups that were skipped, and archived transactions that were left out.'),
     ),
+    accounts: Type.Optional(
+      names(
+        'In a new cluster: the accounts that came with the data. Each keeps its password until a MysqlUser takes it over. At most 20 are named.',
+      ),
+    ),
+    lockedAccounts: Type.Optional(
+      names(
+        'In place: the accounts that were locked because they were deleted after that point. At most 20 are named.',
+      ),
+    ),
   },
   { description: 'The point that the data was restored to.' },
 );

@@ -7,5 +7,7 @@ export * from './migrated-owner.ts';
 export * from './observe.ts';
 export * from './parse-rows.ts';
 export * from './password.ts';
+export type { SchemaClaim } from './plan-schema.ts';
 export * from './render.ts';
+export * from './restored.ts';
 export * from './types.ts';

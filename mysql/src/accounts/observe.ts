@@ -1,10 +1,10 @@
 /** What the server has: read from MySQL's own tables, which say it exactly and in one form. */
 import type { EnsureSchemaRequest } from '@radondb/api';
 import { quote } from '../client/quote.ts';
-import { nameOf, parseAccount, type Row } from './parse-rows.ts';
-import type { ObservedSchemas } from './plan-schema.ts';
+import { nameOf, parseAccount, parseListed, type Row } from './parse-rows.ts';
+import type { ObservedSchemas, SchemaClaim } from './plan-schema.ts';
 import { CLAIMS_TABLE } from './render.ts';
-import type { AccountName, ObservedAccount } from './types.ts';
+import type { AccountName, ListedAccount, ObservedAccount } from './types.ts';
 
 /** A conversation with the primary, whose writes go to the binlog. */
 export interface WriteSession {
@@ -34,6 +34,18 @@ export async function observeAccounts(
   return accounts;
 }
 
+/** Every account of the server. */
+export async function listAccounts(session: WriteSession): Promise<readonly ListedAccount[]> {
+  const rows = await session.rows(
+    'SELECT User, Host, account_locked, User_attributes FROM mysql.user ORDER BY User, Host',
+  );
+  return rows.map(parseListed);
+}
+
+export async function listClaims(session: WriteSession): Promise<readonly SchemaClaim[]> {
+  return (await readClaims(session, 'TRUE')) ?? [];
+}
+
 async function observeOne(session: WriteSession, user: Row): Promise<ObservedAccount> {
   const name = nameOf(user);
   const of = async (table: string, columns = ['User', 'Host']) =>
@@ -60,17 +72,13 @@ export async function observeSchemas(
   wanted: Pick<EnsureSchemaRequest, 'schema' | 'charset' | 'collation'> | null,
   uid: string,
 ): Promise<ObservedSchemas> {
-  const claimRows = await readClaims(session, wanted?.schema ?? null, uid);
-  const claims = (claimRows ?? []).map((row) => ({
-    schema: String(row['name']),
-    owner: String(row['owner']),
-    uid: String(row['uid']),
-    retained: Number(row['retained']) === 1,
-  }));
+  const isWanted = wanted === null ? 'FALSE' : `name = ${quote(wanted.schema)}`;
+  const found = await readClaims(session, `uid = ${quote(uid)} OR ${isWanted}`);
+  const claims = found ?? [];
   const names = new Set(claims.map(({ schema }) => schema));
   if (wanted !== null) names.add(wanted.schema);
   return {
-    hasClaims: claimRows !== null,
+    hasClaims: found !== null,
     claims,
     existing: names.size === 0 ? [] : await readSchemas(session, [...names]),
     known: {
@@ -81,12 +89,20 @@ export async function observeSchemas(
 }
 
 /** Null: there is no table for claims. */
-async function readClaims(session: WriteSession, schema: string | null, uid: string) {
-  const isWanted = schema === null ? 'FALSE' : `name = ${quote(schema)}`;
+async function readClaims(
+  session: WriteSession,
+  condition: string,
+): Promise<readonly SchemaClaim[] | null> {
   try {
-    return await session.rows(
-      `SELECT name, owner, uid, retained FROM ${CLAIMS_TABLE} WHERE uid = ${quote(uid)} OR ${isWanted}`,
+    const rows = await session.rows(
+      `SELECT name, owner, uid, retained FROM ${CLAIMS_TABLE} WHERE ${condition}`,
     );
+    return rows.map((row) => ({
+      schema: String(row['name']),
+      owner: String(row['owner']),
+      uid: String(row['uid']),
+      retained: Number(row['retained']) === 1,
+    }));
   } catch (error) {
     if (error instanceof Error && 'errno' in error && error.errno === NO_TABLE) return null;
     throw error;

@@ -1,7 +1,14 @@
 /** Rows of MySQL's own tables as accounts. Pure. */
 import type { AccountTls } from '@radondb/api';
 import { PRIVILEGE_COLUMNS } from './privileges.ts';
-import type { AccountMark, AccountName, Grant, ObservedAccount, Scope } from './types.ts';
+import type {
+  AccountMark,
+  AccountName,
+  Grant,
+  ListedAccount,
+  ObservedAccount,
+  Scope,
+} from './types.ts';
 
 export type Row = Readonly<Record<string, unknown>>;
 
@@ -21,12 +28,10 @@ export function parseAccount(rows: AccountRows): ObservedAccount {
   const { user } = rows;
   const attributes = record(user['User_attributes']);
   return {
-    name: nameOf(user),
-    mark: markOf(record(record(attributes['metadata'])['radondb'])),
+    ...parseListed(user),
     plugin: textOf(user['plugin']),
     stored: textOf(user['stored_digest']),
     expired: isYes(user['password_expired']),
-    locked: isYes(user['account_locked']),
     hasOldPassword: 'additional_password' in attributes,
     tls: tlsOf(user),
     limits: {
@@ -36,6 +41,16 @@ export function parseAccount(rows: AccountRows): ObservedAccount {
       userConnections: Number(user['max_user_connections']),
     },
     grants: [...globalsOf(rows), ...restrictionsOf(attributes), ...scopedOf(rows)],
+  };
+}
+
+/** @param user a row of `mysql.user` */
+export function parseListed(user: Row): ListedAccount {
+  const { metadata } = record(user['User_attributes']);
+  return {
+    name: nameOf(user),
+    mark: markOf(record(record(metadata)['radondb'])),
+    locked: isYes(user['account_locked']),
   };
 }
 

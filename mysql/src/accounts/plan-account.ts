@@ -4,6 +4,7 @@ import type { AccountOwner, AccountProblem } from '@radondb/api';
 import { GRANT_OPTION } from './desired-grants.ts';
 import { groupByScope, subtractGrants } from './grant-set.ts';
 import { isMigratedFor } from './migrated-owner.ts';
+import { describeAccount, isUnclaimed, mayTakeOver, namespaceOf } from './restored.ts';
 import type {
   AccountMark,
   AccountName,
@@ -34,7 +35,7 @@ export function planAccounts(
   const find = (name: AccountName) => observed.find((account) => isSame(account.name, name));
   // MySQL lets a client in by the narrowest host that fits, and adds up what all accounts of that user name may do: a new one would take over others' clients.
   const namesake = ({ user }: AccountName) =>
-    observed.find(({ name, mark }) => name.user === user && mark?.owner !== owner.name);
+    observed.find(({ name, mark }) => name.user === user && !belongsTo(owner, mark));
   const inTheWay = new Set(
     desired
       .filter(({ name }) => !isMigratedFor(owner, find(name)?.mark?.owner))
@@ -46,8 +47,13 @@ export function planAccounts(
     const before = find(account.name);
     return before === undefined ? planNew(account) : planExisting(account, before, nowMs);
   });
+  // A takeover includes the former owner's other hosts, which would keep the restored password.
+  const existing = desired.flatMap(({ name }) => find(name) ?? []);
+  const isTaken = ({ mark }: ObservedAccount): boolean =>
+    mayTakeOver(owner, mark) &&
+    (existing.length === 0 || existing.some((it) => it.mark?.owner === mark?.owner));
   const dropped = observed
-    .filter((account) => account.mark?.uid === owner.uid)
+    .filter((account) => account.mark?.uid === owner.uid || isTaken(account))
     .filter((account) => !desired.some(({ name }) => isSame(name, account.name)))
     .map((account): Statement => ({ do: 'dropUser', account: account.name }));
   return { statements: [...kept, ...dropped], problems: [] };
@@ -81,12 +87,20 @@ export function oldPasswordUntil(
   return ends.length === 0 ? null : Math.max(...ends);
 }
 
+function belongsTo(owner: AccountOwner, mark: AccountMark | null): boolean {
+  return mark?.owner === owner.name || mayTakeOver(owner, mark);
+}
+
 function conflictOf(
   before: ObservedAccount | undefined,
   owner: AccountOwner,
 ): readonly AccountProblem[] {
-  if (before === undefined || before.mark?.owner === owner.name) return [];
-  const who = `'${before.name.user}'@'${before.name.host}'`;
+  if (before === undefined || belongsTo(owner, before.mark)) return [];
+  const who = describeAccount(before.name);
+  if (isUnclaimed(before.mark)) {
+    const message = `${who} was restored, and only an object in namespace ${namespaceOf(before.mark?.owner ?? '')} can take it over: choose another name`;
+    return [{ code: 'CONFLICT', field: 'user', message }];
+  }
   if (isMigratedFor(owner, before.mark?.owner)) {
     const message = `${who} was migrated: add its host to spec.hosts to take it over`;
     return [{ code: 'CONFLICT', field: 'user', message }];

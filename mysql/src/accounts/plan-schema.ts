@@ -2,6 +2,7 @@
 
 import type { AccountOwner, AccountProblem, EnsureSchemaRequest } from '@radondb/api';
 import { isMigratedFor } from './migrated-owner.ts';
+import { isUnclaimed, mayTakeOver, namespaceOf } from './restored.ts';
 import type { Plan, Statement } from './types.ts';
 
 /** Whose a schema is. */
@@ -82,6 +83,7 @@ function conflictOf(
   exists: boolean,
 ): readonly AccountProblem[] {
   if (claim?.owner === owner.name || isMigratedFor(owner, claim?.owner)) return [];
+  if (mayTakeOver(owner, claim)) return [];
   const conflict = (message: string): readonly AccountProblem[] => [
     { code: 'CONFLICT', field: 'schema', message },
   ];
@@ -91,6 +93,10 @@ function conflictOf(
           `schema ${schema} exists and was not created by the operator: choose another name, or drop it`,
         )
       : [];
+  if (isUnclaimed(claim))
+    return conflict(
+      `schema ${schema} was restored, and only an object in namespace ${namespaceOf(claim.owner)} can take it over: choose another name`,
+    );
   return conflict(
     claim.retained
       ? `schema ${schema} was kept when ${claim.owner} was deleted: only an object of that name may have it back; choose another name, or drop it`

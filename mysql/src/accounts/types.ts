@@ -37,6 +37,7 @@ export interface Grant {
 /** What the agent writes into an account's attribute, below `radondb`. */
 export interface AccountMark {
   readonly owner: string;
+  /** Empty after a migration or a restore, until an object takes the account over. */
   readonly uid: string;
   /** Its owner went away and left it. */
   readonly retained: boolean;
@@ -63,6 +64,8 @@ export interface ObservedAccount {
   readonly limits: AccountLimits;
   readonly grants: readonly Grant[];
 }
+
+export type ListedAccount = Pick<ObservedAccount, 'name' | 'mark' | 'locked'>;
 
 /** One account as wanted; a request has one for each host. */
 export interface DesiredAccount {

@@ -276,3 +276,32 @@ function shownPlan(user: string, schema: string, password: string): string {
     .statements.map((statement) => renderStatement(statement, 'shown'))
     .join('\n');
 }
+
+describe('a restored account', () => {
+  const restored = (owner: string, host = '%') =>
+    anObserved({
+      name: { user: 'app', host },
+      mark: aMark({ owner, uid: '', fingerprint: null }),
+      isDeclaredPassword: false,
+    });
+
+  it('goes to an object of its namespace, without its old password and other hosts', () => {
+    const [alter, ...rest] = plan(aDesired(), restored('shop/old'), restored('shop/old', 'h'));
+    assert.match(alter!, /IDENTIFIED .*"owner\\?":\\?"shop\/app/);
+    assert.doesNotMatch(alter!, /RETAIN CURRENT/);
+    assert.deepEqual(rest, ["DROP USER 'app'@'h'"]);
+  });
+
+  it('keeps a host that belonged to another object', () => {
+    const statements = plan(aDesired(), restored('shop/app'), restored('shop/second', 'h'));
+    assert.doesNotMatch(statements.join(), /DROP/);
+  });
+
+  it('never goes to another namespace, whatever the host', () => {
+    for (const host of ['%', 'h']) {
+      const refused = planAccounts(OWNER, [aDesired()], [restored('shop2/app', host)], NOW_MS);
+      assert.deepEqual(refused.statements, []);
+      assert.match(refused.problems[0]!.message, /only an object in namespace shop2/);
+    }
+  });
+});

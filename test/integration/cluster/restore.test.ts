@@ -1,17 +1,25 @@
-/** A table is dropped by mistake, and a new cluster gets it back from the backup and the archive. */
+/** A table is dropped by mistake, and comes back first in a new cluster and then in place. */
 import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
+import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
+const PASSWORD = 'Test-pw-12345';
 
-it('restores to just before a DROP TABLE that backup find has located', { skip }, async () => {
+it('restores to just before a DROP TABLE that backup find has located', { skip }, async (t) => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   after(() => demo.close());
   await startWithBackup(demo, { replicas: 1 });
+  const objects = declaredObjects(demo);
+  await Promise.all([
+    objects.user('leaver', PASSWORD),
+    objects.user('kept', PASSWORD, { reclaimPolicy: 'Retain' }),
+    objects.user('stays', PASSWORD),
+  ]);
   await demo.sql(
     'INSERT INTO t VALUES (2), (3); DROP TABLE t; CREATE TABLE later (id INT PRIMARY KEY)',
   );
@@ -56,4 +64,13 @@ it('restores to just before a DROP TABLE that backup find has located', { skip }
     'SELECT COUNT(*) FROM t WHERE id < 4',
   ];
   assert.equal(await demo.ok('mysql', 'copy', ...onReplica), '3\n');
+
+  await t.test('in place, where an account that was deleted since is locked', async () => {
+    await Promise.all(['leaver', 'kept'].map(objects.deleteUser));
+    const result = await demo.ok('restore', 'demo', '--in-place', '--before-gtid', gtid, '--yes');
+    assert.match(result, /deleted after that point, and are locked: 'leaver'@'%'\./);
+    assert.equal(await demo.sql(sql), '1,2,3,4\nt');
+    const logins = ['leaver', 'kept', 'stays'].map((user) => objects.login(user, PASSWORD));
+    assert.deepEqual(await Promise.all(logins), ['3118', 'ok', 'ok']);
+  });
 });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
 import { boxLayout } from '../../../box/src/data-folder/layout.ts';
+import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived } from '../../support/restore-demo.ts';
@@ -76,6 +77,12 @@ describe('an optional restore', { skip: 'reason' in found ? found.reason : false
 
   it('restores the latest timeline after each disaster, and does not repeat initSql', async () => {
     const rows = ['init'];
+    const objects = declaredObjects(demo);
+    const declare = async (password) => {
+      for (const ready of [await objects.database('orders'), await objects.user('web', password)])
+        assert.equal(ready.status, 'True', ready.message);
+    };
+    await declare('Password-0');
     for (const day of [1, 2]) {
       await work(day);
       rows.push(`${day}a`, `${day}b`);
@@ -83,6 +90,9 @@ describe('an optional restore', { skip: 'reason' in found ? found.reason : false
       await up();
       assert.equal((await restore()).phase, 'Restored');
       assert.equal(await demo.sql(ROWS), rows.join());
+      await declare(`Password-${day}`);
+      assert.equal(await objects.login('web', `Password-${day}`), 'ok');
+      assert.equal(await objects.login('web', `Password-${day - 1}`), '1045');
     }
   });
 

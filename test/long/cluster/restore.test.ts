@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, RESTORES } from '@radondb/kube/resources';
 import { withAccess } from '../../../cli/src/kube/with-access.ts';
+import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
@@ -29,6 +30,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
   before(async () => {
     demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
     await startWithBackup(demo, { replicas: 3 });
+    await declaredObjects(demo).user('leaver', 'Test-pw-12345');
     await demo.sql(
       'INSERT INTO t VALUES (2); DROP TABLE t; CREATE TABLE later (id INT PRIMARY KEY)',
     );
@@ -38,6 +40,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
 
   it('restores in place although the agent is killed midway, and keeps an undo copy', async () => {
     const first = await timeline();
+    await declaredObjects(demo).deleteUser('leaver');
     const restoring = demo.run('restore', 'demo', '--in-place', '--before-gtid', gtid, '--yes');
     await demo.sql('INSERT INTO later VALUES (7)');
     await demo.eventually('progress', async () => (await restores())[0]?.status?.progress);
@@ -45,6 +48,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
     process.kill((await demo.member(status.member)).local.agentPid, 'SIGKILL');
     const { code, out, err } = await restoring;
     assert.equal(code, 0, out + err);
+    assert.match(out, /are locked: 'leaver'@'%'/);
     await demo.whole();
     assert.equal(await demo.sql(`${IDS}; SHOW TABLES`), '1,2\nt');
     assert.equal(await demo.sql(IDS, '--replica'), '1,2');

@@ -140,6 +140,8 @@ function whatMatters(cluster: KubeObject): unknown {
     paused,
     ...activeSiteOf(cluster),
     primary: recordOf(status)['primary'],
+    // A restore replaces the accounts, and can leave the same member as the primary.
+    timeline: recordOf(status)['clusterId'],
   };
 }
 

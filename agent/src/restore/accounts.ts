@@ -1,0 +1,101 @@
+/** Decides who owns the accounts and schemas of restored data. Nothing here adds a GTID. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { RESERVED_USER_PREFIXES, type Restored } from '@radondb/api/v1';
+import {
+  CLAIMS_TABLE,
+  describeAccount,
+  type ListedAccount,
+  listAccounts,
+  listClaims,
+  planCopy,
+  planInPlace,
+  renderStatement,
+  type SchemaClaim,
+  type Statement,
+} from '@radondb/mysql/accounts';
+import { quote, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client';
+
+const LISTED = 20;
+const QUERY_MS = 30_000;
+/** The member's server may be restarting, and a failure would waste the whole restore. */
+const PATIENCE_MS = 5 * 60_000;
+const RETRY_MS = 1_000;
+
+export interface Owners {
+  readonly accounts: readonly ListedAccount[];
+  readonly claims: readonly SchemaClaim[];
+}
+
+export async function releaseForCopy(
+  session: Session,
+  applicationUser: string,
+): Promise<Pick<Restored, 'accounts'>> {
+  const { accounts, claims } = await readOwners(session);
+  await execute(session, planCopy(accounts));
+  for (const claim of claims) await releaseClaim(session, claim);
+  const open = ofUsers(accounts, applicationUser).filter(({ locked }) => !locked);
+  return open.length === 0 ? {} : { accounts: listed(open.map(({ name }) => name)) };
+}
+
+/** @param current of the data that is being replaced */
+export async function lockDeleted(
+  session: Session,
+  current: Owners,
+  applicationUser: string,
+): Promise<Pick<Restored, 'lockedAccounts'>> {
+  const { accounts, claims } = await readOwners(session);
+  const { statements, orphans } = planInPlace(ofUsers(accounts, applicationUser), current.accounts);
+  await execute(session, statements);
+  const bySchema = new Map(current.claims.map((claim) => [claim.schema, claim]));
+  for (const claim of claims) {
+    const now = bySchema.get(claim.schema);
+    if (now?.uid !== claim.uid) await releaseClaim(session, claim);
+    else if (now.retained) await execute(session, [{ do: 'retainSchema', ...claim }]);
+  }
+  return orphans.length === 0 ? {} : { lockedAccounts: listed(orphans) };
+}
+
+/** @param server the member's own mysqld */
+export async function readCurrentOwners(
+  server: SessionTarget,
+  signal: AbortSignal,
+): Promise<Owners> {
+  const sessions = new Sessions(server);
+  const use = { what: 'Cannot read the accounts that are in use', deadlineMs: QUERY_MS, signal };
+  try {
+    for (const end = performance.now() + PATIENCE_MS; ; await sleep(RETRY_MS, null, { signal })) {
+      try {
+        return await sessions.use(use, readOwners);
+      } catch (error) {
+        if (performance.now() > end) throw error;
+      }
+    }
+  } finally {
+    sessions.close();
+  }
+}
+
+async function readOwners(session: Session): Promise<Owners> {
+  return { accounts: await listAccounts(session), claims: await listClaims(session) };
+}
+
+/** Leaves out the accounts that the server and the cluster maintain themselves. */
+function ofUsers(accounts: readonly ListedAccount[], applicationUser: string): ListedAccount[] {
+  return accounts.filter(
+    ({ name: { user } }) =>
+      user !== applicationUser && !RESERVED_USER_PREFIXES.some((it) => user.startsWith(it)),
+  );
+}
+
+async function releaseClaim(session: Session, { schema }: SchemaClaim): Promise<void> {
+  await session.execute(`UPDATE ${CLAIMS_TABLE} SET uid = '' WHERE name = ${quote(schema)}`);
+}
+
+async function execute(session: Session, statements: readonly Statement[]): Promise<void> {
+  for (const statement of statements) await session.execute(renderStatement(statement, 'shown'));
+}
+
+function listed(names: readonly ListedAccount['name'][]): string[] {
+  const more = names.length - LISTED;
+  return [...names.slice(0, LISTED).map(describeAccount), ...(more > 0 ? [`${more} more`] : [])];
+}

@@ -1,0 +1,87 @@
+/**
+ * What becomes of the accounts in restored data. A mark without a UID is unclaimed: it keeps the name
+ * of its former owner, and any object of that namespace can take it over. Pure.
+ */
+import type { AccountOwner } from '@radondb/api';
+import { isMigratedFor } from './migrated-owner.ts';
+import type { AccountMark, AccountName, ListedAccount, MarkChange, Statement } from './types.ts';
+
+type Claim = Pick<AccountMark, 'owner' | 'uid'>;
+
+/** Without a fingerprint, the next password is no rotation, so the restored one ends at once. */
+const UNCLAIMED = { uid: null, fingerprint: null } as const;
+
+/** Whether a restore has left this account or schema without an object. */
+export function isUnclaimed(claim: Claim | null | undefined): boolean {
+  return claim?.uid === '' && !isMigratedFor({ name: claim.owner }, claim.owner);
+}
+
+export function mayTakeOver(owner: AccountOwner, claim: Claim | null | undefined): boolean {
+  return isUnclaimed(claim) && namespaceOf(claim?.owner ?? '') === namespaceOf(owner.name);
+}
+
+/** @param owner `NAMESPACE/NAME` */
+export function namespaceOf(owner: string): string {
+  return owner.split('/', 1)[0] ?? '';
+}
+
+/** No object of the original cluster applies to a copy. */
+export function planCopy(restored: readonly ListedAccount[]): readonly Statement[] {
+  return restored
+    .filter(({ mark }) => mark !== null && mark.uid !== '')
+    .map(({ name }) => ({ do: 'alterUser', account: name, mark: UNCLAIMED }));
+}
+
+/**
+ * A restore in place must not bring back access that has ended since the restore point. The accounts
+ * in use show that, and also which were retained, which no object records after its deletion.
+ * @returns `orphans` are the locked accounts that no object is going to unlock
+ */
+export function planInPlace(
+  restored: readonly ListedAccount[],
+  current: readonly ListedAccount[],
+): { readonly statements: readonly Statement[]; readonly orphans: readonly AccountName[] } {
+  const byName = new Map(current.map((account) => [keyOf(account.name), account]));
+  const liveUids = new Set(current.flatMap(({ mark }) => (isLive(mark) ? [mark.uid] : [])));
+  const statements: Statement[] = [];
+  const orphans: AccountName[] = [];
+  for (const before of restored) {
+    const now = byName.get(keyOf(before.name));
+    const hasObject = liveUids.has(before.mark?.uid ?? '');
+    const change = changeOf(before, now, hasObject);
+    if (change === null) continue;
+    statements.push({ do: 'alterUser', account: before.name, ...change });
+    const later = now?.mark ?? null;
+    const hasHeir =
+      isLive(later) && namespaceOf(later.owner) === namespaceOf(before.mark?.owner ?? '');
+    if (change.locked && !before.locked && !hasObject && !hasHeir) orphans.push(before.name);
+  }
+  return { statements, orphans };
+}
+
+/** @param hasObject whether the object that owned the account at the restore point still exists */
+function changeOf(
+  { mark, locked }: ListedAccount,
+  now: ListedAccount | undefined,
+  hasObject: boolean,
+): { readonly locked?: true; readonly mark?: MarkChange } | null {
+  if (mark === null) return now === undefined && !locked ? { locked: true } : null;
+  const retained = now?.mark?.retained === true;
+  const retention = { retained: retained || null };
+  const isSame = now?.mark?.owner === mark.owner && (now.mark.uid === mark.uid || retained);
+  if (isSame && !now.locked) return retained === mark.retained ? null : { mark: retention };
+  return hasObject ? { locked: true } : { locked: true, mark: { ...UNCLAIMED, ...retention } };
+}
+
+/** `'app'@'%'` */
+export function describeAccount({ user, host }: AccountName): string {
+  return `'${user}'@'${host}'`;
+}
+
+function isLive(mark: AccountMark | null): mark is AccountMark {
+  return mark !== null && mark.uid !== '' && !mark.retained;
+}
+
+function keyOf({ user, host }: AccountName): string {
+  return JSON.stringify([user, host]);
+}
