@@ -52,10 +52,9 @@ describe('commands on a store', { skip: 'reason' in found ? found.reason : witho
     await demo.sql('INSERT INTO t VALUES (2), (3); UPDATE t SET id = id + 10');
     const update = /^\S+Z +\S+:\d+ +app\.t +UPDATE +3 +-$/m;
     await demo.eventually('the UPDATE', async () => update.test(await demo.ok('backup', ...FIND)));
-    const { code, out, err } = await plugin(FIND, { KUBECONFIG: join(demo.data, 'kubeconfig') });
+    const out = await demo.ok('backup', ...FIND);
     t.diagnostic(out);
-    assert.equal(code, 0, err);
-    assert.match(out, update);
+    assert.match(out, / CREATE +- +CREATE TABLE t /);
     assert.doesNotMatch(out, /INSERT/);
   });
 
@@ -84,7 +83,8 @@ describe('commands on a store', { skip: 'reason' in found ? found.reason : witho
   });
 
   it('lists both stores once nothing runs', async (t) => {
-    const { clusterId } = await demo.status();
+    const { status } = await api((client, call) => client.get(MYSQL_CLUSTERS, DEMO, call));
+    const { clusterId } = status;
     await demo.ok('down');
     const text = await demo.ok('backup', 'list', '--store', join(demo.data, 'backups'));
     t.diagnostic(text);
