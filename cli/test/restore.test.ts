@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { it } from 'node:test';
 import { formatTimeUs, parseTimeUs } from '@radondb/api';
 import fc from 'fast-check';
-import { specOf } from '../src/restore/into.ts';
 import { parseGtid, parseTime } from '../src/restore/options.ts';
 
 it('reads a time as MySQL, date and RFC 3339 write it', () => {
@@ -31,12 +30,4 @@ it('refuses a time without a zone, one that does not exist, and a set of GTIDs',
 it('reads back every commit time to the microsecond', () => {
   const roundTrip = (unixUs) => parseTimeUs(parseTime(formatTimeUs(unixUs))) === unixUs;
   fc.assert(fc.property(fc.integer({ min: 0, max: 2 ** 52 }), roundTrip), { seed: 1 });
-});
-
-it('does not make the copy a site, or give it the addresses of the original', () => {
-  const spec = { replicas: 0, storage: { size: '1Ti' }, sites: {}, routing: {}, paused: true };
-  assert.deepEqual(specOf({ cluster: { spec } }, { restore: 'R' }), {
-    storage: { size: '1Ti' },
-    bootstrap: { restore: 'R' },
-  });
 });

@@ -47,6 +47,8 @@ export function checkConfig(
     seen.set(name.modern, written);
     const mayGuess = problems.length < MAXIMUM_GUESSES;
     if (isOperatorValue(written, value)) continue;
+    // The agent starts and stops the scheduler with the member's role, unless it is disabled.
+    if (written === 'event_scheduler' && value === 'DISABLED') continue;
     const found =
       checkName(name, written, { version, mayGuess }) ??
       checkValue(name, written, configText(value));
@@ -92,7 +94,7 @@ function forbiddenMessage({ modern }: VariableName, why: string): string {
   if (modern === 'require_secure_transport') {
     return 'is set by the operator: remove it, and set spec.tls.mode: required to require TLS';
   }
-  const own = OPERATOR_VALUES.get(modern);
+  const own = modern === 'event_scheduler' ? 'DISABLED' : OPERATOR_VALUES.get(modern);
   const advice = own === undefined ? 'remove it' : `remove it, or write ${modern}: "${own}"`;
   return `is set by the operator, because ${why}: ${advice}`;
 }

@@ -32,6 +32,9 @@ const TARGETS = ['toTime', 'beforeGtid', 'afterGtid', 'toEnd'];
 const OUTCOMES = ['undo', 'confirm'];
 
 export function restoreCommand(context: Context): Command {
+  const noBackup = new Option('--no-backup', 'create the new cluster without spec.backup');
+  // It is an option of its own, not the negation of --backup.
+  noBackup.negate = false;
   const options = [
     oneOf(MODES, '--into <new>', 'create a new cluster with the restored data'),
     oneOf(MODES, '--in-place', "replace the cluster's data, and keep a copy for --undo"),
@@ -51,6 +54,7 @@ export function restoreCommand(context: Context): Command {
       new Option('--replicas <count>', 'members of the new cluster')
         .argParser(between(1, 7))
         .conflicts('inPlace'),
+      noBackup.conflicts('inPlace'),
       new Option(
         '--supersedes <timeline>',
         'leave this later timeline of the new name behind',

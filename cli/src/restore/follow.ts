@@ -14,6 +14,8 @@ export interface Call {
   readonly access: KubeAccess;
   readonly terminal: Terminal;
   readonly waitMs: number;
+  /** What follows a timeout, if the work does not continue. */
+  readonly afterTimeout?: string;
 }
 
 interface Reconciled {
@@ -23,7 +25,7 @@ interface Reconciled {
 
 /** Shows the message of the condition Ready until `isOver` accepts a current status. */
 export async function follow<Type extends Reconciled>(
-  { access, terminal, waitMs }: Call,
+  { access, terminal, waitMs, afterTimeout }: Call,
   { resource, name }: { readonly resource: Resource; readonly name: string },
   isOver: (object: Type) => boolean,
 ): Promise<Type> {
@@ -32,6 +34,7 @@ export async function follow<Type extends Reconciled>(
   let progress = 'Waiting for the controller.';
   const look = async (): Promise<Type> => {
     for (; performance.now() < endMs; await sleep(LOOK_EVERY_MS)) {
+      call.signal.throwIfAborted();
       const found = await client
         .get(resource, { namespace, name }, call)
         .catch((error: unknown) => {
@@ -44,8 +47,11 @@ export async function follow<Type extends Reconciled>(
       if (isOver(object)) return object;
       progress = conditionOf(object, 'Ready')?.message ?? progress;
     }
+    const next =
+      afterTimeout ??
+      `It continues; follow it with: kubectl get ${resource.plural}.${resource.group} ${name} -o wide${access.kubectlPlace}`;
     throw new NotDoneError(
-      `${name}: not finished after ${waitMs / 1_000} s (${progress}). It continues; follow it with: kubectl get ${resource.plural}.${resource.group} ${name} -o wide${access.kubectlPlace}`,
+      `${name}: not finished after ${waitMs / 1_000} s (${progress}). ${next}`,
     );
   };
   return await withProgress(terminal, () => `${name}: ${progress}`, look);

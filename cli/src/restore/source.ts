@@ -19,10 +19,11 @@ import {
 } from '@radondb/kube/clusters';
 import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { listBackups, noSuchBackup } from '../backup/objects.ts';
-import { ConnectionError, NotDoneError } from '../exit-codes.ts';
+import { ConnectionError, ForbiddenError, NotDoneError } from '../exit-codes.ts';
 import { agentOf, getIfExists, withAgent } from '../kube/agent.ts';
 import { asCluster } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
+import { explainKubeError } from '../kube/explain-error.ts';
 
 const ANSWER_MS = 30 * 60_000;
 
@@ -82,10 +83,28 @@ async function storeOfDeleted(access: KubeAccess, name: string): Promise<Resolve
 }
 
 /** @throws NotDoneError with the cause; ConnectionError if nothing can read the store for us */
-export async function planOf(source: Source, to: RestoreTo): Promise<PlanRestoreAnswer> {
+export async function planOf(
+  source: Source,
+  to: RestoreTo,
+  newCluster?: string,
+): Promise<PlanRestoreAnswer> {
+  const { namespace } = source.access;
+  const query = { to, ...(newCluster && { into: { namespace, name: newCluster } }) };
   return await ask(source, {
-    agent: (members, target, it, call) => members.planRestore(target, { source: it, to }, call),
-    local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, to }, access),
+    agent: (members, target, it, call) =>
+      members.planRestore(target, { source: it, ...query }, call),
+    local: ({ inspectPlan }, it, access) => inspectPlan({ source: it, ...query }, access),
+  });
+}
+
+/** A wrong target is refused before anything is created. The restore itself checks it again. */
+export async function planIfReachable(
+  ...query: Parameters<typeof planOf>
+): Promise<PlanRestoreAnswer | null> {
+  return await planOf(...query).catch((error: unknown) => {
+    const cause = explainKubeError(error);
+    if (cause instanceof ConnectionError || cause instanceof ForbiddenError) return null;
+    throw error;
   });
 }
 
@@ -127,11 +146,28 @@ async function ask<Answer>(from: Source, question: Question<Answer>): Promise<An
     const local = { volumeDir: isLocal ? from.localFolder : undefined, signal: call.signal };
     return await question.local(await import('@radondb/backup/restore'), source, local);
   }
-  if (target === null)
-    throw new ConnectionError(`No member of ${resolved.name} is running that could read the store`);
+  if (target === null) return await askStore(source, question, call.signal);
   return await withAgent(access, target, (members, way) =>
     question.agent(members, way, source, { ...call, timeoutMs: ANSWER_MS }),
   );
+}
+
+/** Only with the store's own credentials: a workload identity is not available outside a pod. */
+async function askStore<Answer>(
+  source: RestoreSource,
+  question: Question<Answer>,
+  signal: AbortSignal,
+): Promise<Answer> {
+  const problem = `No member of ${source.name} is running that could read the store`;
+  if (source.credentials === undefined) throw new ConnectionError(problem);
+  const { StoreError } = await import('@radondb/backup/store');
+  const inspector = await import('@radondb/backup/restore');
+  try {
+    return await question.local(inspector, source, { volumeDir: undefined, signal });
+  } catch (error) {
+    if (!(error instanceof StoreError)) throw error;
+    throw new ConnectionError(`${problem}, and it cannot be read from here: ${error.message}`);
+  }
 }
 
 /** A replica if there is one, because reading the archive takes processor time. */
