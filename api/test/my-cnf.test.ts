@@ -28,6 +28,12 @@ function settingsOf(text: string): Map<string, string> {
 }
 
 describe('my.cnf', () => {
+  it('lets a user disable the event scheduler, but not start it', () => {
+    const text = renderMyCnf(withConfig({ event_scheduler: 'DISABLED' }));
+    assert.equal(settingsOf(text).get('event_scheduler'), 'DISABLED');
+    assert.throws(() => renderMyCnf(withConfig({ event_scheduler: 'ON' })), UnsafeConfigError);
+  });
+
   it('is the golden file', () => {
     const spec = applyDefaults(
       aCluster({

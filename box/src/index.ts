@@ -2,6 +2,7 @@ export type { Box } from './box.ts';
 export { clusterNames, readAppliedSpec } from './cluster/applied.ts';
 export { clientCnf, type Login } from './cluster/client-cnf.ts';
 export { readLastStatus } from './cluster/cluster-files.ts';
+export { localName } from './cluster/cluster-folders.ts';
 export {
   type ClusterView,
   isTrue,

@@ -14,6 +14,8 @@ import { closed, rules } from './structural.ts';
 import { objectNameSchema } from './values.ts';
 
 export const RESTORE_KIND = 'Restore';
+/** On the temporary cluster of `restore --table`: the name of the cluster that is restored. */
+export const SCRATCH_LABEL = 'radondb.com/scratch-of';
 /** Keeps a Restore until the member that worked for it has no data of it left. */
 export const RESTORE_FINALIZER = 'radondb.com/restore';
 

@@ -1,6 +1,7 @@
 /** Follows the MysqlClusters of the API and keeps a LocalCluster for each. */
 
-import { mkdir } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import {
   authoritySecretName,
   CLUSTER_CONFIG_FILE,
@@ -11,6 +12,7 @@ import {
   parseClusterConfig,
   tlsSecretName,
 } from '@radondb/api';
+import { SCRATCH_LABEL } from '@radondb/api/v1';
 import { type KubeClient, type KubeObject, keyOf, nameOfKey, Reflector } from '@radondb/kube';
 import { CONFIG_MAPS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { messageOf, Turn } from '@radondb/runtime';
@@ -62,7 +64,7 @@ export class LocalClusters {
   start(): void {
     this.#clusters.onEvent(({ type, object }) => {
       const key = keyOf(object.metadata);
-      if (type === 'deleted') this.#forget(key);
+      if (type === 'deleted') this.#forget(key, SCRATCH_LABEL in (object.metadata.labels ?? {}));
       this.#look(key);
     });
     for (const source of [this.#secrets, this.#configMaps]) {
@@ -92,15 +94,27 @@ export class LocalClusters {
   }
 
   /** Done even when the box stops meanwhile: the next one asks what was applied before it asks the API. */
-  #forget(key: string): void {
+  #forget(key: string, isScratch: boolean): void {
     const { layout, log } = this.#options;
     const before = this.#turns.get(key) ?? Promise.resolve();
+    const name = localName(nameOfKey(key));
     const turn = before
-      .then(async () => await forgetAppliedSpec(layout, localName(nameOfKey(key))))
+      .then(async () => await (isScratch ? this.#erase(name) : forgetAppliedSpec(layout, name)))
       .catch((error: unknown) =>
         log.warn({ cluster: key, reason: messageOf(error) }, 'cannot remove the saved spec'),
       );
     this.#turns.set(key, turn);
+  }
+
+  /** A scratch cluster keeps no ports and no credentials. Its data is deleted with its claim. */
+  async #erase(name: string): Promise<void> {
+    const open = this.#open.get(name);
+    this.#open.delete(name);
+    await open?.close();
+    const { root, members } = clusterLayout(this.#options.layout, name);
+    const paths = (await readdir(root).catch(() => [])).map((entry) => join(root, entry));
+    for (const path of paths)
+      if (path !== members) await rm(path, { recursive: true, force: true });
   }
 
   #look(key: string): void {

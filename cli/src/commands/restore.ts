@@ -14,6 +14,10 @@ interface Options extends KubeOptions, Omit<RestoreOptions, 'to' | 'localFolder'
   readonly beforeGtid?: string;
   readonly afterGtid?: string;
   readonly toEnd?: boolean;
+  readonly table?: readonly string[];
+  readonly database?: string;
+  readonly as?: string;
+  readonly overwrite?: boolean;
   readonly timeout: number;
 }
 
@@ -27,7 +31,8 @@ interface FindOptions extends KubeOptions {
   readonly output?: string;
 }
 
-const MODES = ['into', 'inPlace', 'undo', 'confirm'];
+const MODES = ['into', 'table', 'database', 'inPlace', 'undo', 'confirm'];
+const NO_NEW_CLUSTER = ['table', 'database', 'inPlace'];
 const TARGETS = ['toTime', 'beforeGtid', 'afterGtid', 'toEnd'];
 const OUTCOMES = ['undo', 'confirm'];
 
@@ -37,6 +42,14 @@ export function restoreCommand(context: Context): Command {
   noBackup.negate = false;
   const options = [
     oneOf(MODES, '--into <new>', 'create a new cluster with the restored data'),
+    oneOf(
+      MODES,
+      '--table <db.table>',
+      'bring this table back into the running cluster; can be repeated',
+    ).argParser((name: string, others: readonly string[] = []) => [...others, name]),
+    oneOf(MODES, '--database <db>', 'bring this database back into the running cluster'),
+    new Option('--as <new>', 'restore the table or database as a copy with this name'),
+    new Option('--overwrite', 'replace the tables and other objects that exist'),
     oneOf(MODES, '--in-place', "replace the cluster's data, and keep a copy for --undo"),
     oneOf(MODES, '--undo', 'return to the data from before an in-place restore, or cancel it'),
     oneOf(MODES, '--confirm', 'delete the data from before an in-place restore'),
@@ -53,23 +66,25 @@ export function restoreCommand(context: Context): Command {
       new Option('--ignore-conflicts', 'ignore missing and duplicate rows during the replay'),
       new Option('--replicas <count>', 'members of the new cluster')
         .argParser(between(1, 7))
-        .conflicts('inPlace'),
-      noBackup.conflicts('inPlace'),
+        .conflicts(NO_NEW_CLUSTER),
+      noBackup.conflicts(NO_NEW_CLUSTER),
       new Option(
         '--supersedes <timeline>',
         'leave this later timeline of the new name behind',
-      ).conflicts('inPlace'),
+      ).conflicts(NO_NEW_CLUSTER),
     ].map((option) => option.conflicts(OUTCOMES)),
     new Option('--yes', 'do not ask for confirmation'),
     timeoutOption(24 * 3_600_000, 'restore'),
   ];
   const command = new Command('restore')
-    .description('Restore a cluster from its backups and binary log archive')
+    .description('Restore a cluster, database or table from the backups and the binary log archive')
     .argument('<name>', 'name of the cluster that was backed up');
   for (const option of options) command.addOption(option);
   return withKubeOptions(command).action(async (name: string, given: Options) => {
     if (![...MODES, 'dryRun'].some((mode) => mode in given))
-      throw new UsageError('Specify --into NEW, --in-place, --dry-run, --undo or --confirm');
+      throw new UsageError(
+        'Specify --into NEW, --table DB.TABLE, --database DB, --in-place, --dry-run, --undo or --confirm',
+      );
     const { toTime: time, beforeGtid, afterGtid, toEnd } = given;
     const to = {
       ...(time && { time }),
@@ -78,11 +93,17 @@ export function restoreCommand(context: Context): Command {
       ...(toEnd && ({ end: 'archive' } as const)),
     };
     const { terminal } = context;
-    const { restore } = await import('../restore/run.ts');
-    const localFolder = layoutOf(context, given).backups;
+    const { wantedOf } = await import('../restore/tables/wanted.ts');
+    const wanted = wantedOf(given);
+    const all = { ...given, to, localFolder: layoutOf(context, given).backups };
     await withAccess(context, given, async (access) => {
       const call = { access, terminal, waitMs: given.timeout };
-      terminal.out(`${await restore(call, name, { ...given, to, localFolder })}\n`);
+      if (wanted !== null) {
+        const { restoreTables } = await import('../restore/tables/run.ts');
+        return await restoreTables(context, call, name, { ...all, wanted });
+      }
+      const { restore } = await import('../restore/run.ts');
+      terminal.out(`${await restore(call, name, all)}\n`);
     });
   });
 }

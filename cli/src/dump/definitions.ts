@@ -7,6 +7,8 @@ import { NotDoneError } from '../exit-codes.ts';
 export interface Definition extends Named {
   readonly kind: string;
   readonly sql: string;
+  /** The CREATE statement alone, and the settings that it needs. */
+  readonly program: Awaited<ReturnType<typeof showProgram>>;
   /** A view that refers to something that no longer exists. Its `sql` is commented out. */
   readonly isInvalid?: boolean;
 }
@@ -41,7 +43,7 @@ export async function readProgram(
     `DELIMITER ${delimiter}\n${create}\n${delimiter}\nDELIMITER ;\nSET NAMES utf8mb4;\n`,
     collate(schema.collation),
   ].join('');
-  return { kind, schema: schema.name, name, sql };
+  return { kind, schema: schema.name, name, sql, program };
 }
 
 /** The views, each after those that it selects from. */
@@ -67,5 +69,6 @@ async function readView(connection: ByteConnection, { schema, name }: Named): Pr
   const sql = isInvalid
     ? `-- Invalid view: ${create.replaceAll(/[\r\n]/g, '\n-- ')};\n`
     : `${toBytes(`DROP VIEW IF EXISTS ${view};`)}\nSET sql_mode = '', character_set_client = ${charset}, collation_connection = ${collation};\n${create};\nSET NAMES utf8mb4;\n`;
-  return { kind: 'VIEW', schema, name, sql, isInvalid };
+  const program = { create, charset, collation, mode: '', zone: '+00:00', schemaCollation: '' };
+  return { kind: 'VIEW', schema, name, sql, program, isInvalid };
 }

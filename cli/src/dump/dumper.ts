@@ -27,10 +27,14 @@ export class Dumper {
     this.#output = output;
   }
 
-  /** The trailer is written only after everything else, so import recognises a partial dump. */
   async run(names: readonly string[]): Promise<Snapshot> {
     const snapshot = await openSnapshot(this.#connection, names);
-    const { version, schemas, tables, definitions } = snapshot;
+    await this.write(snapshot);
+    return snapshot;
+  }
+
+  /** The trailer is written only after everything else, so import recognises a partial dump. */
+  async write({ version, schemas, tables, definitions }: Snapshot): Promise<void> {
     const single = schemas.length === 1 ? `${SINGLE_DATABASE}\n` : '';
     await this.#write(`${DUMP_HEADER}\n-- Server version\t${version}\n${single}\n${SETTINGS}`);
     for (const { name, collation } of schemas)
@@ -41,33 +45,32 @@ export class Dumper {
     await this.#connection.run('COMMIT');
     for (const { schema, sql } of definitions) await this.#write(`\n${this.#use(schema)}${sql}`);
     await this.#write(`\n${DUMP_TRAILER}\n`);
-    return snapshot;
   }
 
   async #writeTable(table: Table): Promise<void> {
     this.table = table;
-    const { schema, name, savepoint } = table;
+    const { schema, name, newName = name, savepoint } = table;
     const qualified = quoteName(schema, name);
     const [[, shown = ''] = []] = await this.#connection.rows(
       `SHOW CREATE TABLE ${qualified}`,
       'latin1',
     );
     const create = table.corrections.reduce((sql, { apply }) => apply(sql), shown);
-    const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(name)};`);
+    const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(newName)};`);
     await this.#write(`\n${this.#use(schema)}${drop}\n${create};\n`);
     await this.#writeRows(table);
     await this.#connection.run(`ROLLBACK TO SAVEPOINT ${savepoint}`);
   }
 
   /** Columns are named, which includes the invisible ones and leaves out the generated ones. */
-  async #writeRows({ schema, name }: Table): Promise<void> {
+  async #writeRows({ schema, name, newName = name }: Table): Promise<void> {
     const columns = await this.#connection.rows(
       `SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND GENERATION_EXPRESSION = '' ORDER BY ORDINAL_POSITION`,
     );
     const codec = rowCodec(
       columns.map(([name = '', type = '', charset = '']) => ({ name, type, charset })),
     );
-    const head = toBytes(`INSERT INTO ${quoteName(name)} (${codec.names}) VALUES\n`);
+    const head = toBytes(`INSERT INTO ${quoteName(newName)} (${codec.names}) VALUES\n`);
     let values = '';
     const flush = (): Promise<void> | undefined => {
       const statement = values === '' ? '' : `${head}${values};\n`;

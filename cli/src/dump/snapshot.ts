@@ -15,7 +15,9 @@ import { type Selection, select } from './selection.ts';
 export interface Table extends Named {
   /** Rolling back to it releases this table's metadata lock, once the tables before it are read. */
   readonly savepoint: string;
-  readonly corrections: readonly Correction[];
+  readonly corrections: readonly Pick<Correction, 'apply'>[];
+  /** The name in the dump, if a correction gives the table another one. */
+  readonly newName?: string;
 }
 
 export interface Snapshot {

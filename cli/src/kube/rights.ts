@@ -64,6 +64,8 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
   ],
   restore: [
     read(['get', 'create']),
+    // `--table` and `--database` delete their scratch cluster.
+    optional(read(['delete'])),
     { ...CLUSTERS, resource: 'restores', verbs: ['get', 'list', 'create', 'patch'] },
     { ...CLUSTERS, resource: 'backups', verbs: ['get', 'list'] },
     core('persistentvolumeclaims', ['get']),

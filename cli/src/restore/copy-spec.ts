@@ -5,6 +5,7 @@ import {
   type MysqlCluster,
   parseGtidSet,
   parseQuantity,
+  readQuantity,
   restorePointOf,
 } from '@radondb/api';
 import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol';
@@ -179,7 +180,8 @@ function storageOf(
 ): NonNullable<Spec['storage']> {
   const bytes = data?.diskBytes ?? 0;
   const own = volumeSizeOf(origin);
-  const size = bytes <= 0.9 * Number(parseQuantity(own)) ? own : `${Math.ceil((1.5 * bytes) / GIB)}Gi`;
+  const size =
+    bytes <= 0.9 * (readQuantity(own) ?? 0) ? own : `${Math.ceil((1.5 * bytes) / GIB)}Gi`;
   const { expand, ...storage } = origin.spec.storage ?? {};
   const mayGrow = expand !== undefined && parseQuantity(expand.maximum) >= parseQuantity(size);
   return { ...storage, size, ...(mayGrow && { expand }) };

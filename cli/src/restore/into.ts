@@ -1,6 +1,7 @@
 /** `restore --into`: creates a cluster with `spec.bootstrap.restore`. */
 import { API_VERSION, claimName, MYSQL_CLUSTER_KIND, type MysqlCluster } from '@radondb/api';
 import type { PlanRestoreAnswer } from '@radondb/api/agent-protocol';
+import type { BootstrapStatus } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
 import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import { listBackups } from '../backup/objects.ts';
@@ -29,7 +30,7 @@ export async function restoreInto(
   const { access } = call;
   await createCluster(access, { name }, spec);
   const advice = `Correct spec.bootstrap.restore, or delete the cluster: kubectl edit myc ${name}${access.kubectlPlace}`;
-  const message = await untilRestored(call, name, advice);
+  const { message } = await untilRestored(call, name, advice);
   return `${name}: ${message}\nConnect with: ${access.command} mysql ${name}${access.place}`;
 }
 
@@ -55,8 +56,12 @@ export async function createCluster(
   );
 }
 
-/** Resolves to the message of the restore. @throws NotDoneError that ends with `advice` */
-export async function untilRestored(call: Call, name: string, advice: string): Promise<string> {
+/** @throws NotDoneError that ends with `advice` */
+export async function untilRestored(
+  call: Call,
+  name: string,
+  advice: string,
+): Promise<BootstrapStatus> {
   const isTrue = (cluster: MysqlCluster, type: string): boolean =>
     conditionOf(cluster, type)?.status === 'True';
   const cluster = await follow<MysqlCluster>(
@@ -65,7 +70,7 @@ export async function untilRestored(call: Call, name: string, advice: string): P
     (it) => isTrue(it, 'Stalled') || (isTrue(it, 'Ready') && it.status?.restore !== undefined),
   );
   const { restore } = cluster.status ?? {};
-  if (restore?.phase === 'Restored' && !isTrue(cluster, 'Stalled')) return restore.message;
+  if (restore?.phase === 'Restored' && !isTrue(cluster, 'Stalled')) return restore;
   const why = (isTrue(cluster, 'Stalled') ? conditionOf(cluster, 'Stalled') : restore)?.message;
   throw new NotDoneError(`${name}: ${why}\n${advice}`);
 }

@@ -1,0 +1,51 @@
+/** Reads foreign keys, and writes the SQL that adds and checks them. */
+import type { ByteConnection } from '@radondb/mysql/client';
+import { type Named, quoteName } from '@radondb/mysql/sql';
+
+export interface ForeignKey {
+  readonly name: string;
+  readonly child: Named;
+  /** It need not exist. */
+  readonly parent: Named;
+  /** Pairs of a column of the child and the one that it references. */
+  readonly columns: readonly (readonly [string, string])[];
+  /** `ON DELETE … ON UPDATE …` */
+  readonly actions: string;
+}
+
+export async function readForeignKeys(connection: ByteConnection): Promise<ForeignKey[]> {
+  const keys = await connection.rows(
+    'SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, TABLE_NAME, UNIQUE_CONSTRAINT_SCHEMA, REFERENCED_TABLE_NAME, DELETE_RULE, UPDATE_RULE FROM information_schema.REFERENTIAL_CONSTRAINTS',
+  );
+  const usage = await connection.rows(
+    'SELECT CONSTRAINT_SCHEMA, CONSTRAINT_NAME, COLUMN_NAME, REFERENCED_COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL ORDER BY ORDINAL_POSITION',
+  );
+  const columns = new Map<string, ForeignKey['columns']>();
+  for (const [schema = '', name = '', own = '', other = ''] of usage) {
+    const key = quoteName(schema, name);
+    columns.set(key, [...(columns.get(key) ?? []), [own, other]]);
+  }
+  return keys.map(([schema = '', name = '', child = '', of = '', parent = '', del, update]) => ({
+    name,
+    child: { schema, name: child },
+    parent: { schema: of, name: parent },
+    columns: columns.get(quoteName(schema, name)) ?? [],
+    actions: `ON DELETE ${del} ON UPDATE ${update}`,
+  }));
+}
+
+export function nameOf({ schema, name }: Named): string {
+  return quoteName(schema, name);
+}
+
+export function addStatement({ name, child, parent, columns, actions }: ForeignKey): string {
+  const list = (side: 0 | 1): string => columns.map((pair) => quoteName(pair[side])).join(', ');
+  return `ALTER TABLE ${nameOf(child)} ADD CONSTRAINT ${quoteName(name)} FOREIGN KEY (${list(0)}) REFERENCES ${nameOf(parent)} (${list(1)}) ${actions}`;
+}
+
+/** Counts the rows of the child that have no parent. */
+export function orphanQuery({ child, parent, columns }: ForeignKey): string {
+  const isSet = columns.map(([own]) => `c.${quoteName(own)} IS NOT NULL`);
+  const match = columns.map(([own, other]) => `p.${quoteName(other)} = c.${quoteName(own)}`);
+  return `SELECT COUNT(*) FROM ${nameOf(child)} AS c WHERE ${isSet.join(' AND ')} AND NOT EXISTS (SELECT 1 FROM ${nameOf(parent)} AS p WHERE ${match.join(' AND ')})`;
+}

@@ -1,0 +1,225 @@
+/** `restore --table` and `--database`: restores a scratch cluster, copies from it, and deletes it. */
+import { describeRestoreTo, targetOrDefault } from '@radondb/api';
+import { SCRATCH_LABEL } from '@radondb/api/v1';
+import { type Login, localName } from '@radondb/box';
+import type { KubeObject } from '@radondb/kube';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
+import { messageOf } from '@radondb/runtime';
+import type { Context } from '../../context.ts';
+import { EXIT, ExitError, NotDoneError } from '../../exit-codes.ts';
+import { getCluster } from '../../kube/clusters.ts';
+import type { KubeOptions } from '../../kube/kube-options.ts';
+import { connectToPrimary } from '../../transfer/connection.ts';
+import { withProgress } from '../../transfer/progress.ts';
+import { onStopSignals } from '../../up/stop-signals.ts';
+import { withEndpoint } from '../../with-endpoint.ts';
+import { describeCopy, describePlan } from '../describe.ts';
+import type { Call } from '../follow.ts';
+import { createCluster, planCopy, untilRestored } from '../into.ts';
+import type { RestoreOptions } from '../run.ts';
+import { findSource, planIfReachable, planOf } from '../source.ts';
+import { readCatalog, takeTurn } from './live.ts';
+import { requireFree, requireRoom } from './plan.ts';
+import {
+  connectToScratch,
+  deleteScratch,
+  removeLeftover,
+  scratchName,
+  scratchSpec,
+} from './scratch.ts';
+import { removeStaging } from './swap.ts';
+import { Transfer } from './transfer.ts';
+import { HOLDING, inLowerCase, STAGING, type Wanted } from './wanted.ts';
+
+type Options = RestoreOptions & KubeOptions & { readonly wanted: Wanted };
+
+export async function restoreTables(
+  context: Context,
+  call: Call,
+  name: string,
+  options: Options,
+): Promise<void> {
+  const { terminal } = call;
+  limitGarbage(!call.access.isBox);
+  const stop = new AbortController();
+  const run = new TableRestore(context, call, name, options, stop.signal);
+  const spec = await run.plan();
+  if (options.dryRun === true) return;
+  const restoreSignals = onStopSignals(
+    () => {
+      terminal.err('\nStopping and cleaning up. Press Ctrl-C again to exit at once.\n');
+      stop.abort();
+    },
+    () => process.exit(EXIT.interrupted),
+  );
+  try {
+    await run.restoreScratch(spec);
+    await run.transfer();
+  } catch (error) {
+    terminal.err(`${run.describeDamage()}\n`);
+    throw stop.signal.aborted ? new ExitError(EXIT.interrupted) : error;
+  } finally {
+    await run.cleanUp();
+    restoreSignals();
+  }
+  run.printResult();
+}
+
+class TableRestore {
+  readonly #context: Context;
+  readonly #call: Call;
+  readonly #name: string;
+  readonly #options: Options;
+  readonly #signal: AbortSignal;
+  #wanted: Wanted;
+  #point = '';
+  #scratch: KubeObject | null = null;
+  #transfer: Transfer | null = null;
+
+  constructor(context: Context, call: Call, name: string, options: Options, signal: AbortSignal) {
+    this.#context = context;
+    this.#call = call;
+    this.#name = name;
+    this.#options = options;
+    this.#signal = signal;
+    this.#wanted = options.wanted;
+  }
+
+  /** Refuses what it can without changing anything, and resolves to the scratch cluster's spec. */
+  async plan(): Promise<ReturnType<typeof scratchSpec>> {
+    const { access, terminal } = this.#call;
+    const { dryRun = false, ignoreConflicts } = this.#options;
+    await getCluster(access, this.#name);
+    await this.#connected(this.#name, async (live) => {
+      const foldsCase = (await live.value('SELECT @@lower_case_table_names')) !== '0';
+      if (foldsCase) this.#wanted = inLowerCase(this.#wanted);
+      requireFree(this.#wanted, await readCatalog(live));
+    });
+    const source = await findSource(access, this.#name, this.#options);
+    const to = targetOrDefault(source.from, this.#options.to);
+    this.#point = describeRestoreTo(to);
+    const name = scratchName(this.#name);
+    const plan = await (dryRun ? planOf : planIfReachable)(source, to, name);
+    const restore = { from: source.from, to, ...(ignoreConflicts && { ignoreConflicts }) };
+    const copy = await planCopy(source, plan, { name, replicas: 1, restore, hasBackups: false });
+    const lines = [...(plan === null ? [] : describePlan(plan, to)), ...describeCopy(name, copy)];
+    terminal[dryRun ? 'out' : 'err'](`${lines.join('\n')}\n`);
+    return scratchSpec(copy.spec);
+  }
+
+  async restoreScratch(spec: ReturnType<typeof scratchSpec>): Promise<void> {
+    const { access, terminal } = this.#call;
+    const name = scratchName(this.#name);
+    const stoppable = { ...access, call: { ...access.call, signal: this.#signal } };
+    await this.#inTurn(async (live) => {
+      const tidy = async (): Promise<boolean> => {
+        await removeStaging(live);
+        return await removeLeftover(stoppable, this.#name);
+      };
+      if (await withProgress(terminal, () => 'Cleaning up after an earlier restore', tidy))
+        terminal.err(`Deleted the scratch cluster ${name} that an earlier restore had left.\n`);
+      const labels = { [SCRATCH_LABEL]: this.#name };
+      this.#scratch = await createCluster(access, { name, labels }, spec);
+      const call = { ...this.#call, access: stoppable, afterTimeout: 'Pass a longer --timeout' };
+      const advice = 'The scratch cluster could not be restored';
+      const { restored } = await untilRestored(call, name, advice);
+      terminal.err(`${name}: Restored up to ${restored?.time}.\n`);
+    });
+  }
+
+  /** In a new session, because the primary may have changed during a restore of several hours. */
+  async transfer(): Promise<void> {
+    const { access, terminal } = this.#call;
+    const cluster = await getCluster(access, this.#name);
+    const options = {
+      wanted: this.#wanted,
+      signal: this.#signal,
+      // A local volume is a folder, whatever size its claim has.
+      requireRoom: (bytes: number) => (access.isBox ? undefined : requireRoom(cluster, bytes)),
+    };
+    await this.#inTurn(async (live) => {
+      const { metadata } = await getCluster(access, scratchName(this.#name));
+      if (metadata.uid !== this.#scratch?.metadata.uid)
+        throw new NotDoneError('Another restore of tables has replaced the scratch cluster');
+      await this.#connected(metadata.name, async (scratch) => {
+        const transfer = new Transfer(scratch, live, options);
+        this.#transfer = transfer;
+        await withProgress(
+          terminal,
+          () => transfer.progress(),
+          () => transfer.run(),
+        );
+      });
+    });
+  }
+
+  /** Never throws: the result of the restore matters more, and the next run cleans up too. */
+  async cleanUp(): Promise<void> {
+    const { access } = this.#call;
+    const name = scratchName(this.#name);
+    if (this.#transfer !== null)
+      await this.#inTurn(removeStaging).catch((error: unknown) =>
+        this.#warn(
+          `Cannot remove the databases ${quoteName(STAGING)} and ${quoteName(HOLDING)}: ${messageOf(error)}. The next restore of a table removes them.`,
+        ),
+      );
+    if (this.#scratch !== null)
+      await deleteScratch(access, this.#scratch).catch((error: unknown) =>
+        this.#warn(
+          `Cannot delete the scratch cluster: ${messageOf(error)}. Run: kubectl delete myc ${name}${access.kubectlPlace}`,
+        ),
+      );
+  }
+
+  describeDamage(): string {
+    return this.#transfer?.hasChanged === true
+      ? `The restore stopped while it changed ${this.#name}. Each table is either as it was or fully restored, but triggers and other objects may be missing. Run the command again with --overwrite.`
+      : `No table of ${this.#name} was changed.`;
+  }
+
+  /** @throws NotDoneError if some objects are missing */
+  printResult(): void {
+    if (this.#transfer === null) return;
+    const { report, warnings, failures, replaced } = this.#transfer;
+    for (const warning of warnings) this.#warn(warning);
+    const { toSchema, toTable } = this.#wanted;
+    const lines = [
+      `${this.#name}: Restored ${report.loaded()}, as of ${this.#point}.`,
+      ...(toTable === null ? [] : [`The table is ${quoteName(toSchema, toTable)}.`]),
+      ...(replaced.length > 0
+        ? [`Replaced: ${replaced.map((it) => quoteName(it)).join(', ')}`]
+        : []),
+    ];
+    this.#call.terminal.out(`${lines.map(printable).join('\n')}\n`);
+    if (failures.length > 0) throw new NotDoneError(failures.map(printable).join('\n'));
+  }
+
+  #warn(text: string): void {
+    const { terminal } = this.#call;
+    terminal.err(`${terminal.paint('yellow', 'warning:')} ${printable(text)}\n`);
+  }
+
+  async #inTurn(work: (live: ByteConnection) => Promise<void>): Promise<void> {
+    await this.#connected(this.#name, async (live) => {
+      await takeTurn(live);
+      await work(live);
+    });
+  }
+
+  async #connected(cluster: string, work: (session: ByteConnection) => Promise<void>) {
+    const { isBox, namespace } = this.#call.access;
+    const name = isBox ? localName({ namespace, name: cluster }) : cluster;
+    const connected = async (login: Login): Promise<void> => {
+      const session = await (cluster === this.#name
+        ? connectToPrimary(login)
+        : connectToScratch(login, this.#signal));
+      try {
+        await work(session);
+      } finally {
+        await session.end();
+      }
+    };
+    await withEndpoint(this.#context, this.#options, { name, endpoint: 'primary' }, connected);
+  }
+}

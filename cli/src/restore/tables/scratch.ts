@@ -1,0 +1,92 @@
+/** The temporary cluster that tables are copied from. */
+import { createHash } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { claimName, type MysqlCluster } from '@radondb/api';
+import { SCRATCH_LABEL } from '@radondb/api/v1';
+import type { Login } from '@radondb/box';
+import { isConflict, isNotFound, type KubeObject } from '@radondb/kube';
+import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
+import type { ByteConnection } from '@radondb/mysql/client';
+import { messageOf } from '@radondb/runtime';
+import { NotDoneError } from '../../exit-codes.ts';
+import { getIfExists } from '../../kube/agent.ts';
+import type { KubeAccess } from '../../kube/connect.ts';
+import { connectToPrimary } from '../../transfer/connection.ts';
+
+const NAME_LENGTH = 40;
+const DELETION_MS = 5 * 60_000;
+const LOGIN_MS = 60_000;
+const LOOK_EVERY_MS = 250;
+const ACCESS_DENIED = 'MySQL error 1045:';
+
+/** Always the same, so that a workload identity can trust its ServiceAccount. */
+export function scratchName(cluster: string): string {
+  const name = `${cluster}-scratch`;
+  if (name.length <= NAME_LENGTH) return name;
+  const digest = createHash('sha256').update(cluster).digest('hex').slice(0, 6);
+  return `${cluster.slice(0, 25)}-${digest}-scratch`;
+}
+
+/** It leaves no volume behind, and no event changes its data after the restore point. */
+export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {
+  const { mysql, storage, pod, networkPolicy, tls, bootstrap } = copy;
+  return {
+    replicas: 1,
+    mysql: { ...mysql, config: { ...mysql?.config, event_scheduler: 'DISABLED' } },
+    storage: { ...storage, reclaimPolicy: 'Delete' },
+    ...(pod && { pod }),
+    ...(networkPolicy && { networkPolicy }),
+    ...(tls?.mode && { tls: { mode: tls.mode } }),
+    ...(bootstrap && { bootstrap }),
+  };
+}
+
+/** Resolves to whether a killed run had left one. @throws NotDoneError if the name is in use */
+export async function removeLeftover(access: KubeAccess, cluster: string): Promise<boolean> {
+  const name = scratchName(cluster);
+  const found = await getIfExists(access, MYSQL_CLUSTERS, name);
+  if (found !== undefined && found.metadata.labels?.[SCRATCH_LABEL] !== cluster)
+    throw new NotDoneError(
+      `Cannot create the scratch cluster: MysqlCluster ${name} exists and was not created by this command`,
+    );
+  if (found !== undefined) await deleteScratch(access, found);
+  await untilGone(access, name);
+  return found !== undefined;
+}
+
+/** The agent sets the application account's new password shortly after the cluster is ready. */
+export async function connectToScratch(login: Login, signal: AbortSignal): Promise<ByteConnection> {
+  const endMs = performance.now() + LOGIN_MS;
+  for (;;) {
+    try {
+      return await connectToPrimary(login);
+    } catch (error) {
+      // A failed login ends the connection, so its SqlError has no errno.
+      const isDenied = messageOf(error).includes(ACCESS_DENIED);
+      if (!isDenied || performance.now() > endMs) throw error;
+      await sleep(LOOK_EVERY_MS, undefined, { signal });
+    }
+  }
+}
+
+export async function deleteScratch(access: KubeAccess, { metadata }: KubeObject): Promise<void> {
+  const options = { ...access.call, preconditions: { uid: metadata.uid } };
+  await access.client.delete(MYSQL_CLUSTERS, metadata, options).catch((error: unknown) => {
+    // A conflict means that the name now belongs to the scratch cluster of another run.
+    if (!isNotFound(error) && !isConflict(error)) throw error;
+  });
+}
+
+/** The garbage collector deletes a claim that has an owner. Any other one is not waited for. */
+async function untilGone(access: KubeAccess, name: string): Promise<void> {
+  const endMs = performance.now() + DELETION_MS;
+  for (; performance.now() < endMs; await sleep(LOOK_EVERY_MS)) {
+    access.call.signal.throwIfAborted();
+    const claim = await getIfExists(access, PERSISTENT_VOLUME_CLAIMS, claimName(`${name}-0`));
+    const isOwned = (claim?.metadata.ownerReferences ?? []).length > 0;
+    if (!isOwned && (await getIfExists(access, MYSQL_CLUSTERS, name)) === undefined) return;
+  }
+  throw new NotDoneError(
+    `The scratch cluster ${name} of an earlier restore is still being deleted`,
+  );
+}

@@ -1,0 +1,225 @@
+/** `restore --table`, `--database` and `--into` on a local cluster with encrypted backups. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { boxLayout, clusterNames } from '@radondb/box';
+import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
+import { generateIdentity, identityToRecipient } from 'age-encryption';
+import { withAccess } from '../../../cli/src/kube/with-access.ts';
+import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { DemoCluster } from '../../support/radondb-command.ts';
+import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
+
+const found = await findRealMysqld();
+const ORDERS = 'shop.`or.d``ers é`';
+const SCHEMA = `
+  CREATE DATABASE shop COLLATE utf8mb4_bin; USE shop;
+  CREATE TABLE customers (id INT PRIMARY KEY);
+  CREATE TABLE audit (id SERIAL PRIMARY KEY);
+  CREATE TABLE ${ORDERS} (
+    id INT AUTO_INCREMENT PRIMARY KEY, customer INT, total INT CHECK (total >= 0), note BLOB,
+    doubled INT AS (total * 2) STORED, hidden INT INVISIBLE DEFAULT 7,
+    CONSTRAINT small CHECK (total < 1000),
+    CONSTRAINT of_customer FOREIGN KEY (customer) REFERENCES customers (id) ON UPDATE CASCADE);
+  CREATE TABLE items (id INT PRIMARY KEY, parent INT,
+    FOREIGN KEY (parent) REFERENCES ${ORDERS} (id) ON DELETE CASCADE);
+  CREATE TABLE log (id INT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 3;
+  CREATE TRIGGER shop.audited AFTER INSERT ON ${ORDERS} FOR EACH ROW INSERT INTO audit VALUES ();
+  CREATE FUNCTION twice(n INT) RETURNS INT DETERMINISTIC RETURN 2 * n;
+  CREATE VIEW totals AS SELECT twice(SUM(total)) AS total FROM ${ORDERS};
+  INSERT INTO customers VALUES (1), (2); INSERT INTO log VALUES (1), (2), (3);
+  INSERT INTO ${ORDERS} (customer, total, note) VALUES (1, 10, X'00FF27'), (2, 20, NULL);
+  INSERT INTO items VALUES (1, 1), (2, 2)`;
+const ROWS = 'id, customer, total, HEX(note), doubled, hidden';
+const STATE = `SELECT ${ROWS} FROM ${ORDERS}; SHOW CREATE TABLE ${ORDERS}; SHOW CREATE TABLE shop.items;
+  SELECT COUNT(*) FROM shop.audit; SELECT * FROM shop.totals;
+  SELECT TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'shop'`;
+const WHOLE = `${STATE}; SHOW CREATE DATABASE shop; SHOW CREATE TABLE shop.log; SELECT * FROM shop.log ORDER BY id;
+  SELECT EVENT_NAME, STATUS FROM information_schema.EVENTS WHERE EVENT_SCHEMA = 'shop'`;
+
+describe('restores of tables', { skip: 'reason' in found ? found.reason : false }, () => {
+  let [demo, gtid, state, whole, recipient] = Array.of();
+  const api = (work) =>
+    withAccess({ env: {}, terminal: null }, { data: demo.data, requestTimeout: 20_000 }, (it) =>
+      work(it.client, { ...it.call, fieldManager: 'test' }),
+    );
+  const named = (name) => ({ namespace: 'default', name });
+  const names = (resource) =>
+    api(async (client, call) =>
+      (await client.list(resource, {}, call)).items.map((it) => it.metadata.name),
+    );
+  const sql = (text, ...options) => demo.sql(`SET NAMES utf8mb4; ${text}`, ...options);
+  const command = (...args) => ['restore', 'demo', '--before-gtid', gtid, ...args];
+  const restore = async (code, ...args) => {
+    const ended = await demo.run(...command(...args));
+    assert.equal(ended.code, code, ended.out + ended.err);
+    return ended.out + ended.err;
+  };
+  const claimsGone = (name) =>
+    demo.eventually(`the claim of ${name} to go`, async () =>
+      (await names(PERSISTENT_VOLUME_CLAIMS)).every((it) => !it.includes(name)),
+    );
+  const assertTidy = async () => {
+    assert.deepEqual(await names(MYSQL_CLUSTERS), ['demo']);
+    assert.equal(await sql("SHOW DATABASES LIKE 'radondb-%'"), '');
+    await claimsGone('scratch');
+    assert.deepEqual(await clusterNames(boxLayout(demo.data)), ['demo']);
+  };
+  /** Sends the signal once the scratch cluster exists, and resolves to the exit code. */
+  const interrupted = async (signal, meanwhile = async () => {}) => {
+    const args = [demo.main, ...command('--table', 'shop.log', '--as', 'l', '--data', demo.data)];
+    const child = spawn(process.execPath, ['--conditions=@radondb/source', ...args]);
+    const ended = once(child, 'exit');
+    try {
+      await demo.eventually('the scratch cluster', async () =>
+        (await names(MYSQL_CLUSTERS)).includes('demo-scratch'),
+      );
+      await meanwhile(child);
+    } finally {
+      child.kill(signal);
+    }
+    return (await ended)[0];
+  };
+
+  before(async () => {
+    demo = new DemoCluster();
+    const identity = await generateIdentity();
+    recipient = await identityToRecipient(identity);
+    const encryption = { recipients: [recipient] };
+    await startWithBackup(demo, {
+      replicas: 2,
+      initSql: { sql: 'CREATE TABLE seeded (id INT PRIMARY KEY)' },
+      backup: { automatic: false, encryption },
+    });
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: named('key') };
+    const data = { identity: Buffer.from(identity).toString('base64') };
+    const value = { spec: { backup: { encryption: { identitySecret: 'key' } } } };
+    await api(async (client, call) => {
+      await client.create(SECRETS, { ...secret, data }, call);
+      await client.patch(MYSQL_CLUSTERS, named('demo'), { type: 'merge', value }, call);
+    });
+    await sql(SCHEMA);
+    // It would empty the table in the scratch cluster.
+    await sql(`CREATE EVENT shop.purge ON SCHEDULE EVERY 1 SECOND
+      DO DELETE FROM shop.log WHERE @@server_uuid <> '${await sql('SELECT @@server_uuid')}'`);
+    [state, whole] = [await sql(STATE), await sql(WHOLE)];
+    await sql("CREATE TABLE shop.later (id INT PRIMARY KEY) COMMENT 'the restore point'");
+    ({ gtid } = await findArchived(demo, 'the restore point'));
+  });
+  after(() => demo?.close());
+
+  it('brings back a dropped table with its constraints and its trigger', async () => {
+    await sql(`SET foreign_key_checks = 0; DROP TABLE ${ORDERS}`);
+    assert.match(await restore(0, '--table', ORDERS), /Restored 1 table, 1 trigger and 2 rows/);
+    assert.equal(await sql(STATE), state);
+    await assertTidy();
+  });
+
+  it('refuses a table that exists, and restores a copy that constrains nothing', async () => {
+    assert.match(await restore(1, '--table', ORDERS), /exists. Pass --as NEW/);
+    const said = await restore(0, '--table', ORDERS, '--as', 'before');
+    assert.match(said, /no foreign key to `shop`.`customers`/);
+    assert.match(said, /`small` is restored as `small_restored`/);
+    assert.equal(await sql(STATE), state);
+    assert.ok(state.startsWith(await sql(`SELECT ${ROWS} FROM shop.before`)));
+    assert.doesNotMatch(await sql('SHOW CREATE TABLE shop.before'), /FOREIGN KEY/);
+    await assertTidy();
+  });
+
+  it('replaces a table, and the foreign keys of its children hold on every member', async () => {
+    await sql(`UPDATE ${ORDERS} SET total = 0; INSERT INTO ${ORDERS} (id) VALUES (50);
+      INSERT INTO shop.items VALUES (3, 50); DELETE FROM shop.audit WHERE id > 2`);
+    const said = await restore(0, '--table', ORDERS, '--overwrite');
+    assert.match(said, /`shop`.`items` has 1 row without a parent/);
+    const expected = state.replace('AUTO_INCREMENT=3', 'AUTO_INCREMENT=51');
+    assert.equal(await sql(STATE), expected);
+    await demo.whole();
+    assert.equal(await sql(STATE, '--replica'), expected);
+    await assert.rejects(sql('INSERT INTO shop.items VALUES (4, 99)'), /ERROR 1452/);
+    await sql(`DELETE FROM ${ORDERS} WHERE id = 1`);
+    await demo.whole();
+    for (const options of [[], ['--replica']])
+      assert.equal(await sql('SELECT id FROM shop.items ORDER BY id', ...options), '2\n3');
+    await assertTidy();
+  });
+
+  it('changes nothing if a child does not fit the restored table', async () => {
+    await sql(`ALTER TABLE shop.customers ADD code INT UNIQUE;
+      CREATE TABLE shop.cards (code INT PRIMARY KEY, FOREIGN KEY (code) REFERENCES shop.customers (code))`);
+    const said = await restore(1, '--table', 'shop.customers', '--overwrite');
+    assert.match(said, /No table of demo was changed.*`cards_ibfk_1` .* does not fit/s);
+    assert.equal(await sql('SELECT COUNT(code) FROM shop.customers; DROP TABLE shop.cards'), '0');
+    await assertTidy();
+  });
+
+  it('cleans up after Ctrl-C, and lets only one restore run at a time', async () => {
+    const code = await interrupted('SIGINT', async (child) => {
+      child.kill('SIGSTOP');
+      const second = await demo.run(...command('--table', 'shop.log', '--as', 'l'));
+      child.kill('SIGCONT');
+      assert.match(second.err, /Another restore of tables is running/);
+    });
+    assert.equal(code, 130);
+    await assertTidy();
+  });
+
+  it('cleans up after a killed run, and names a table that did not exist yet', async () => {
+    await interrupted('SIGKILL');
+    // What a run leaves if it is killed just after its RENAME TABLE.
+    const old = '`radondb-restore-old`';
+    await sql(`CREATE DATABASE \`radondb-restore-new\`; CREATE DATABASE ${old}; USE ${old};
+      CREATE TABLE \`radondb-restore-origin\` (name VARCHAR(64) PRIMARY KEY) SELECT 'shop' AS name;
+      RENAME TABLE shop.customers TO customers; CREATE TABLE shop.customers LIKE customers`);
+    const said = await restore(4, '--table', 'shop.later', '--as', 'l');
+    assert.match(said, /Deleted the scratch cluster demo-scratch that an earlier restore had left/);
+    assert.match(said, /`shop`.`later` did not exist at that point \(there were: audit, /);
+    assert.match(await sql(`SHOW CREATE TABLE ${ORDERS}`), /REFERENCES `customers`/);
+    await assertTidy();
+  });
+
+  it('brings back a dropped database, replaces it, and copies it', async () => {
+    await sql('DROP DATABASE shop');
+    await restore(0, '--database', 'shop');
+    assert.equal(await sql(WHOLE), whole);
+    await sql('DELETE FROM shop.items; DELETE FROM shop.log; CREATE TABLE shop.new (id SERIAL)');
+    assert.match(await restore(0, '--database', 'shop', '--overwrite'), /`new` did not exist/);
+    assert.equal(await sql(WHOLE), whole);
+    const said = await restore(0, '--database', 'shop', '--as', 'shop 2');
+    assert.match(said, /The copy does not have the event `purge`/);
+    const inCopy = 'USE `shop 2`; DELETE FROM `or.d``ers é` WHERE id = 1; SELECT id FROM items';
+    assert.equal(await sql(`${inCopy}; SELECT * FROM totals`), '2\n40');
+    assert.equal(await sql(WHOLE), whole);
+    await assertTidy();
+  });
+
+  it('restores into a name twice, and never uploads plain text', async () => {
+    const remove = async (name) => {
+      await api(async (client, call) => {
+        await client.delete(MYSQL_CLUSTERS, named(name), call);
+        await client.delete(PERSISTENT_VOLUME_CLAIMS, named(`data-${name}-0`), call);
+      });
+      await claimsGone(`${name}-0`);
+    };
+    const backupOf = async (name) =>
+      (await api((client, call) => client.get(MYSQL_CLUSTERS, named(name), call))).spec.backup;
+    const into = ['--into', 'rescue', '--replicas', '1'];
+    await restore(0, ...into);
+    await demo.ok('backup', 'create', 'rescue', '--no-verify');
+    await remove('rescue');
+    assert.match(await restore(0, ...into, '--no-backup'), /earlier cluster named rescue/);
+    assert.equal(await backupOf('rescue'), undefined);
+    await remove('rescue');
+    await remove('demo');
+    assert.match(await restore(1, ...into), /Pass --identity-secret/);
+    await restore(0, ...into, '--identity-secret', 'key');
+    assert.deepEqual((await backupOf('rescue')).encryption.recipients, [recipient]);
+    const stored = await readdir(join(demo.data, 'backups'), { recursive: true });
+    assert.deepEqual(
+      stored.filter((it) => it.endsWith('.tar.zst') || it.includes('scratch')),
+      [],
+    );
+  });
+});
