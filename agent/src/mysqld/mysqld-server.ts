@@ -1,4 +1,4 @@
-import { constants, copyFile, rm, truncate } from 'node:fs/promises';
+import { constants, copyFile, readFile, rm, truncate } from 'node:fs/promises';
 import path from 'node:path';
 import type { GtidSet } from '@radondb/api/gtid';
 import { BINLOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
@@ -46,7 +46,7 @@ import {
   rewindBinlog,
 } from './rewind.ts';
 import { checkRewound } from './rewind-check.ts';
-import { startArgs } from './server-args.ts';
+import { schedulerArgs, startArgs } from './server-args.ts';
 import { newestRelayed, reportRecovery } from './start-checks.ts';
 import { type StartGuard, UNGUARDED } from './start-guard.ts';
 import { StartMarker } from './start-marker.ts';
@@ -177,9 +177,11 @@ class MysqldServerAdapter implements MysqldServer {
         throw new RewindFailedError(rewound.why ?? 'an earlier rewind failed');
       const { configFile } = this.#config.mysqld;
       const timeZones = await prepareTimeZones(this.#layout, configFile, this.#log);
+      // mysqld itself reports a my.cnf that it cannot read.
+      const myCnf = await readFile(configFile, 'utf8').catch(() => '');
       const closed = startArgs(this.#config, this.#layout.data, 'closed', timeZones.args);
       const args = await withLocalAccounts(
-        [...closed, ...logArgs(this.#config.logs)],
+        [...closed, ...schedulerArgs(myCnf), ...logArgs(this.#config.logs)],
         this.#credentials,
         this.#layout.temporary,
       );

@@ -101,6 +101,11 @@ export function startArgs(
   ];
 }
 
+/** `event_scheduler: DISABLED` must outlast the OFF of a closed start, which the agent can undo. */
+export function schedulerArgs(myCnf: string): readonly string[] {
+  return /^event_scheduler = DISABLED$/m.test(myCnf) ? ['--event-scheduler=DISABLED'] : [];
+}
+
 /** Arguments of the creation of an empty server. */
 export function initialiseArgs(
   config: AgentConfig,

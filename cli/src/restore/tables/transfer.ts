@@ -100,6 +100,10 @@ export class Transfer {
         ),
       );
     };
+    if ((await scratch.value('SELECT @@event_scheduler')) !== 'DISABLED')
+      this.warnings.push(
+        'Scheduled events could run in the scratch cluster, and may have changed the restored rows. Upgrade the agent image of the operator.',
+      );
     const schemas = [...(await listSchemas(scratch)).keys()];
     if (!schemas.includes(schema)) throw missing(`database ${quoteName(schema)}`, schemas);
     const sizes = await scratch.rows(
