@@ -105,6 +105,8 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     // It would empty the table in the scratch cluster.
     await sql(`CREATE EVENT shop.purge ON SCHEDULE EVERY 1 SECOND
       DO DELETE FROM shop.log WHERE @@server_uuid <> '${await sql('SELECT @@server_uuid')}'`);
+    // The agent records the status of a new event within two seconds.
+    await sql('DO SLEEP(4)');
     [state, whole] = [await sql(STATE), await sql(WHOLE)];
     await sql("CREATE TABLE shop.later (id INT PRIMARY KEY) COMMENT 'the restore point'");
     ({ gtid } = await findArchived(demo, 'the restore point'));
