@@ -49,12 +49,13 @@ describe('commands on a store', { skip: 'reason' in found ? found.reason : witho
   after(() => Promise.all([demo?.close(), minio?.stop()]));
 
   it('finds an UPDATE without WHERE', async (t) => {
-    await demo.sql('INSERT INTO t VALUES (2), (3); UPDATE t SET id = id + 10');
+    await demo.sql('ALTER TABLE t ADD v INT');
+    await demo.sql('INSERT INTO t (id) VALUES (2), (3); UPDATE t SET id = id + 10');
     const update = /^\S+Z +\S+:\d+ +app\.t +UPDATE +3 +-$/m;
     await demo.eventually('the UPDATE', async () => update.test(await demo.ok('backup', ...FIND)));
     const out = await demo.ok('backup', ...FIND);
     t.diagnostic(out);
-    assert.match(out, / CREATE +- +CREATE TABLE t /);
+    assert.match(out, / ALTER +- +ALTER TABLE t ADD v INT/);
     assert.doesNotMatch(out, /INSERT/);
   });
 
