@@ -71,11 +71,14 @@ export async function swapTables(live: ByteConnection, swap: Swap): Promise<read
   try {
     for (const name of replaced) await keepCounter(live, { schema, name });
     await rename(live, swap, replaced);
-    await dropReplaced(live, schema, replaced, parents);
+    // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
+    await dropReplaced(live, schema, parents, parents);
     for (const trigger of triggers) await createProgram(live, schema, trigger);
   } finally {
     await live.run('UNLOCK TABLES');
   }
+  const others = replaced.filter((name) => !parents.includes(name));
+  await dropReplaced(live, schema, others, []);
   return replaced;
 }
 
