@@ -1,6 +1,6 @@
 /** Replaces many small segments by one. It reads the local binlog, so it needs no private key. */
 import { unionGtids } from '@radondb/api/gtid';
-import { isMissing } from '@radondb/mysql/binlog';
+import { isMissing } from '@radondb/runtime/files';
 import type { Cut } from './cursor.ts';
 import { type ArchiveTarget, uploadSegment } from './upload.ts';
 

@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
-import { timeoutOption } from '../duration-option.ts';
 import { parseName } from '../dump/selection.ts';
+import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
 import type { Query } from '../find/pages.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';

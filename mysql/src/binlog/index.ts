@@ -1,6 +1,5 @@
 /** Binlogs and relay logs of a mysqld that is down, and the binlog's end of one that runs. */
 
-export { isMissing } from '@radondb/runtime/files';
 export * from './binlog-files.ts';
 export { BinlogTail } from './binlog-tail.ts';
 export * from './changes.ts';
