@@ -100,7 +100,7 @@ async function run(settings: Settings, logger: Logger, stop: AbortSignal): Promi
       },
     });
   } finally {
-    over.abort(new Error('the controller is exiting after an error'));
+    over.abort(new Error('the controller is shutting down'));
     await following;
     await health.close();
     transport.close();

@@ -169,7 +169,7 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
     [],
     'lost from the store',
   );
-  const [old, current] = await describeTimelines(store, { namespace, name: 'demo' });
+  const [old, current, ...others] = await describeTimelines(store, { namespace, name: 'demo' });
   assert.deepEqual(
     old.backups.map((it) => [it.keeper, it.verification]),
     [
@@ -178,6 +178,7 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
     ],
   );
   assert.deepEqual([current.parent.clusterId, current.backups[0].encrypted], [clusterId, true]);
+  assert.deepEqual([current.timeline, others], [(await status()).clusterId, []]);
   const { volumeDir, credentials } = scene.storeAccess;
   const source = {
     store: scene.storeSpec,

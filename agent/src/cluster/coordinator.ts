@@ -130,7 +130,10 @@ export class Coordinator {
       .then(() => setImmediate(() => this.tick()))
       // Again at the next tick: while raft refuses it, at once would be all that this agent does.
       .catch((error: unknown) =>
-        this.#deps.log.warn({ error: String(error), do: decision.do }, 'raft proposal failed'),
+        this.#deps.log.warn(
+          { error: String(error), do: decision.do },
+          'cannot write to the cluster log',
+        ),
       )
       .finally(() => {
         this.#acting = false;

@@ -387,7 +387,7 @@ function members(state: ClusterState, entry: MembersEntry): ApplyResult {
   if (!after.has(primary)) return refused(state, `${primary} is primary and cannot leave`);
   const n = entry.voters.length;
   if (n === 0 || entry.w < acknowledgementsFor(n)) {
-    return refused(state, `W=${entry.w} is too small for ${n} voters (I2)`);
+    return refused(state, `${entry.w} acknowledgement(s) are too few for ${n} voters`);
   }
   if (entry.w >= n) {
     return refused(state, `W=${entry.w} can never be gathered from ${n} voters`);

@@ -152,7 +152,7 @@ export function noteSite(
 ): SiteState | string {
   if (note.kind === 'verified') {
     if (!site?.migrates || site.role !== 'standby') return 'this cluster is not migrating';
-    return note.epoch === epoch ? { ...site, verified: note.verified } : 'its epoch has ended (M4)';
+    return note.epoch === epoch ? { ...site, verified: note.verified } : 'its epoch has ended';
   }
   if (site?.migrates) return 'a migration has no other site';
   if (note.kind === 'pair') {
@@ -186,7 +186,8 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
   switch (change.kind) {
     case 'follow':
       if (site.writer === null && at.hasOpened) return 'its final GTID set is not recorded yet';
-      if (!isNewerWriter(change.writer, site)) return 'that primary is not newer (D3)';
+      if (!isNewerWriter(change.writer, site))
+        return 'that primary is not newer than the recorded one';
       return offer(site, change.writer);
     case 'discard':
       return discard(site, change.term, at);
@@ -201,7 +202,7 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
       return { ...site, role: 'standby', term: change.term, loss: null };
     case 'take-over': {
       const { term, to, gtids } = change.token;
-      if (to !== at.clusterId) return `the token is for cluster ${to} (D5)`;
+      if (to !== at.clusterId) return `the token is for cluster ${to}`;
       return activate({ ...site, floor: gtids }, term, at);
     }
     case 'force': {
@@ -214,7 +215,7 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
 }
 
 function cutOver(site: SiteState, change: CutOver, at: Moment): SiteState | string {
-  if (site.verified?.result.equal !== true) return 'the rows are not verified (M4)';
+  if (site.verified?.result.equal !== true) return 'the rows are not verified';
   const final = withFinalHistory({ ...site, cutOver: change }, change.gtids, at);
   return activate(final, site.term + 1, at);
 }
@@ -235,7 +236,7 @@ function offer(site: SiteState, writer: SiteWriter): SiteState {
 }
 
 function discard(site: SiteState, term: number, { epoch }: Moment): SiteState | string {
-  if (!mayDiscard(site, term)) return `nothing may be discarded in term ${term} (D6)`;
+  if (!mayDiscard(site, term)) return `diverged transactions may not be discarded in term ${term}`;
   return { ...accept(site), floor: '', isSeeded: false, discardedInEpoch: epoch };
 }
 
@@ -244,7 +245,7 @@ function accept(site: SiteState): SiteState {
 }
 
 function activate(site: SiteState, term: number, { atMs }: Moment): SiteState | string {
-  if (term <= site.term) return `term ${term} does not follow ${site.term} (D5)`;
+  if (term <= site.term) return `term ${term} does not follow ${site.term}`;
   if (site.writer === null || !site.isSeeded) return 'this site has no copy of the data';
   return {
     ...site,

@@ -108,7 +108,7 @@ export class MemberFile {
     const written = this.#writing.then(async () => {
       const merged = { ...this.#record, ...change };
       if (merged.promise < this.#record.promise)
-        throw new MemberFileError('the promised epoch must not decrease (I3)');
+        throw new MemberFileError('the promised epoch must not decrease');
       await this.#file.write(JSON.stringify(merged));
       this.#record = merged;
     });

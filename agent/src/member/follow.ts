@@ -137,7 +137,10 @@ async function comesUp(
     // The start on a truncated binlog did not undo exactly what was removed. mysqld is down.
     if (codeOf(error) !== 'REWIND_FAILED') throw error;
     memory.rebuild.reason = `the rewind failed verification: ${message}`;
-    log.warn({ error: message }, 'the rewind failed verification; rebuilding this member');
+    log.warn(
+      { error: message },
+      'crash recovery did not roll back exactly the removed transactions; rebuilding this member',
+    );
     return false;
   }
 }
@@ -315,7 +318,10 @@ export async function becomeWhole(
   signal.throwIfAborted();
   if (file.record.promise !== primaryship.epoch) return false;
   await file.update({ amnesiaSinceEpoch: null });
-  log.info({ epoch: primaryship.epoch }, 'no longer amnesiac: counts in elections again');
+  log.info(
+    { epoch: primaryship.epoch },
+    'this member has every acknowledged transaction again and counts in elections',
+  );
   return true;
 }
 

@@ -245,7 +245,10 @@ export class Member {
       try {
         await file.update(judged);
       } catch (error) {
-        log.error({ error: messageOf(error) }, 'cannot write member.json; retrying');
+        log.error(
+          { error: messageOf(error) },
+          'cannot save member.json on the data volume; retrying',
+        );
         return RETRY_MS.maxMs;
       }
     }
@@ -405,7 +408,7 @@ export class Member {
     const { log, cluster, memory } = this.#context;
     const current = currentPrimaryship(cluster.state);
     memory.mysqld.observation = null;
-    log.info({ code: exit.code, signal: exit.signal, primary: current?.primary }, 'mysqld exited');
+    log.debug({ ...exit, primary: current?.primary }, 'handling the exit of mysqld');
     this.wake();
     this.#onChange();
   }

@@ -104,8 +104,12 @@ export async function prepareEpoch(
   mustStillBe(context, epoch, signal);
   const barrier = await server.sql.barrier(epoch, grown(config.times.barrierDeadlineMs, context));
   await importChangedAccounts(context, signal);
-  if (lastOpened(cluster.state) === null)
-    await server.sql.ensureApplicationAccount(context.credentials.application);
+  const { application } = context.credentials;
+  const previous = lastOpened(cluster.state);
+  if (previous === null) await server.sql.ensureApplicationAccount(application);
+  // Restored data has another password. A failure must not keep it closed: the observer retries.
+  else if (previous.barrier === '')
+    await server.sql.ensureApplicationAccount(application).catch(() => {});
   const settled = await server.sql.waits();
   if (
     cluster.state.config.w > 0 &&

@@ -75,7 +75,10 @@ export class Pulse {
     // Clients may still be in when it serves no longer: it is being fenced, or hands over.
     const epoch = holdsNow(memory.primary.mayHaveClients, this.#context);
     if (epoch === null || !(await server.isClosing())) return;
-    log.warn({}, 'unexpected shutdown of the primary; killing mysqld to protect pending commits');
+    log.warn(
+      {},
+      'unexpected shutdown of the primary; killing mysqld so that unacknowledged commits do not return OK',
+    );
     await server.kill();
   }
 

@@ -314,7 +314,7 @@ class MysqldServerAdapter implements MysqldServer {
   ): Promise<string | null> {
     return await this.#whileDown('clone', async () => {
       const began = performance.now();
-      this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'clone started');
+      this.#log.info({ donor: `${donor.host}:${donor.port}` }, 'running CLONE INSTANCE');
       const unsound = await this.#guard.run(() =>
         fetchClone(donor, {
           config: this.#config,
@@ -331,7 +331,7 @@ class MysqldServerAdapter implements MysqldServer {
       // The files are new, and their server was stopped cleanly.
       await this.#marker.afterStart();
       const tookMs = Math.round(performance.now() - began);
-      this.#log.info({ tookMs, unsound }, 'clone completed');
+      this.#log.info({ tookMs, unsound }, 'the cloned data directory is in place');
       return unsound;
     });
   }

@@ -1,7 +1,7 @@
 /** The child process that restores data or reads the store for the agent. */
 import { mkdir, readFile, rm } from 'node:fs/promises';
 import { isDeepStrictEqual } from 'node:util';
-import { type BackupConfig, restorePointOf } from '@radondb/api';
+import { type BackupConfig, nextIncarnation, restorePointOf } from '@radondb/api';
 import type {
   FindRequest,
   PlanRestoreRequest,
@@ -81,11 +81,11 @@ async function stage(
   const restored = await withFallback(opened.store, target, (plan) =>
     stagePlan(input, { ...opened, plan }, context),
   );
-  // In place, the new timeline has no ID yet, and its archiver finds the parent by itself.
+  // In place, the restore may still be canceled, so the archiver records the parent later.
   if (request.bootstrap !== undefined && isDeepStrictEqual(backup?.store, source.store)) {
     const parent = { namespace: source.namespace, name: source.name, clusterId: restored.timeline };
     const origin = { parent, forkGtids: restored.gtids, atMs: Date.now() };
-    const own = { namespace, name: member.clusterName, clusterId };
+    const own = { namespace, name: member.clusterName, clusterId: nextIncarnation(clusterId) };
     // A store that is full or read-only must not fail the restore.
     await writeRecord(opened.store, own, ['origin', origin], { signal }).catch(() => {});
   }

@@ -148,7 +148,7 @@ class ArchiveRun {
     if (report.problem?.reason === this.#reason) return;
     this.#reason = report.problem?.reason;
     if (report.problem === undefined) log.info({}, 'binlog archiving has resumed');
-    else log.warn(report.problem, 'the binlog archive has a problem');
+    else log.warn(report.problem, 'binlog archiving is impaired');
   }
 }
 

@@ -65,7 +65,7 @@ export function planRetention(input: RetentionInput): RetentionPlan {
   const windowMs = policy.windowMs ?? Math.max(...rules.map(({ forMs }) => forMs));
   const isWithin = (forMs: number) => (it: StoredBackup) => timeOf(it) > nowMs - forMs;
   const isHeld = ({ heldUntilMs }: StoredBackup): boolean => heldUntilMs > nowMs;
-  const good = backups.filter(({ failure }) => failure === null);
+  const good = backups.filter(isGood);
   const start = good.findLast((it) => !isWithin(windowMs)(it));
   const verified = good.findLast((it) => it.verified !== null);
   const last = Math.max(1, ...rules.map((rule) => rule.last));
@@ -82,17 +82,19 @@ export function planRetention(input: RetentionInput): RetentionPlan {
       : // The newest backup may yet fail its verification.
         good.slice(good.at(-1) === verified ? -1 : -2)),
   ]);
-  const coversWindow = policy.windowMs !== undefined && start !== undefined;
+  // A single backup that nobody has verified does not replace the earlier timelines.
+  const standsAlone = start !== undefined && (verified !== undefined || good.length > 1);
+  const coversWindow = policy.windowMs !== undefined && standsAlone;
   const all = coversWindow ? [...earlier, ...backups] : backups;
+  // A failed backup displaces no good one, and it may yet pass another verification.
   const scheduled = policy.schedules.flatMap((rule) => {
-    const own = all.filter(
-      (it) => it.failure === null && keeperFor(it) === scheduleKeeper(rule.name),
-    );
-    return [...own.slice(-rule.last), ...own.filter(isWithin(rule.forMs))];
+    const own = all.filter((it) => keeperFor(it) === scheduleKeeper(rule.name));
+    const newest = [own, own.filter(isGood)].flatMap((it) => it.slice(-rule.last));
+    return [...newest, ...own.filter(isWithin(rule.forMs))];
   });
   const kept = new Set([
     ...replayable,
-    verified,
+    all.findLast((it) => isGood(it) && it.verified !== null),
     backups.at(-1),
     ...all.filter(isHeld),
     ...(policy.windowMs === undefined ? [] : scheduled),
@@ -103,9 +105,7 @@ export function planRetention(input: RetentionInput): RetentionPlan {
     .filter((it) => replayable.has(it))
     .map((it) => parseGtidSet(it.manifest.gtids));
   // The start of the window is then restored from a backup of the parent.
-  const needsParent =
-    records.origin !== undefined &&
-    (start === undefined || (verified === undefined && good.length < 2));
+  const needsParent = records.origin !== undefined && !standsAlone;
   return {
     expired: all
       .filter((it) => !kept.has(it) && expiring.includes(keeperFor(it) ?? KEEPERS.pinned))
@@ -144,6 +144,10 @@ function knownSchedules({
 
 function defaultRule(): { last: number; forMs: number } {
   return { last: DEFAULT_KEEP.last, forMs: parseDurationMs(DEFAULT_KEEP.for) };
+}
+
+function isGood({ failure }: StoredBackup): boolean {
+  return failure === null;
 }
 
 function timeOf({ manifest }: StoredBackup): number {

@@ -38,6 +38,10 @@ export async function checkSegments(
   const bytesTotal = due.reduce((sum, { bytes }) => sum + bytes, 0);
   const problems: string[] = [];
   let bytesDone = 0;
+  let untilMs = Math.min(
+    due.reduce((ms, it) => Math.max(ms, it.modifiedMs), 0),
+    Date.now(),
+  );
   await forEachConcurrently(due, async (segment) => {
     try {
       for await (const { binlog } of openSegments(store, [segment], { identities, signal }))
@@ -48,12 +52,12 @@ export async function checkSegments(
       if (!UNREADABLE.includes(codeOf(error))) throw error;
       problems.push(messageOf(error));
       if (error instanceof ArchiveDamagedError) await markDamaged(store, error.key, { signal });
+      // The next verification may have the key or the permission.
+      else untilMs = Math.min(untilMs, segment.modifiedMs);
     }
     bytesDone += segment.bytes;
     report({ phase: 'Checking', message: 'Reading the binlog archive', bytesDone, bytesTotal });
   });
-  const newestMs = due.reduce((ms, { modifiedMs }) => Math.max(ms, modifiedMs), 0);
-  const untilMs = Math.min(newestMs, Date.now());
   if (due.length > 0) await updateChecks(store, timeline, () => ({ untilMs }), { signal });
   return { segments: due.length, problems };
 }

@@ -64,7 +64,7 @@ async function apply(
   for (const id of records.retention?.deleted ?? []) if (named.includes(id)) deleted.add(id);
   const read = async (earlier: readonly StoredBackup[] = []) => {
     const catalog = await listBackups(store, timeline, { signal });
-    return { catalog, ...planRetention({ catalog, records, earlier, policy, nowMs: Date.now() }) };
+    return planRetention({ catalog, records, earlier, policy, nowMs: Date.now() });
   };
   const ended = (await read()).coversWindow ? await endedTimelines(job, policy) : [];
   const earlier: StoredBackup[] = [];
@@ -79,7 +79,7 @@ async function apply(
   for (const id of plan.abandoned) await attempt(() => removeBackup(job, id));
   for (const it of ended) await attempt(() => expireTimeline({ ...job, timeline: it }));
   // A restore may have begun meanwhile, so the archive is pruned by a new listing.
-  const { catalog, covered, schedules, suspended } = await read();
+  const { covered, schedules, suspended } = await read();
   const pruned = String(
     unionGtids(parseGtidSet(records.retention?.pruned ?? ''), covered ?? EMPTY_GTIDS),
   );
@@ -93,13 +93,28 @@ async function apply(
   if (covered !== null)
     await attempt(() => deleteSegmentsWithin(store, timelineFolder(timeline), covered, { signal }));
   await attempt(record);
-  const keeperFor = keeperFinder(policy);
-  for (const backup of catalog.backups) {
-    const marks = { keeper: keeperFor(backup) ?? '', stored: backup.keepers };
-    if (marks.keeper !== '')
-      await attempt(() => markKeeper(store, backup.manifest, marks, { signal }));
-  }
+  await attempt(() => markKeepers(job, policy));
   if (suspended !== undefined) throw new Error(suspended);
+}
+
+/** In every timeline, because the backup from before an incident is the one that users pin. */
+async function markKeepers(
+  { store, timeline, signal }: Job,
+  policy: RetentionPolicy,
+): Promise<void> {
+  const keeperFor = keeperFinder(policy);
+  const errors: unknown[] = [];
+  for (const it of await listTimelines(store, timeline, { signal })) {
+    for (const backup of (await listBackups(store, it, { signal })).backups) {
+      const keeper = keeperFor(backup);
+      if (keeper === undefined) continue;
+      const marks = { keeper, stored: backup.keepers };
+      await markKeeper(store, backup.manifest, marks, { signal }).catch((error: unknown) =>
+        errors.push(error),
+      );
+    }
+  }
+  if (errors.length > 0) throw errors[0];
 }
 
 /** The timelines that the data came from, if they ended before the window began. */

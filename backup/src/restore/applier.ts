@@ -1,8 +1,9 @@
 /** Applies one relay log file through a replication channel of its own. */
 import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { containsGtids, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import { quote } from '@radondb/mysql/client';
+import { codeOf, messageOf } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
 import { ReplayError, RestoreError } from './errors.ts';
 import type { RelayFile } from './relay-file.ts';
@@ -58,7 +59,12 @@ export async function applyRelayFile(
     `CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1', RELAY_LOG_FILE='${name}', RELAY_LOG_POS=4 ${FOR_CHANNEL}`,
   );
   await server.rows(`START REPLICA SQL_THREAD ${FOR_CHANNEL}`);
-  await waitUntilApplied(server, file.gtids, options);
+  await waitUntilApplied(server, file.gtids, options).catch(async (error: unknown) => {
+    if (error instanceof ReplayError || codeOf(error) !== 'ReplayFailed') throw error;
+    // MySQL names no transaction, so the failure counts from the start of the file.
+    const gtid = String(subtractGtids(file.gtids, await executedGtids(server)));
+    throw new ReplayError({ gtid, atMs: Math.floor(file.firstCommitUs / 1_000) }, messageOf(error));
+  });
   await dropChannel(server);
 }
 

@@ -21,6 +21,8 @@ export interface RelayFile {
   readonly gtids: GtidSet;
   /** The latest commit time among them, in Unix microseconds; 0 if the file has none. */
   readonly lastCommitUs: number;
+  /** The earliest one. */
+  readonly firstCommitUs: number;
   /** Nothing may be replayed after this file. */
   readonly reachesPoint: boolean;
 }
@@ -46,6 +48,7 @@ export async function writeRelayFile(
   const buffer = Buffer.allocUnsafe(COPY_BYTES);
   let gtids = EMPTY_GTIDS;
   let lastCommitUs = 0;
+  let firstCommitUs = Number.POSITIVE_INFINITY;
   let hasHead = false;
   for await (const segment of openSegments(store, span.segments, options)) {
     await download(segment, spool);
@@ -63,13 +66,14 @@ export async function writeRelayFile(
     for (const { gtid, commitUs } of taken) {
       added.add(gtid);
       lastCommitUs = Math.max(lastCommitUs, commitUs);
+      firstCommitUs = Math.min(firstCommitUs, commitUs);
     }
     gtids = unionGtids(gtids, added.build());
-    if (reachesPoint) return { path, gtids, lastCommitUs, reachesPoint };
+    if (reachesPoint) return { path, gtids, lastCommitUs, firstCommitUs, reachesPoint };
     // The later segments are what the parent timeline wrote after the fork.
     if (span.isInherited && containsGtids(unionGtids(applied, gtids), span.gtids)) break;
   }
-  return { path, gtids, lastCommitUs, reachesPoint: false };
+  return { path, gtids, lastCommitUs, firstCommitUs, reachesPoint: false };
 }
 
 /** Commit times sometimes run backwards, so a time cuts the log and never filters it. */

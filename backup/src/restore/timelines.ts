@@ -39,6 +39,10 @@ export function chooseTimeline(
   // A cluster that was created again empty, as GitOps does after a disaster, must not hide the data.
   const [first] = ordered.toSorted((a, b) => (beganBefore(a, b) ? -1 : 1));
   if (first === undefined || point.kind === 'time' || isRelated(first, chosen)) return chosen;
+  // Whoever restored this data into a new cluster has already made the choice.
+  const isRestored = ({ clusterId, origin }: TimelineContent): boolean =>
+    origin !== undefined && !isEarlierIncarnation(origin.parent.clusterId, clusterId);
+  if (ordered.some((it) => isRestored(it) && isRelated(it, chosen))) return chosen;
   const problem = `The newest timeline, ${chosen.clusterId}, does not continue the data of the earlier cluster of this name`;
   throw new RestoreError(
     'TimelineAmbiguous',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { timelineFolder } from '@radondb/api/backup';
+import { backupFolder, timelineFolder } from '@radondb/api/backup';
 import { readArchive } from '../../src/archiver/catalog.ts';
 import { historyReader } from '../../src/archiver/history.ts';
 import { Ledger } from '../../src/archiver/ledger.ts';
@@ -111,6 +111,24 @@ test('with recoveryWindow, the archive from the previous backup stays until the 
   assert.deepEqual(plan({ windowMs: 1 }, { 5: { verified: {} } }), [[1, 2, 3, 4], gtids('1-5')]);
 });
 
+test('with recoveryWindow, a failed backup stays as long as its schedule would keep it', () => {
+  const failed = { 1: { failure: 'mysqld did not start' } };
+  assert.deepEqual(plan({ ...daily(1, 365 * DAY_MS), windowMs: 1 }, failed)[0], []);
+  assert.deepEqual(plan({ ...daily(5), windowMs: 1 }, failed)[0], []);
+});
+
+test('a pin on a backup of an earlier timeline reaches the store', async (t) => {
+  const { job: old } = await aTimeline(t);
+  await retain(old, { policy: { ...BOTH_DAILY, ...daily(2) } });
+  const job = { ...old, timeline: { ...old.timeline, clusterId: 'c1.1' } };
+  await retain(job, { policy: { ...daily(1), keepers: { pinned: [idOf(1)] } } });
+  const { backups } = await listBackups(old.store, old.timeline);
+  assert.deepEqual(
+    backups.map(({ keepers }) => keepers),
+    [['pinned'], ['schedule-daily']],
+  );
+});
+
 test('the archive since a fork stays while the window begins before the first backup', () => {
   assert.deepEqual(plan(daily(1, 60 * HOUR_MS), {}, { origin: {} }), NOTHING);
   assert.deepEqual(plan(daily(1, 45 * HOUR_MS), {}, { origin: {} }), [[], gtids('1')]);
@@ -207,6 +225,16 @@ test('earlier timelines expire only with recoveryWindow, once the current one co
   await storeBackup(t, job, { ...aManifest(9, 2), timeline: job.timeline });
   const keepers = { pinned: [idOf(1)], 'schedule-daily': [idOf(3), idOf(7), idOf(9)] };
   const run = (more) => retain(job, { policy: { ...daily(1), keepers, ...more } });
+  assert.deepEqual(
+    await run({ windowMs: HOUR_MS }),
+    { deleted: [] },
+    'the only backup is not verified',
+  );
+  const verified = { formatVersion: 1, verifiedAt: new Date(), gtids: '', tables: 1 };
+  await job.store.put(
+    `${backupFolder(job.timeline, idOf(9))}verified.json`,
+    Buffer.from(JSON.stringify(verified)),
+  );
   for (const windowMs of [undefined, 3 * HOUR_MS])
     assert.deepEqual(await run({ windowMs }), { deleted: [] });
   assert.equal((await spans()).length, 3);

@@ -1,6 +1,6 @@
 /** What a restore learns from a store alone: verdicts, damage, parents and the spec. */
 import assert from 'node:assert/strict';
-import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { restorePointOf } from '@radondb/api';
@@ -16,11 +16,13 @@ import { markFailed } from '../../src/backups/marks.ts';
 import { readRecords, writeRecord } from '../../src/backups/records.ts';
 import { unpackBackup } from '../../src/backups/unpack-backup.ts';
 import { checkSegments, gapsAround } from '../../src/job/check-archive.ts';
+import { applyRelayFile } from '../../src/restore/applier.ts';
 import { describeTimelines } from '../../src/restore/describe.ts';
 import { ReplayError } from '../../src/restore/errors.ts';
 import { withFallback } from '../../src/restore/failures.ts';
 import { writeRelayFile } from '../../src/restore/relay-file.ts';
 import { readPlan } from '../../src/restore/source.ts';
+import { StoreError } from '../../src/store/store.ts';
 import { aFolder, aMember, commitMsOf, gtids, TIMELINE, WRITER } from '../archiver/an-archive.ts';
 import { aJob, aManifest, idOf, storeBackup } from '../backups/a-backup.ts';
 
@@ -166,6 +168,30 @@ describe('the recoverable period', () => {
     assert.equal((await checkSegments(job, [])).segments, 0);
   });
 
+  it('is checked again from a segment that could not be read', async (t) => {
+    const { job, store, files } = await aStore(t);
+    const [first] = files('**/*.seg');
+    utimesSync(first, new Date(0), new Date(Date.now() - 7_200_000));
+    const get = store.get.bind(store);
+    store.get = (key, call) => {
+      if (first.endsWith(key)) throw new StoreError('STORE_DENIED', 'cold storage');
+      return get(key, call);
+    };
+    for (const _ of [1, 2])
+      assert.deepEqual((await checkSegments(job, [])).problems, ['cold storage']);
+  });
+
+  it('ends before a file at which the applier stops without naming a transaction', async (t) => {
+    const path = join(aFolder(t), 'relay');
+    writeFileSync(path, '');
+    const row = { executed: String(gtids('1-6')), Replica_SQL_Running: 'No', errno: 0 };
+    const server = { dataFolder: aFolder(t), rows: async () => [row] };
+    const file = { path, gtids: gtids('7-9'), firstCommitUs: 7_000 };
+    const options = { signal: new AbortController().signal, onExecuted: () => {} };
+    const failure = { gtid: String(gtids('7-9')), atMs: 7 };
+    await assert.rejects(applyRelayFile(server, file, options), { code: 'ReplayFailed', failure });
+  });
+
   it('ends before a transaction that could not be replayed, and a backup is requested', async (t) => {
     const { job, store, windows, plan, backUp } = await aStore(t);
     const gtid = String(gtids('8'));
@@ -253,6 +279,18 @@ describe('a cluster that was created again empty', () => {
       code: 'TargetUnreachable',
       message: listing,
     });
+  });
+
+  it('is chosen without a question once the user has restored from it', async (t) => {
+    const { backUp, plan, store } = await aStore(t);
+    const restored = { ...TIMELINE, clusterId: 'r' };
+    await backUp(50, EMPTY, { gtids: `${OTHER_UUID}:1` });
+    await backUp(60, restored, { gtids: `${OTHER_UUID}:1-2` });
+    await writeRecord(store, restored, [
+      'origin',
+      { parent: EMPTY, forkGtids: `${OTHER_UUID}:1`, atMs: 1 },
+    ]);
+    assert.equal((await plan()).timeline, 'r');
   });
 
   it('is passed over once the earlier data has been restored', async (t) => {

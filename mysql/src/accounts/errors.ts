@@ -8,7 +8,7 @@ export class NotPrimaryError extends Error {
     super(
       primary === null
         ? 'no primary is available: try again later'
-        : `not the open primary: ask ${primary}`,
+        : `this member is not the primary: ask ${primary}`,
     );
     this.name = 'NotPrimaryError';
     this.details = primary === null ? [] : [primary];

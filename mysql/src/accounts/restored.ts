@@ -65,7 +65,7 @@ function changeOf(
   now: ListedAccount | undefined,
   hasObject: boolean,
 ): { readonly locked?: true; readonly mark?: MarkChange } | null {
-  if (mark === null) return now === undefined && !locked ? { locked: true } : null;
+  if (mark === null) return (now?.locked ?? true) && !locked ? { locked: true } : null;
   const retained = now?.mark?.retained === true;
   const retention = { retained: retained || null };
   const isSame = now?.mark?.owner === mark.owner && (now.mark.uid === mark.uid || retained);

@@ -28,6 +28,13 @@ describe('an account after a restore in place', () => {
     assert.deepEqual(outcome(byHand), { locked: true, reported: true });
   });
 
+  it('stays locked if an administrator or an earlier restore has locked it since', () => {
+    assert.deepEqual(outcome(byHand, { ...byHand, locked: true }), {
+      locked: true,
+      reported: true,
+    });
+  });
+
   it('stays open if it was retained', () => {
     assert.deepEqual(outcome(marked(), marked({ retained: true })), { mark: { retained: true } });
   });

@@ -49,4 +49,5 @@ export const BACKUP_STORE_CASES: readonly RuleCase[] = [
   oneValue('job.maxBandwidth', '50Mi', '50', 'must be at least 1Mi'),
   oneValue('job.resources.limits.memory', '1Gi', '100Mi', 'must be at least 512Mi'),
   oneValue('maxAge', '170h', '7d', 'must be a duration'),
+  oneValue('recoveryWindow', '168h', '7d', 'must be a duration in hours'),
 ];

@@ -21,9 +21,9 @@ test('a local cluster survives a disaster', {
   const demo = new DemoCluster();
   t.after(() => demo.close());
   const mysql = { version: found.installation.version.slice(0, 3) };
-  // `up` needs a cluster. A hibernated one starts nothing.
+  // `up` needs a cluster.
   const file = join(demo.folder, 'idle.yaml');
-  const idle = { metadata: { name: 'idle' }, spec: { replicas: 0, mysql } };
+  const idle = { metadata: { name: 'idle' }, spec: { replicas: 1, mysql } };
   await writeFile(
     file,
     JSON.stringify({ apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', ...idle }),
