@@ -1,6 +1,10 @@
 /** The disaster of support/disaster.ts in real pods, with MinIO. Run by long/cluster/disaster.test.ts. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { openStore } from '@radondb/backup/store';
-import { startNodeCluster } from '../nodes/cluster.ts';
+import { MysqlConnection } from '../chaos/mysql-connection.ts';
+import { startNodeCluster, untilTrue } from '../nodes/cluster.ts';
 import { prepareImages } from '../nodes/images.ts';
 import { installOperator, ok } from '../nodes/operator.ts';
 import { enterOwnMachine } from '../nodes/own-machine.ts';
@@ -8,11 +12,51 @@ import { HOST_ADDRESS } from '../nodes/places.ts';
 import { findPrograms } from '../nodes/programs.ts';
 import { surviveDisaster } from '../support/disaster.ts';
 import { startMinio } from '../support/minio.ts';
+import { CLI } from '../support/single-server.ts';
 import { DeployedCluster } from './deployed-cluster.ts';
 
 const say = (text) =>
   process.stdout.write(`${(performance.now() / 1_000).toFixed(0)} s  ${text}\n`);
 const namespace = 'shop';
+
+/** The plugin finds an UPDATE without WHERE, and restores the table to the moment before it. */
+async function bringBackRows(mysql: DeployedCluster, kubeconfig: string) {
+  const plugin = async (...args) => {
+    const all = [...CLI, ...args, '--kubeconfig', kubeconfig, '-n', namespace];
+    return (await promisify(execFile)(process.execPath, all)).stdout;
+  };
+  const login = { ...(await mysql.credentials()), host: (await mysql.services()).any };
+  const session = await MysqlConnection.open(login, { connectMs: 20_000, statementMs: 60_000 });
+  try {
+    await session.rows('CREATE TABLE app.prices (id INT KEY, price INT)');
+    await session.rows('INSERT INTO app.prices VALUES (1, 10), (2, 20)');
+    await session.rows('UPDATE app.prices SET price = 0');
+    let gtid = '';
+    await untilTrue('the UPDATE is found', signal, async () => {
+      const listing = await plugin('backup', 'find', 'demo', '--table', 'app.prices');
+      gtid = /(\S+) +app\.prices +UPDATE +2/.exec(listing)?.[1] ?? '';
+      return gtid !== '';
+    });
+    say(
+      await plugin(
+        'restore',
+        'demo',
+        '--table',
+        'app.prices',
+        '--before-gtid',
+        gtid,
+        '--overwrite',
+        '--yes',
+      ),
+    );
+    assert.deepEqual(await session.rows('SELECT price FROM app.prices'), [
+      { price: 10 },
+      { price: 20 },
+    ]);
+  } finally {
+    session.close();
+  }
+}
 
 const programs = await findPrograms(process.env);
 const images = await enterOwnMachine(prepareImages);
@@ -41,6 +85,7 @@ try {
       void (await mysql.kubectl(['delete', 'pod', name, '--grace-period=0', '--force'])),
     say,
   });
+  await bringBackRows(mysql, nodes.controlPlane.kubeconfig);
 } finally {
   await minio.stop();
   await nodes.down();
