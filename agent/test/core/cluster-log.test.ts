@@ -82,7 +82,7 @@ suite('the cluster log', () => {
     assert.match(refusal(anOpenCluster(revoke(2)), members({ epoch: 2 })), /while epoch 2/);
     assert.match(refusal(anOpenCluster(), members({ epoch: 0 })), /epoch 0/);
     assert.match(refusal(anOpenCluster(), members({ version: 3 })), /does not follow/);
-    assert.match(refusal(anOpenCluster(), members({ w: 0 })), /too small/);
+    assert.match(refusal(anOpenCluster(), members({ w: 0 })), /too few/);
     assert.match(refusal(anOpenCluster(), members({ w: 4 })), /never be gathered/);
     const none = members({ voters: ['B', 'C'], w: 1 });
     assert.match(refusal(anOpenCluster(), none), /A is primary and cannot leave/);
