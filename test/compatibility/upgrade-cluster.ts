@@ -198,7 +198,7 @@ function upgradeCluster(commit) {
 
   before(async () => {
     released = await releasedRoot(commit);
-    demo = new DemoCluster();
+    demo = new DemoCluster(commit === FIRST_RELEASE ? {} : { RADONDB_LOCAL_BACKUPS: 'manual' });
     await mkdir(join(demo.folder, 'current'));
     programs = await preparePrograms(join(demo.folder, 'current'), pino({ level: 'silent' }));
     use(released);

@@ -69,10 +69,13 @@ function upgradeSamples(released) {
     }
   }
 
-  const isSettled = ({ metadata, status }) => {
+  const isSettled = ({ metadata, spec, status }) => {
     const of = (type) => status?.conditions?.find((it) => it.type === type)?.status;
     const isCurrent = status?.observedGeneration === metadata.generation;
-    return isCurrent && of('Ready') === 'True' && of('PendingRestart') === 'False';
+    // The simulated agents do not seed a standby site, so it never becomes Ready.
+    const isUp =
+      of('Ready') === 'True' || (spec.sites !== undefined && status?.members?.length > 0);
+    return isCurrent && isUp && of('PendingRestart') === 'False';
   };
 
   async function install(root, env) {

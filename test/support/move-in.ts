@@ -105,7 +105,10 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
     await demo.eventually('rows from the running import', async () => {
       return (await query('SELECT n FROM endless LIMIT 1').catch(() => [])).length > 0;
     });
-    assert.equal(sysbench.exitCode, null, 'sysbench is still running');
+    if (sysbench.exitCode !== null) {
+      const { out, err } = await sysbenchEnded;
+      assert.fail(`sysbench has ended early: ${out}${err}\n${await demo.ok('logs', 'demo')}`);
+    }
     process.kill(mysqldPid, 'SIGKILL');
     await demo.eventually('a new primary', async () => {
       const { epoch, primary } = await demo.status();

@@ -1,5 +1,6 @@
 /** One call to the API server as its administrator, without a process for each. */
 import { request } from 'node:https';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { ControlPlane } from '../../support/kube/control-plane.ts';
 
 /** JSON as it is. */
@@ -36,6 +37,11 @@ export async function apiCall(
           const text = Buffer.concat(chunks).toString('utf8');
           const status = response.statusCode ?? 0;
           if (status === 404 || status === 409) return resolve(null);
+          // The API server refuses requests for a moment after a CRD has changed.
+          if (status === 429)
+            return resolve(
+              sleep(1_000).then(() => apiCall(plane, method, path, body, contentType)),
+            );
           if (status < 300) return resolve(JSON.parse(text));
           reject(new Error(`${method} ${path}: ${status} ${text}`));
         });
