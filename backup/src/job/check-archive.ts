@@ -71,6 +71,6 @@ export function gapsAround(content: TimelineContent, backup: BackupManifest): re
   // The archiver reports a gap after the newest backup, and may still be able to fill it.
   const lost = subtractGtids(intersectGtids(chain.missing, gtids), pruned);
   const gap = `The archive lacks ${countGtids(lost)} transaction(s) after backup ${previous?.id}: ${lost}`;
-  const damaged = followArchive(gtids, archive).unreadable.map(({ message }) => message);
+  const damaged = chain.unreadable.map(({ message }) => message);
   return isEmptyGtids(lost) ? damaged : [gap, ...damaged];
 }

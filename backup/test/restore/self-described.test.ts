@@ -159,6 +159,15 @@ describe('the recoverable period', () => {
     assert.deepEqual(await windows(), [[timeOf(2), timeOf(9)]]);
   });
 
+  it('is still reported as damaged if no later segment names the gap', async (t) => {
+    const { job, store, files, backUp } = await aStore(t);
+    flip(files('**/*.seg')[8]);
+    const newest = await backUp(9);
+    await checkSegments(job, []);
+    const content = await new TimelineReader(store).own(TIMELINE);
+    assert.match(gapsAround(content, newest).join(), /its content is damaged/);
+  });
+
   it('is checked from where the last verification ended', async (t) => {
     const { job, store } = await aStore(t);
     await writeRecord(store, TIMELINE, [

@@ -54,7 +54,7 @@ describe('recovery on a bad day', { skip: 'reason' in found && found.reason }, (
     assert.equal(files(`backups/${await idOf('good')}/verified.json`).length, 1);
     const isRepaired = async () => (await demo.run('backup', 'verify', 'good')).code === 0;
     await demo.eventually('the repair', isRepaired, 180_000);
-    assert.equal((await dryRun('--after-gtid', gtid)).code, 0);
+    await demo.ok('restore', 'demo', '--dry-run', '--after-gtid', gtid);
   });
 
   it('passes over a backup that failed its verification, and takes another', async () => {
@@ -106,7 +106,7 @@ describe('recovery on a bad day', { skip: 'reason' in found && found.reason }, (
     await demo.sql('CREATE FUNCTION g() RETURNS INT RETURN 4; INSERT INTO t VALUES (g())');
     await demo.sql('CREATE TABLE paid (id INT KEY)');
     await findArchived(demo, 'TABLE paid');
-    const { clusterId } = await demo.status();
+    const clusterId = await kubectl('get', 'myc', 'demo', '-o', 'jsonpath={.status.clusterId}');
     await demo.eventually(
       'a window',
       async () => (await demo.status()).recoverable?.length > 0,
