@@ -112,7 +112,7 @@ class RebuildMemory {
     this.reason = `has errant transactions ${gtids}`;
   }
 
-  /** The member goes on with the data that it has. */
+  /** The member keeps its current data. */
   cancel(): void {
     this.reason = null;
     this.requestId = null;

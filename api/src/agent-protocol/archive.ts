@@ -9,7 +9,7 @@ export interface ArchiveWindow {
 
 /** What the primary reports about the binlog archive. GTID sets are texts. */
 export interface ArchiveReport {
-  /** What the store has, in segments or in its oldest backup. Members may purge it (B5). */
+  /** What the store has in segments, or in backups instead. Members may purge it (B5). */
   readonly archived: string;
   /** Settled transactions that the archiver has passed and the store lacks. */
   readonly missing: string;

@@ -34,7 +34,7 @@ export interface WatermarkMessage {
 export interface ArchiverState {
   /** `monotonicMs` of the newest watermark that the archive has caught up with. */
   readonly caughtUpMs: number | null;
-  /** What the store has: in segments, or in its oldest backup. */
+  /** What the store has in segments, or in the backups that retention relies on. */
   readonly archived: string;
   /** Older transactions that the store lacks. */
   readonly missing: string;

@@ -106,7 +106,7 @@ describe('a damaged backup', () => {
     assert.deepEqual(await windows(), []);
   });
 
-  it('is found by a restore, which marks it and goes on with an older one', async (t) => {
+  it('is found by a restore, which marks it and uses an older one', async (t) => {
     const { store, job, files, plan } = await aStore(t);
     flip(files(`**/${idOf(6)}/data.tar.zst`)[0]);
     const restore = (source) =>

@@ -218,7 +218,7 @@ export class Sessions {
   async #restore(connection: Connection): Promise<void> {
     try {
       await connection.reset();
-      // A reset selects the server's character set, while the driver goes on sending UTF-8.
+      // A reset selects the server's character set, but the driver always sends UTF-8.
       await connection.query('SET NAMES utf8mb4');
       await connection.query(this.#setup);
       this.#putBack(connection);

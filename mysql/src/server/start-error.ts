@@ -1,6 +1,6 @@
 import { DAMAGED } from './log-tail.ts';
 
-/** mysqld did not come up. `logTail` is the end of its log, `hint` what a person can do, when it is known. */
+/** mysqld failed to start. `logTail` is the end of its log, and `hint` is the remedy, if known. */
 export class MysqldStartError extends Error {
   readonly code = 'MYSQLD_START';
   readonly hint: string | null;

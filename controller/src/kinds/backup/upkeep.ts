@@ -41,7 +41,7 @@ export function upkeepDigest(seen: UpkeepObservation): string {
   const { spec, policy } = upkeepOf(seen);
   // An autoscaler changes the number of readers all day.
   const settings = { ...spec, readers: undefined };
-  // A backup that is pinned later was requested by a schedule or by the operator.
+  // Removing the label of a scheduled Backup pins it, which the store must record.
   const pinned = seen.backups.filter((it) => keeperOfObject(it) === KEEPERS.pinned);
   const content = [settings, policy?.schedules, pinned.map(({ metadata }) => metadata.name)];
   return createHash('sha256').update(JSON.stringify(content)).digest('hex').slice(0, 16);
