@@ -1,0 +1,55 @@
+/** Programs that only tests need. They are downloaded into the tool cache on first use. */
+import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { mkdir, rename, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import * as tools from '@radondb/tools';
+import { createWorkDir, userCacheDir } from '@radondb/tools/cache';
+
+/**
+ * Returns the cache folder for `name` and `pins`. If there is none, `fill(folder, work)` creates its
+ * contents, and may use `work` for temporary files.
+ */
+export async function cached(name: string, pins: unknown, fill): Promise<string> {
+  const cache = userCacheDir(process.env);
+  const digest = createHash('sha256').update(JSON.stringify(pins)).digest('hex');
+  const folder = join(cache, `test-${name}-${digest.slice(0, 12)}`);
+  if (existsSync(folder)) return folder;
+  const work = await createWorkDir(cache);
+  try {
+    await mkdir(join(work, 'result'));
+    await fill(join(work, 'result'), work);
+    await rename(join(work, 'result'), folder).catch((error) => {
+      // Another test may have been faster.
+      if (!existsSync(folder)) throw error;
+    });
+    return folder;
+  } finally {
+    await rm(work, { recursive: true, force: true });
+  }
+}
+
+/**
+ * Unpacks Debian packages, without their dependencies, and returns the folder that contains `usr`.
+ * Debian removes superseded versions, so a pin that is gone falls back to the suite's current one.
+ *
+ * @param pins the version of each package
+ */
+export function debianPackages(suite: string, pins: Record<string, string>): Promise<string> {
+  const names = Object.keys(pins);
+  return cached(names[0], [suite, pins], async (root, dir) => {
+    const mirror = tools.chooseDebianMirror(await tools.readAptSources('/etc/apt'));
+    if (mirror === null) throw new Error(`Cannot download ${names[0]}: apt has no Debian mirror`);
+    const [arch, env] = [tools.thisArchitecture(), process.env];
+    const apt = await tools.createPrivateApt({ dir, mirror, arch, env, suites: [suite] });
+    await tools.updateLists(apt);
+    const files = await tools.namedPackages(apt, names);
+    for (const { name, version } of files.filter((it) => it.version !== pins[it.name]))
+      process.emitWarning(`Debian ${suite} no longer has ${name} ${pins[name]}; using ${version}`);
+    await tools.downloadAll({ apt, files, dir, onBytes() {} });
+    for (const { fileName } of files)
+      await promisify(execFile)('dpkg-deb', ['-x', join(dir, fileName), root]);
+  });
+}
