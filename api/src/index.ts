@@ -45,7 +45,11 @@ export {
   DEFAULT_MYSQL_CLUSTER_SPEC,
 } from './defaults/mysql-cluster.ts';
 export { applyDatabaseDefaults, type CompleteMysqlDatabase } from './defaults/mysql-database.ts';
-export { applyUserDefaults, type CompleteMysqlUser } from './defaults/mysql-user.ts';
+export {
+  applyUserDefaults,
+  type CompleteMysqlUser,
+  defaultConnectionSecretName,
+} from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';
 export * from './gtid.ts';

@@ -71,8 +71,8 @@ export const REFERENCES: Readonly<Record<string, KindReferences>> = {
     restoreFrom: 'bootstrap.restore.from',
   },
   MysqlUser: {
-    names: { 'passwordSecretRef.name': 'Secret' },
-    receivers: ['passwordSecretRef.key'],
+    names: { 'passwordSecretRef.name': 'Secret', connectionSecretName: 'Secret' },
+    receivers: ['passwordSecretRef.key', 'connectionSecretName'],
   },
   Restore: { names: below('from', RESTORE_SOURCE), receivers: ['from'], restoreFrom: 'from' },
 };

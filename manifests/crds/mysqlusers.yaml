@@ -96,7 +96,6 @@ spec:
               type: object
               required:
                 - clusterRef
-                - passwordSecretRef
               description: Desired state of the account.
               properties:
                 clusterRef:
@@ -322,7 +321,7 @@ spec:
                   type: object
                   required:
                     - name
-                  description: Secret key that holds the password. Updating the Secret changes the password.
+                  description: Secret key that holds the password. Updating the Secret changes the password. If omitted, the operator generates a password and writes it to the connection Secret.
                   properties:
                     name:
                       type: string
@@ -343,6 +342,15 @@ spec:
                         - rule: self.matches("^[-._a-zA-Z0-9]+$")
                           message: 'must be a key of a Secret: letters, digits, "-", "_" and "."'
                           reason: FieldValueInvalid
+                connectionSecretName:
+                  type: string
+                  minLength: 1
+                  maxLength: 253
+                  description: Secret in the MysqlUser's namespace to which the operator writes the host, port, database, user name, password, URIs and CA. Defaults to NAME-mysql if passwordSecretRef is omitted, and to none otherwise.
+                  x-kubernetes-validations:
+                    - rule: self.matches("^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$")
+                      message: 'must be the name of a Secret: lower case letters, digits, "-" and "."'
+                      reason: FieldValueInvalid
                 keepOldPassword:
                   type: string
                   maxLength: 32
@@ -445,6 +453,15 @@ spec:
                       withGrantOption:
                         type: boolean
                         description: As in spec.grants.
+                binding:
+                  type: object
+                  required:
+                    - name
+                  description: The connection Secret, as the Service Binding specification expects it.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the Secret, in the MysqlUser's namespace.
                 passwordVersion:
                   type: string
                   description: resourceVersion of the Secret whose password is in effect.

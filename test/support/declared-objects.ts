@@ -34,6 +34,19 @@ export function declaredObjects(
   };
   return {
     create,
+    find,
+    settled,
+    patch: (resource, name, value) =>
+      api((client, call) =>
+        client.patch(resource, { name, namespace }, { type: 'merge', value }, call),
+      ),
+    delete: (resource, name) =>
+      api((client, call) => client.delete(resource, { name, namespace }, call)),
+    async generatedUser(name: string, more = {}) {
+      const object = { metadata: { name, namespace }, spec: { clusterRef, ...more } };
+      await create(MYSQL_USERS, { apiVersion, kind: 'MysqlUser', ...object });
+      return await settled(MYSQL_USERS, name);
+    },
     async user(name: string, password: string, more = {}) {
       const metadata = { name, namespace };
       const data = { password: Buffer.from(password).toString('base64') };

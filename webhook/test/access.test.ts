@@ -62,6 +62,18 @@ test('a cert-manager issuer needs permission to request certificates', () => {
   );
 });
 
+test('naming a connection Secret needs access to it and to the password that it gets', () => {
+  const own = { passwordSecretRef: { name: 'own' } };
+  const copied = { ...own, connectionSecretName: 'copy' };
+  assert.deepEqual(needed('MysqlUser', {}), []);
+  assert.deepEqual(needed('MysqlUser', copied, copied), []);
+  assert.deepEqual(needed('MysqlUser', copied, own), [
+    'get secrets/own',
+    'get secrets/copy',
+    'create secrets',
+  ]);
+});
+
 test('a permission that cannot be checked is refused, and many references take one request', async () => {
   const author = { user: { username: 'dev' }, namespace: 'shop' };
   const many = ['a', 'b', 'c'].map((name) => ({

@@ -14,7 +14,10 @@ export interface CompleteMysqlUserSpec {
     readonly subject?: string | undefined;
   };
   readonly limits: Required<NonNullable<MysqlUserSpec['limits']>>;
-  readonly passwordSecretRef: { readonly name: string; readonly key: string };
+  /** Absent: the operator generates the password. */
+  readonly passwordSecretRef?: { readonly name: string; readonly key: string };
+  /** Absent only with `passwordSecretRef`. */
+  readonly connectionSecretName?: string;
   /** A duration. */
   readonly keepOldPassword: string;
   readonly reclaimPolicy: 'Retain' | 'Delete';
@@ -31,6 +34,10 @@ const NO_LIMITS = {
   maxUserConnections: 0,
 };
 
+export function defaultConnectionSecretName(user: string): string {
+  return `${user}-mysql`;
+}
+
 /** Fills in what is absent and spells privileges as MySQL does. Applied twice it gives the same. */
 export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
   const { metadata, spec } = user;
@@ -44,7 +51,10 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
       grants: (spec.grants ?? []).flatMap(effectiveGrant),
       tls: { require: namesCertificate ? 'x509' : 'none', ...spec.tls },
       limits: { ...NO_LIMITS, ...spec.limits },
-      passwordSecretRef: { key: 'password', ...spec.passwordSecretRef },
+      ...(spec.passwordSecretRef === undefined
+        ? { connectionSecretName: defaultConnectionSecretName(metadata.name) }
+        : { passwordSecretRef: { key: 'password', ...spec.passwordSecretRef } }),
+      ...(spec.connectionSecretName && { connectionSecretName: spec.connectionSecretName }),
       keepOldPassword: spec.keepOldPassword ?? '1h',
       reclaimPolicy: spec.reclaimPolicy ?? 'Delete',
     },

@@ -68,14 +68,18 @@ const limitsSchema = Type.Object(
   { ...closed, description: 'Resource limits of the account.' },
 );
 
+const secretName = {
+  minLength: 1,
+  maxLength: 253,
+  pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
+  'x-radondb-message': 'must be the name of a Secret: lower case letters, digits, "-" and "."',
+};
+
 const secretRefSchema = Type.Object(
   {
     name: Type.String({
-      minLength: 1,
-      maxLength: 253,
-      pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$',
+      ...secretName,
       description: "Name of the Secret, in the MysqlUser's namespace.",
-      'x-radondb-message': 'must be the name of a Secret: lower case letters, digits, "-" and "."',
     }),
     key: Type.Optional(
       Type.String({
@@ -90,7 +94,8 @@ const secretRefSchema = Type.Object(
   },
   {
     ...closed,
-    description: 'Secret key that holds the password. Updating the Secret changes the password.',
+    description:
+      'Secret key that holds the password. Updating the Secret changes the password. If omitted, the operator generates a password and writes it to the connection Secret.',
   },
 );
 
@@ -141,7 +146,14 @@ export const mysqlUserSpecSchema = Type.Object(
     grants: Type.Optional(grantsSchema),
     tls: Type.Optional(tlsSchema),
     limits: Type.Optional(limitsSchema),
-    passwordSecretRef: secretRefSchema,
+    passwordSecretRef: Type.Optional(secretRefSchema),
+    connectionSecretName: Type.Optional(
+      Type.String({
+        ...secretName,
+        description:
+          "Secret in the MysqlUser's namespace to which the operator writes the host, port, database, user name, password, URIs and CA. Defaults to NAME-mysql if passwordSecretRef is omitted, and to none otherwise.",
+      }),
+    ),
     keepOldPassword: Type.Optional(keepOldPasswordSchema),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {

@@ -40,6 +40,12 @@ const mysqlUserStatusSchema = Type.Object(
         },
       ),
     ),
+    binding: Type.Optional(
+      Type.Object(
+        { name: Type.String({ description: "Name of the Secret, in the MysqlUser's namespace." }) },
+        { description: 'The connection Secret, as the Service Binding specification expects it.' },
+      ),
+    ),
     passwordVersion: Type.Optional(
       Type.String({ description: 'resourceVersion of the Secret whose password is in effect.' }),
     ),

@@ -4,6 +4,7 @@ import { type MysqlUser, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { checkUserName, checkUserNameKept } from './account-name.ts';
 import { checkAccountTls } from './account-tls.ts';
 import { checkClusterKept } from './cluster-ref.ts';
+import { checkConnectionSecret, warnOfRotation } from './connection-secret.ts';
 import { checkGrants } from './grants.ts';
 import { checkHosts } from './hosts.ts';
 import { checkKeepOldPassword } from './keep-old-password.ts';
@@ -15,6 +16,7 @@ const RULES: readonly UserRule[] = [
   checkGrants,
   checkAccountTls,
   checkKeepOldPassword,
+  checkConnectionSecret,
 ];
 
 const checkSchema = makeChecker(mysqlUserSchema);
@@ -28,7 +30,7 @@ export function validateMysqlUser(value: unknown): ObjectValidation<MysqlUser> {
   const spec = { ...applyUserDefaults(user).spec, grants: user.spec.grants ?? [] };
   const complete = { ...user, spec };
   const problems = RULES.flatMap((rule) => rule(complete));
-  return { value: problems.length === 0 ? user : null, problems, warnings: [] };
+  return { value: problems.length === 0 ? user : null, problems, warnings: warnOfRotation(user) };
 }
 
 /** As `validateMysqlUser`, and whether the account may become this from what it was. */

@@ -13,6 +13,7 @@ import { AGENT_IMAGE } from './agent-image.ts';
 import { clientOf } from './connection.ts';
 import { installAdmission, installDefinitions } from './definitions.ts';
 import { type LocalApi, OPERATOR_NAMESPACE, startKubeApi, startOwnApi } from './local-api.ts';
+import { localEndpoint } from './local-endpoint.ts';
 
 const MYSQL_IMAGES = { '9.7': 'mysql:9.7', '8.4': 'mysql:8.4' } as const;
 
@@ -85,6 +86,7 @@ async function startOurs(
       namespace: OPERATOR_NAMESPACE,
       mysqlImages: MYSQL_IMAGES,
       isSingleMachine: true,
+      localEndpoint: (cluster) => localEndpoint(dataDir, cluster),
     },
     instance: `box-${process.pid}`,
     logger,

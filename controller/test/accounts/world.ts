@@ -5,6 +5,7 @@ import {
   type AccountsAnswer,
   type AccountsRequest,
   authoritySecretName,
+  internalSecretName,
   tlsSecretName,
 } from '@radondb/api';
 import {
@@ -85,6 +86,7 @@ export class World implements AsyncDisposable {
       { namespace: 'shop', name: authoritySecretName('demo') },
       { 'operator.crt': 'c', 'operator.key': 'k' },
     );
+    await world.secret({ namespace: 'shop', name: internalSecretName('demo') }, { agent: 'key' });
     return world;
   }
 

@@ -12,13 +12,16 @@ const app = { schema: 'app' };
 
 const USERS: readonly Omit<RuleCase, 'kind'>[] = [
   {
-    name: 'nothing said of cluster and password',
+    name: 'nothing said of the cluster',
     good: user({}),
     bad: {},
-    refused: [
-      { field: 'spec.clusterRef', message: '' },
-      { field: 'spec.passwordSecretRef', message: '' },
-    ],
+    refused: [{ field: 'spec.clusterRef', message: '' }],
+  },
+  {
+    name: 'a connection Secret with capitals',
+    good: user({ connectionSecretName: 'db' }),
+    bad: user({ connectionSecretName: 'DB' }),
+    refused: [{ field: 'spec.connectionSecretName', message: 'must be the name of a Secret' }],
   },
   {
     name: 'a user with a quote',

@@ -230,7 +230,7 @@ const CLUSTERS: readonly Omit<BadSpec, 'kind'>[] = [
 ];
 
 const USERS: readonly Omit<BadSpec, 'kind'>[] = [
-  { name: 'nothing at all', spec: {}, fields: ['spec.clusterRef', 'spec.passwordSecretRef'] },
+  { name: 'nothing at all', spec: {}, fields: ['spec.clusterRef'] },
   { name: 'the administrator', spec: user({ user: 'root' }), fields: ['spec.user'] },
   {
     name: 'an account of the operator',

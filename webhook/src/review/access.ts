@@ -46,7 +46,19 @@ export function neededPermissions(request: AdmissionRequest): readonly NeededPer
     )
     .map(({ kind: referenced, name, field }) => ({ ...PERMISSIONS[referenced], name, field }));
   const restored = isRedirected === true ? borrowed(request, spec) : [];
-  return [...named, ...restored, ...issued(request.address.name, spec, oldSpec)];
+  return [
+    ...named,
+    ...restored,
+    ...issued(request.address.name, spec, oldSpec),
+    ...written(spec, oldSpec),
+  ];
+}
+
+/** The operator would create a Secret under a name of the author's choice. */
+function written(spec: unknown, oldSpec: unknown): readonly NeededPermission[] {
+  return valuesAt(spec, 'connectionSecretName')
+    .filter(({ value }) => value !== fieldOf(oldSpec, 'connectionSecretName'))
+    .map(({ field }) => ({ verb: 'create', resource: 'secrets', field }));
 }
 
 /** The operator would request a certificate for names of the author's choice, and copy its key. */

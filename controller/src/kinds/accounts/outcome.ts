@@ -41,6 +41,13 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   return { state: 'stalled', reason: STALLING[worst], message };
 }
 
+/** Whether the request is in effect, except for grants on tables that do not exist yet. */
+export function isApplied(outcome: Outcome): boolean {
+  if (outcome.kind === 'unreachable') return false;
+  const { done, problems } = outcome.answer;
+  return done || (problems.length > 0 && problems.every(({ code }) => code === 'WAITING'));
+}
+
 /** Null: only when something changes. */
 export function retryAfterMs(outcome: Outcome, nowMs: number): number | null {
   if (outcome.kind === 'unreachable') return RETRY_MS.unreachable;

@@ -34,6 +34,10 @@ export const ACCOUNT_REASONS = Object.freeze({
   secretKeyNotFound: 'SecretKeyNotFound',
   /** Stalled: what stands in the Secret cannot be a password. */
   passwordNotUsable: 'PasswordNotUsable',
+  /** Stalled: the name of the connection Secret is taken. Reconciling: that Secret is about to go. */
+  secretConflict: 'SecretConflict',
+  /** Stalled: the API server refuses to store the connection Secret. */
+  secretNotWritten: 'SecretNotWritten',
   /** Stalled: an older object declares the same. */
   declaredTwice: 'DeclaredTwice',
   /** Stalled: what is there was made by somebody else. */

@@ -16,6 +16,7 @@ import type { ReadObject } from '../cluster/observe.ts';
 import { callPrimary } from './call-primary.ts';
 import {
   describeLock,
+  isApplied,
   isUnknownToAgent,
   type Outcome,
   retryAfterMs,
@@ -29,7 +30,7 @@ import {
 } from './reasons.ts';
 import { conditionsOf, type Verdict } from './verdict.ts';
 
-const FIELD_MANAGER = 'radondb-controller';
+export const FIELD_MANAGER = 'radondb-controller';
 const STATUS_MANAGER = 'radondb-controller-status';
 
 export interface DeclaredDeps {
@@ -60,6 +61,17 @@ export interface Planned {
   readonly warnings?: readonly Pick<Condition, 'type' | 'reason' | 'message'>[];
   /** For a verdict that can change without an event. */
   readonly requeueAfterMs?: number;
+  /** Writes what the object gives to applications: after an `ensure`, and before any other plan. */
+  readonly publish?: (isApplied: boolean) => Promise<Published>;
+}
+
+export interface Published {
+  /** Fields of the status, whatever the outcome. One that is undefined is removed. */
+  readonly status: Readonly<Record<string, unknown>>;
+  /** Why the object is not ready, even if MySQL is as declared. */
+  readonly verdict?: Verdict;
+  /** Replaces the delay that the agent's answer asks for. */
+  readonly requeueAfterMs?: number;
 }
 
 export function reconcileDeclared(kind: DeclaredKind, deps: DeclaredDeps): Reconcile {
@@ -76,6 +88,7 @@ class Run {
   readonly #signal: AbortSignal;
   #object: KubeObject;
   #planned: Planned | undefined;
+  #published: Published | undefined;
 
   constructor(kind: DeclaredKind, deps: DeclaredDeps, object: KubeObject, signal: AbortSignal) {
     this.#kind = kind;
@@ -88,6 +101,7 @@ class Run {
     const planned = await this.#kind.plan(this.#object, this.#deps, this.#signal);
     const { plan, requeueAfterMs } = planned;
     this.#planned = planned;
+    if (plan.do !== 'ensure') this.#published = await planned.publish?.(false);
     switch (plan.do) {
       case 'nothing':
         return { outcome: 'being deleted' };
@@ -146,13 +160,19 @@ class Run {
     await this.#addFinalizer();
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
     const result = verdictOf(outcome, planned.inForce);
-    const verdict = result.state === 'stalled' ? result : (plan.refusal ?? result);
+    this.#published = await planned.publish?.(isApplied(outcome));
+    const { verdict: unpublished, requeueAfterMs } = this.#published ?? {};
+    const refusal = plan.refusal ?? (isApplied(outcome) ? unpublished : undefined);
+    const verdict = result.state === 'stalled' ? result : (refusal ?? result);
     if (outcome.kind === 'answer' && outcome.answer.changes.length > 0) {
       this.#tell('Normal', E.changed, outcome.answer.changes.join('; '));
       this.#tellWarnings(outcome.answer);
     }
     await this.#say(verdict, result.state === 'ready' ? planned.status : null);
-    return waitFor(verdict.reason, outcome, this.#deps.now());
+    return {
+      ...waitFor(verdict.reason, outcome, this.#deps.now()),
+      ...(requeueAfterMs && { requeueAfterMs }),
+    };
   }
 
   async #addFinalizer(): Promise<void> {
@@ -189,17 +209,20 @@ class Run {
     const { name, namespace = 'default', generation } = metadata;
     const before = recordOf(this.#object['status']);
     const { conditions: known, observedGeneration: _known, ...kept } = before;
-    const conditions = conditionsOf(verdict, {
+    const said = this.#published?.verdict ? { ...verdict, keepsReady: false } : verdict;
+    const conditions = conditionsOf(said, {
       ...{ before: (known ?? []) as readonly Condition[], generation },
       now: new Date(this.#deps.now()).toISOString(),
       warnings: this.#planned?.warnings ?? [],
     });
-    const status = {
+    const all = {
       ...(generation === undefined ? {} : { observedGeneration: generation }),
       ...{ conditions },
       ...(fields ?? kept),
       ...this.#planned?.always,
+      ...this.#published?.status,
     };
+    const status = Object.fromEntries(Object.entries(all).filter(([, it]) => it !== undefined));
     if (isDeepStrictEqual(before, status)) return;
     if (verdict.state === 'stalled' && !isStalledSo(before, verdict))
       this.#tell('Warning', E.stalled, verdict.message);

@@ -3,7 +3,7 @@
  * these objects by little: whether they are there, whom they allow, and who is primary.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { recordOf } from '@radondb/api';
+import { CLUSTER_LABEL, recordOf, tlsSecretName } from '@radondb/api';
 import {
   changedBeyondStatus,
   type KeySource,
@@ -15,7 +15,7 @@ import {
 } from '@radondb/kube';
 import { schemaKey } from './database/observe.ts';
 import { activeSiteOf } from './observe-cluster.ts';
-import { accountKey, clusterOf, secretKey } from './user/observe.ts';
+import { accountKey, clusterOf, secretKeys } from './user/observe.ts';
 
 /** Names of the indices that DECLARED_INDICES makes. */
 const BY_CLUSTER = 'cluster';
@@ -26,7 +26,7 @@ const BY_SCHEMA = 'schema';
 /** Index functions: the values under which an object is found. */
 export const USER_INDICES: Readonly<Record<string, (object: KubeObject) => readonly string[]>> = {
   [BY_CLUSTER]: clusterKeys,
-  [BY_SECRET]: (object) => listOf(secretKey(object)),
+  [BY_SECRET]: secretKeys,
   [BY_ACCOUNT]: (object) => listOf(accountKey(object)),
 };
 
@@ -57,11 +57,21 @@ export function mysqlUserSources(
     ...secrets.map((source) =>
       keysFrom({
         ...{ source, isDependent: true },
-        keysOf: (secret) => keysBy(objects.store, BY_SECRET, keyOf(secret.metadata)),
+        keysOf: (secret) => [
+          ...keysBy(objects.store, BY_SECRET, keyOf(secret.metadata)),
+          ...trustingUsers(objects.store, secret),
+        ],
         isRelevant: (now, old) => now.metadata.resourceVersion !== old.metadata.resourceVersion,
       }),
     ),
   ];
+}
+
+/** Connection Secrets hold the CA of their cluster. */
+function trustingUsers(users: Store<KubeObject>, { metadata }: KubeObject): readonly string[] {
+  const name = metadata.labels?.[CLUSTER_LABEL];
+  if (name === undefined || metadata.name !== tlsSecretName(name)) return [];
+  return keysBy(users, BY_CLUSTER, keyOf({ ...metadata, name }));
 }
 
 /** What a user outside its cluster's namespace may be granted depends on its databases. */

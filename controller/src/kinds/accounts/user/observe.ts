@@ -3,20 +3,28 @@
 import {
   applyUserDefaults,
   type CompleteMysqlUser,
+  defaultConnectionSecretName,
   type FieldProblem,
   type MysqlUser,
   recordOf,
   validateMysqlUser,
 } from '@radondb/api';
-import { isNotFound, type KubeObject, type KubeReader, keyOf } from '@radondb/kube';
+import { isNotFound, type KubeObject, type KubeReader, keyOf, unless } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
-import type { ReadObject } from '../../cluster/observe.ts';
 import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
+import { type ObservedConnection, secretText } from './connection-secret.ts';
+import {
+  generatedPasswords,
+  type ObserveConnectionDeps,
+  observeConnection,
+} from './observe-connection.ts';
 
 export type ObservedPassword =
   | { readonly kind: 'found'; readonly password: string; readonly version: string }
+  /** Generated, and not in the connection Secret yet. */
+  | { readonly kind: 'new'; readonly password: string }
   | { readonly kind: 'no-secret' }
-  /** Made by this operator, for a cluster. */
+  /** Made by this operator. */
   | { readonly kind: 'of-a-cluster' }
   | { readonly kind: 'no-key'; readonly keys: readonly string[] }
   /** Bytes that are no UTF-8. */
@@ -32,15 +40,15 @@ export interface UserObservation {
   /** Null: the spec does not say which. */
   readonly cluster: ObservedCluster | null;
   readonly password: ObservedPassword;
+  /** Null: the user has no connection Secret. */
+  readonly connection: ObservedConnection | null;
   /** Other MysqlUsers of that cluster and user name. */
   readonly rivals: readonly KubeObject[];
   /** The MysqlDatabases of that cluster. */
   readonly databases: readonly KubeObject[];
 }
 
-export interface ObserveUserDeps {
-  readonly read: ReadObject;
-  readonly client: KubeReader;
+export interface ObserveUserDeps extends ObserveConnectionDeps {
   /** All MysqlUsers that name this account (userIndexKey), from the cache. */
   readonly usersOf: (account: string) => readonly KubeObject[];
   /** All MysqlDatabases of a cluster (`namespace/name`), from the cache. */
@@ -59,9 +67,10 @@ export async function observeUser(
   const { namespace = 'default', deletionTimestamp } = object.metadata;
   const clusterName = clusterOf(object);
   const account = accountKey(object);
+  const connection = user && (await observeConnection(deps, user, signal));
   return {
     nowMs: deps.now(),
-    ...{ object, user, problems },
+    ...{ object, user, problems, connection },
     cluster:
       clusterName === null
         ? null
@@ -72,7 +81,7 @@ export async function observeUser(
     password:
       user === null || deletionTimestamp !== undefined
         ? { kind: 'no-secret' }
-        : await observePassword(deps.client, namespace, user, signal),
+        : await observePassword(deps, user, connection, signal),
     databases: clusterName === null ? [] : deps.databasesIn(keyOf(clusterName)),
     rivals:
       account === null
@@ -97,39 +106,55 @@ export function accountKey(object: KubeObject): string | null {
   return `${cluster.namespace}/${cluster.name} ${user ?? object.metadata.name}`;
 }
 
-/** For an index over MysqlUsers: `namespace/name` of the Secret that its password is in. */
-export function secretKey(object: KubeObject): string | null {
-  const { name } = recordOf(recordOf(object['spec'])['passwordSecretRef']);
-  return typeof name === 'string' ? `${object.metadata.namespace ?? 'default'}/${name}` : null;
+/** For an index over MysqlUsers: `namespace/name` of its password and connection Secrets. */
+export function secretKeys({ metadata, spec }: KubeObject): readonly string[] {
+  const { passwordSecretRef, connectionSecretName } = recordOf(spec);
+  return [
+    recordOf(passwordSecretRef)['name'],
+    connectionSecretName ?? defaultConnectionSecretName(metadata.name),
+  ].flatMap((name) =>
+    typeof name === 'string' ? [`${metadata.namespace ?? 'default'}/${name}`] : [],
+  );
+}
+
+async function observePassword(
+  { client, read }: ObserveUserDeps,
+  user: CompleteMysqlUser,
+  connection: ObservedConnection | null,
+  signal: AbortSignal,
+): Promise<ObservedPassword> {
+  const { passwordSecretRef } = user.spec;
+  if (passwordSecretRef !== undefined)
+    return await readPassword(
+      client,
+      user.metadata.namespace ?? 'default',
+      passwordSecretRef,
+      signal,
+    );
+  if (connection === null || connection.obstacle !== null) return { kind: 'no-secret' };
+  const { current, next } = generatedPasswords(read, user, connection);
+  if (next !== null) return { kind: 'new', password: next };
+  if (current === null || connection.secret === null) return { kind: 'no-secret' };
+  return { kind: 'found', password: current, version: connection.secret.metadata.resourceVersion };
 }
 
 /** From the API server, not from a cache: no password stays in memory. */
-async function observePassword(
+async function readPassword(
   client: KubeReader,
   namespace: string,
-  { spec }: CompleteMysqlUser,
+  { name, key }: { readonly name: string; readonly key: string },
   signal: AbortSignal,
 ): Promise<ObservedPassword> {
-  const { name, key } = spec.passwordSecretRef;
-  const secret = await client.get(SECRETS, { namespace, name }, { signal }).catch(nullIfNotFound);
+  const secret = await client
+    .get(SECRETS, { namespace, name }, { signal })
+    .catch(unless(isNotFound));
   if (secret === null) return { kind: 'no-secret' };
   // Whoever may write a MysqlUser, and not read Secrets, would have its content sent to a server of his.
   if (secret.metadata.labels?.['app.kubernetes.io/managed-by'] === 'radondb-mysql')
     return { kind: 'of-a-cluster' };
   const data = recordOf(secret['data']);
-  const encoded = Object.hasOwn(data, key) ? data[key] : undefined;
-  if (typeof encoded !== 'string') return { kind: 'no-key', keys: Object.keys(data).sort() };
-  try {
-    const password = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(
-      Buffer.from(encoded, 'base64'),
-    );
-    return { kind: 'found', password, version: secret.metadata.resourceVersion };
-  } catch {
-    return { kind: 'not-text' };
-  }
-}
-
-function nullIfNotFound(error: unknown): null {
-  if (isNotFound(error)) return null;
-  throw error;
+  if (!Object.hasOwn(data, key)) return { kind: 'no-key', keys: Object.keys(data).sort() };
+  const password = secretText(secret, key);
+  if (password === null) return { kind: 'not-text' };
+  return { kind: 'found', password, version: secret.metadata.resourceVersion };
 }

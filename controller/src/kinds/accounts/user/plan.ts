@@ -21,8 +21,11 @@ import {
 } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import type { Verdict } from '../verdict.ts';
-import type { ObservedPassword, UserObservation } from './observe.ts';
+import type { UserObservation } from './observe.ts';
 import type { TenantGrants } from './tenancy.ts';
+
+/** Applications have only the old password until the new one is in the connection Secret. */
+const UNTIL_PUBLISHED = '87600h';
 
 export function planUser(observation: UserObservation, tenant: TenantGrants | null): DeclaredPlan {
   const { object, user, cluster, password, nowMs } = observation;
@@ -46,11 +49,15 @@ export function planUser(observation: UserObservation, tenant: TenantGrants | nu
   const refusal = tenant && schemaVerdict(tenant, namespace);
   // Leaving the grant out for a moment would interrupt a running application.
   if (refusal?.state === 'waiting') return { do: 'say', verdict: refusal };
-  const obstacle = rivalVerdict(observation, user) ?? passwordVerdict(password, object, user);
+  const obstacle = rivalVerdict(observation, user) ?? passwordVerdict(observation, user);
   // Without its password the account cannot be updated, so a refused grant could not be revoked.
   if (obstacle !== null) return refusal ? lock(refusal) : { do: 'say', verdict: obstacle };
-  if (cluster.object === null || password.kind !== 'found') return { do: 'nothing' };
-  const spec = { ...user.spec, grants: tenant?.granted ?? user.spec.grants };
+  if (cluster.object === null || !('password' in password)) return { do: 'nothing' };
+  const spec = {
+    ...user.spec,
+    grants: tenant?.granted ?? user.spec.grants,
+    ...(password.kind === 'new' && { keepOldPassword: UNTIL_PUBLISHED }),
+  };
   return {
     do: 'ensure',
     cluster: cluster.object,
@@ -145,10 +152,14 @@ function hostsOf(object: KubeObject): readonly string[] {
 }
 
 function passwordVerdict(
-  password: ObservedPassword,
-  { metadata }: KubeObject,
+  { password, connection, object: { metadata } }: UserObservation,
   { spec }: CompleteMysqlUser,
 ): Verdict | null {
+  if (spec.passwordSecretRef === undefined) {
+    if ('password' in password) return null;
+    const message = 'Waiting for the cluster to start before a password is generated.';
+    return connection?.obstacle ?? { state: 'waiting', reason: R.primaryNotReachable, message };
+  }
   const { name, key } = spec.passwordSecretRef;
   const secret = `Secret ${metadata.namespace ?? 'default'}/${name}`;
   switch (password.kind) {
@@ -168,7 +179,7 @@ function passwordVerdict(
     case 'of-a-cluster':
       return {
         ...{ state: 'stalled', reason: R.passwordNotUsable, keepsReady: true },
-        message: `${secret} belongs to a cluster and cannot be used for an account: put the password in a separate Secret.`,
+        message: `${secret} is managed by the operator and cannot be used for an account: put the password in a separate Secret.`,
       };
     case 'not-text':
       return {
@@ -176,6 +187,7 @@ function passwordVerdict(
         message: `Key ${key} of ${secret} is not UTF-8 text: put a password there.`,
       };
     case 'found':
+    case 'new':
       return null;
   }
 }

@@ -2,20 +2,18 @@
 
 import type { Reconcile } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
+import { RETRY_MS } from '../outcome.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import { type ObserveUserDeps, observeUser } from './observe.ts';
 import { accountsOf, planUser } from './plan.ts';
-import {
-  COMPARE_EVERY_MS,
-  differingPassword,
-  type StandbyPasswordDeps,
-} from './standby-password.ts';
+import { publishConnection } from './publish-connection.ts';
+import { COMPARE_EVERY_MS, comparePassword, type StandbyPasswordDeps } from './standby-password.ts';
 import { retainedCondition, tenantGrants } from './tenancy.ts';
 
 export type MysqlUserDeps = DeclaredDeps &
   StandbyPasswordDeps &
-  Pick<ObserveUserDeps, 'usersOf' | 'databasesIn'>;
+  Pick<ObserveUserDeps, 'usersOf' | 'databasesIn' | 'operator'>;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
@@ -28,10 +26,18 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const tenant = tenantGrants(observation);
         const plan = planUser(observation, tenant);
         const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
-        const verdict = isStandby ? await differingPassword(deps, observation, signal) : null;
+        const compared = isStandby ? await comparePassword(deps, observation, signal) : null;
+        const isReplicated = compared === 'equal';
         return {
-          plan: verdict === null ? plan : { do: 'say', verdict },
+          plan: compared === null || isReplicated ? plan : { do: 'say', verdict: compared },
+          publish: (isApplied) =>
+            publishConnection(deps, observation, isApplied || isReplicated, signal),
           ...(isStandby && { requeueAfterMs: COMPARE_EVERY_MS }),
+          // No event tells that a local cluster has got its ports.
+          ...(plan.do === 'say' &&
+            plan.verdict.reason === R.primaryNotReachable && {
+              requeueAfterMs: RETRY_MS.unreachable,
+            }),
           ...(tenant && {
             always: { retainedGrants: tenant.retained },
             warnings: retainedCondition(tenant),

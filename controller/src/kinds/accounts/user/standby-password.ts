@@ -18,12 +18,12 @@ export interface StandbyPasswordDeps {
   readonly members: Pick<MemberClient, 'checkPassword'>;
 }
 
-/** Null if the passwords are equal, or if they cannot be compared now. */
-export async function differingPassword(
+/** Null if the passwords cannot be compared now. */
+export async function comparePassword(
   { read, members }: StandbyPasswordDeps,
   { object, user, cluster, password }: UserObservation,
   signal: AbortSignal,
-): Promise<Verdict | null> {
+): Promise<Verdict | 'equal' | null> {
   if (user === null || cluster?.object == null || password.kind !== 'found') return null;
   const { lead = '' } = (cluster.object as Partial<MysqlCluster>).status?.sites ?? {};
   const seen = { cluster: cluster.object, objects: objectsOf(read, cluster.object) };
@@ -34,10 +34,12 @@ export async function differingPassword(
     .checkPassword(target, request, { signal, timeoutMs: REQUEST_MS })
     .catch(() => null);
   signal.throwIfAborted();
-  if (answer?.differs !== true) return null;
+  if (answer === null) return null;
+  if (!answer.differs) return 'equal';
+  const { passwordSecretRef, connectionSecretName } = user.spec;
   return {
     state: 'stalled',
     reason: R.passwordDiffers,
-    message: `The password in Secret ${user.spec.passwordSecretRef.name} differs from the one at the active site, ${cluster.activeSite}. This standby rejects it, and a promotion would change the account's password. Copy the Secret from ${cluster.activeSite}.`,
+    message: `The password in Secret ${passwordSecretRef?.name ?? connectionSecretName} differs from the one at the active site, ${cluster.activeSite}. This standby rejects it, and a promotion would change the account's password. Copy the password from ${cluster.activeSite}.`,
   };
 }

@@ -46,6 +46,11 @@ export interface OperatorSettings extends OperatorModel {
   readonly mysqlImages: Readonly<Record<'9.7' | '8.4', string>>;
   /** The DNS domain of the Kubernetes cluster, for certificates. Default: cluster.local. */
   readonly clusterDomain?: string;
+  /** Where applications reach a local cluster, in place of its Services. Null: not known yet. */
+  readonly localEndpoint?: (cluster: {
+    readonly namespace: string;
+    readonly name: string;
+  }) => Promise<{ readonly host: string; readonly port: number } | null>;
 }
 
 /** The model of a cluster. `replicas: 0` keeps the members and runs none of them. */

@@ -1,0 +1,84 @@
+/** Reads the connection Secret of a MysqlUser, and what the cluster contributes to it. */
+import {
+  anyServiceName,
+  type CompleteMysqlUser,
+  defaultConnectionSecretName,
+  internalSecretName,
+  primaryServiceName,
+  TLS_FILES,
+  tlsSecretName,
+} from '@radondb/api';
+import { isNotFound, type KubeReader, unless } from '@radondb/kube';
+import { SECRETS } from '@radondb/kube/resources';
+import type { ReadObject } from '../../cluster/observe.ts';
+import type { OperatorSettings } from '../../cluster/resources/model-of.ts';
+import {
+  type Endpoint,
+  nextPassword,
+  type ObservedConnection,
+  ownershipVerdict,
+  secretText,
+} from './connection-secret.ts';
+
+export interface ObserveConnectionDeps {
+  readonly read: ReadObject;
+  readonly client: KubeReader;
+  readonly operator?: Pick<OperatorSettings, 'localEndpoint'>;
+}
+
+/** Null: the user has no connection Secret. */
+export async function observeConnection(
+  deps: ObserveConnectionDeps,
+  user: CompleteMysqlUser,
+  signal: AbortSignal,
+): Promise<ObservedConnection | null> {
+  const { namespace = 'default' } = user.metadata;
+  const name = user.spec.connectionSecretName ?? defaultConnectionSecretName(user.metadata.name);
+  if (user.spec.connectionSecretName === undefined) {
+    // After a change to passwordSecretRef, applications may still use the Secret from before.
+    const earlier = deps.read(SECRETS, { namespace, name });
+    if (earlier === undefined || ownershipVerdict(earlier, user) !== null) return null;
+  }
+  // A cached copy could be older than the last rotation.
+  const secret = await deps.client
+    .get(SECRETS, { namespace, name }, { signal })
+    .catch(unless(isNotFound));
+  const tls = clusterSecret(deps.read, user, tlsSecretName);
+  const ca = secretText(tls, TLS_FILES.mysqlCa) ?? secretText(tls, TLS_FILES.ca);
+  const endpoint = await endpointOf(deps, user);
+  return {
+    name,
+    secret,
+    obstacle: secret && ownershipVerdict(secret, user),
+    server: endpoint === null || ca === null ? null : { ...endpoint, ca },
+  };
+}
+
+/** `next` is a password that the Secret does not hold yet. Both are null if none can be made now. */
+export function generatedPasswords(
+  read: ReadObject,
+  user: CompleteMysqlUser,
+  { secret, server }: ObservedConnection,
+): { readonly current: string | null; readonly next: string | null } {
+  const current = secretText(secret, 'password') || null;
+  const key = secretText(clusterSecret(read, user, internalSecretName), 'agent');
+  return { current, next: key && server ? nextPassword(user, secret, current, key) : null };
+}
+
+function clusterSecret(
+  read: ReadObject,
+  { spec: { clusterRef } }: CompleteMysqlUser,
+  nameOf: (cluster: string) => string,
+) {
+  return read(SECRETS, { namespace: clusterRef.namespace, name: nameOf(clusterRef.name) });
+}
+
+async function endpointOf(
+  { operator }: ObserveConnectionDeps,
+  { spec: { clusterRef, hosts } }: CompleteMysqlUser,
+): Promise<Endpoint | null> {
+  if (operator?.localEndpoint !== undefined) return await operator.localEndpoint(clusterRef);
+  // Connection pools recover by themselves behind the proxy, but it hides the client's address.
+  const service = hosts.includes('%') ? anyServiceName : primaryServiceName;
+  return { host: `${service(clusterRef.name)}.${clusterRef.namespace}.svc`, port: 3306 };
+}

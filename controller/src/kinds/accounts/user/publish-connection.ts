@@ -1,0 +1,109 @@
+/** Writes the connection Secret of a MysqlUser. It only gets a password that MySQL accepts. */
+import { isDeepStrictEqual } from 'node:util';
+import type { CompleteMysqlUser } from '@radondb/api';
+import { ApiError, type KubeObject } from '@radondb/kube';
+import { SECRETS } from '@radondb/kube/resources';
+import { covers } from '../../cluster/resources/covers.ts';
+import { RETRY_MS } from '../outcome.ts';
+import { ACCOUNT_EVENT_REASONS as E, ACCOUNT_REASONS as R } from '../reasons.ts';
+import { type DeclaredDeps, FIELD_MANAGER, type Published } from '../reconcile-declared.ts';
+import {
+  connectionMetadata,
+  connectionTexts,
+  type ObservedConnection,
+  secretText,
+} from './connection-secret.ts';
+import type { UserObservation } from './observe.ts';
+
+const UNBOUND = { binding: undefined };
+
+/** @param isAccepted whether MySQL is known to accept the observed password */
+export async function publishConnection(
+  deps: Pick<DeclaredDeps, 'client' | 'events'>,
+  { object, user, cluster, password, connection }: UserObservation,
+  isAccepted: boolean,
+  signal: AbortSignal,
+): Promise<Published> {
+  if (user === null) return { status: {} };
+  if (connection === null) return { status: UNBOUND };
+  const { name, secret, obstacle, server } = connection;
+  if (obstacle !== null) return { status: UNBOUND, verdict: obstacle };
+  const accepted = isAccepted && 'password' in password ? password.password : null;
+  const stored = secretText(secret, 'password') || null;
+  const published = accepted ?? stored;
+  const isWritable = published !== null && server !== null && cluster?.allows === true;
+  const texts = isWritable ? connectionTexts(user, server, published) : {};
+  const isNew = isWritable && published !== stored;
+  if (stored === null && !isNew) return notYet(name, isAccepted);
+  const written = await write(deps, user, connection, { texts, isRotated: isNew }, signal).catch(
+    rejection,
+  );
+  if (written instanceof ApiError) {
+    const message = `Cannot write Secret ${name}: ${written.message}`;
+    return {
+      status: stored === null ? UNBOUND : { binding: { name } },
+      verdict: { state: 'stalled', reason: R.secretNotWritten, message },
+      requeueAfterMs: RETRY_MS.waiting,
+    };
+  }
+  if (isNew) {
+    const event = { type: 'Normal', reason: E.changed, action: 'Reconcile' } as const;
+    deps.events.record({ ...event, regarding: object, note: `Secret ${name} has a new password` });
+  }
+  if (accepted === null || user.spec.passwordSecretRef !== undefined)
+    return { status: { binding: { name } } };
+  return {
+    status: { binding: { name }, passwordVersion: written.metadata.resourceVersion },
+    // The next request limits the previous password to spec.keepOldPassword.
+    ...(isNew && { requeueAfterMs: 1_000 }),
+  };
+}
+
+function notYet(name: string, isAccepted: boolean): Published {
+  const message = `Secret ${name} is written when the cluster has an address and certificates.`;
+  return {
+    status: UNBOUND,
+    verdict: { state: 'waiting', reason: R.primaryNotReachable, message },
+    ...(isAccepted && { requeueAfterMs: RETRY_MS.unreachable }),
+  };
+}
+
+/** @throws the error if it is transient, such as a concurrent write */
+function rejection(error: unknown): ApiError {
+  if (error instanceof ApiError && [400, 403, 422].includes(error.code)) return error;
+  throw error;
+}
+
+/** Keys, labels and annotations that others have added stay. */
+async function write(
+  { client }: Pick<DeclaredDeps, 'client'>,
+  user: CompleteMysqlUser,
+  { name, secret }: ObservedConnection,
+  content: { readonly texts: Readonly<Record<string, string>>; readonly isRotated: boolean },
+  signal: AbortSignal,
+): Promise<KubeObject> {
+  const { namespace = 'default' } = user.metadata;
+  const options = { signal, fieldManager: FIELD_MANAGER };
+  const metadata = connectionMetadata(user, secret, content.isRotated);
+  const data = Object.fromEntries(
+    Object.entries(content.texts).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  if (secret === null) {
+    const head = { apiVersion: 'v1', kind: 'Secret', type: 'servicebinding.io/mysql' };
+    const object = { ...head, metadata: { name, namespace, ...metadata }, data };
+    return await client.create(SECRETS, object, options);
+  }
+  const { ownerReferences, ...marks } = metadata;
+  const isCurrent =
+    covers(secret.metadata, marks) &&
+    Object.entries(content.texts).every(([key, text]) => secretText(secret, key) === text) &&
+    isDeepStrictEqual(secret.metadata.ownerReferences ?? [], ownerReferences);
+  if (isCurrent) return secret;
+  const { uid, resourceVersion } = secret.metadata;
+  return await client.patch(
+    SECRETS,
+    { namespace, name },
+    { type: 'merge', value: { metadata, data } },
+    { ...options, preconditions: { uid, resourceVersion } },
+  );
+}
