@@ -45,12 +45,27 @@ test("a restore that borrows another cluster's store needs access to whatever th
   assert.deepEqual(restore({ cluster: { name: 'other' } }), all);
   assert.deepEqual(restore({ backupRef: { name: 'nightly' } }), all);
   assert.deepEqual(restore({ cluster: { name: 'db' } }), []);
-  assert.deepEqual(
-    restore({ cluster: { name: 'other', namespace: 'far' }, identitySecret: 'key' }),
-    ['get secrets/key'],
-  );
   const bootstrap = { restore: { from: { cluster: { name: 'other' } } } };
   assert.deepEqual(needed('MysqlCluster', { bootstrap }), all);
+});
+
+test("a Restore of foreign backups borrows the target's store and key unless it names both", () => {
+  const all = ['get all secrets', 'update all persistentvolumeclaims'];
+  const restore = (from) => needed('Restore', { clusterRef: { name: 'db' }, from });
+  const store = { s3: { bucket: 'b' } };
+  const key = 'get secrets/key';
+  for (const cluster of [
+    { name: 'other', namespace: 'far' },
+    { name: 'db', namespace: 'far' },
+  ]) {
+    assert.deepEqual(restore({ cluster }), all);
+    assert.deepEqual(restore({ cluster, store }), all);
+    assert.deepEqual(restore({ cluster, identitySecret: 'key' }), [key, ...all]);
+    assert.deepEqual(restore({ cluster, store, identitySecret: 'key' }), [key]);
+    // A new cluster can only borrow from its own spec, whose references are checked.
+    assert.deepEqual(needed('MysqlCluster', { bootstrap: { restore: { from: { cluster } } } }), []);
+  }
+  assert.deepEqual(restore({ cluster: { name: 'db' }, store }), all);
 });
 
 test('a cert-manager issuer needs permission to request certificates', () => {

@@ -73,8 +73,9 @@ function issued(cluster: string, spec: unknown, oldSpec: unknown): readonly Need
 }
 
 /**
- * A restore from another cluster or from a Backup uses that one's store and keys. They can change
- * or appear after admission, so the author needs access to all that they could be.
+ * A restore from a neighbour or from a Backup uses that one's store and keys, and a restore from
+ * anywhere else uses the target's unless it names its own. They can change or appear after
+ * admission, so the author needs access to all that they could be.
  */
 function borrowed(request: AdmissionRequest, spec: unknown): readonly NeededPermission[] {
   const path = REFERENCES[request.address.kind]?.restoreFrom;
@@ -83,7 +84,14 @@ function borrowed(request: AdmissionRequest, spec: unknown): readonly NeededPerm
   const source = fieldOf(from.value, 'cluster');
   const target = fieldOf(fieldOf(spec, 'clusterRef'), 'name') ?? request.address.name;
   const isElsewhere = (fieldOf(source, 'namespace') ?? request.namespace) !== request.namespace;
-  if (isElsewhere || fieldOf(source, 'name') === target) return [];
+  if (isElsewhere || fieldOf(source, 'name') === target) {
+    const names = (field: string): boolean => fieldOf(from.value, field) !== undefined;
+    const isOwn = !isElsewhere && !names('store');
+    // A new cluster has the store and key in its own spec, where they are checked as references.
+    const isNamed =
+      request.address.kind !== 'Restore' || (names('store') && names('identitySecret'));
+    if (isOwn || isNamed) return [];
+  }
   const { Secret, PersistentVolumeClaim } = PERMISSIONS;
   return [Secret, PersistentVolumeClaim].map((it) => ({ ...it, field: from.field }));
 }
