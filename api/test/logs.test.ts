@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { escapeControls, redactMessage, redactStatement } from '../src/logs/safe-text.ts';
+import { escapeControls, redactMessage, redactStatement } from '../src/logs/index.ts';
 import { logSettingsOf, withSlowLog } from '../src/logs/settings.ts';
 
 test('spec.logs.slow replaces the server variables in any spelling', () => {
@@ -40,6 +40,8 @@ test('only statements that mention a password lose their strings', () => {
     ["CREATE USER 'a'@'%' IDENTIFIED BY <secret>, 'b'@'%' IDENTIFIED BY <secret>"],
     ["UPDATE u SET password = 'x' WHERE id = 1", 'UPDATE u SET password = <redacted> WHERE id = 1'],
     [`SET @s = 'ALTER USER a IDENTIFIED BY "x"', @t = 1`, 'SET @s = <redacted>'],
+    ['SELECT 1 FROM u WHERE password = ? AND a -price > 0'],
+    ["UPDATE u SET api_key = 'x', a = 'b'", "UPDATE u SET api_key = <redacted>, a = 'b'"],
     ['DO 1 /* password: x */ + 2', 'DO 1 <redacted> + 2'],
   ])
     assert.equal(redactStatement(sql), expected);
@@ -58,22 +60,51 @@ test('a password is removed whatever surrounds it and wherever the statement is 
     (it) => `SET @s = 'SET PASSWORD = ''${it.replaceAll("'", "''")}'''`,
     (it) => `CHANGE REPLICATION SOURCE TO SOURCE_PASSWORD='${it}'`,
     (it) => `INSERT INTO users (passwd) VALUES ('${it}')`,
+    (it) => `update t a set a.v = aes_encrypt(a.v, '${it}')`,
+    (it) => `SELECT '${it}' AS secret FROM a_long_name`,
   );
   fc.assert(
     fc.property(fc.array(noise), form, password, fc.nat(9), (before, statement, odd, cut) => {
       const sql = `${before.join(' ')} ${statement(`hunter2${odd}hunter2`)}`;
-      assert.doesNotMatch(redactStatement(sql.slice(0, sql.length - cut)), /hunter/);
+      const text = sql.slice(0, sql.length - cut);
+      assert.doesNotMatch(redactStatement(text), /hunter/);
+      assert.doesNotMatch(redactMessage(`Can't run it. Query: '${text}`), /hunter/);
     }),
     { seed: 26, numRuns: 2_000 },
   );
 });
 
-test('an error message is cut at a password clause', () => {
+test('an error message is cut at the first string of a statement with a password', () => {
   const denied = "Access denied for user 'a'@'b' (using password: YES)";
   assert.equal(redactMessage(denied), denied);
   assert.equal(
     redactMessage("Query: 'CREATE USER u IDENTIFIED WITH x AS '$A$005$abc''"),
-    "Query: 'CREATE USER u IDENTIFIED WITH <redacted>",
+    "Query: 'CREATE USER u IDENTIFIED WITH x AS <redacted>",
+  );
+  for (const text of [
+    `Cannot update Secret "demo-tls": it's immutable`,
+    "Duplicate entry 'a'. Query: 'INSERT INTO t VALUES ('a')'",
+    'radondb migrate check --password-file f https://minio:9000/bucket',
+  ])
+    assert.equal(redactMessage(text), text);
+});
+
+// A pattern that takes quadratic time would run for minutes here.
+test('long repetitive text is redacted like short text', () => {
+  const pieces = [
+    ...['a', ' ', '-', '.', ':', '@', '/', '"', "'", '\\', '\\"', '`', '/*', '0x', 'a:', '://a:'],
+    ...['eyJ-', 'eyJ', '--', ' -p', 'mysql ', 'set ', 'token', 'token ', 'pwd="', '$A$005$'],
+    ...['-----BEGIN ', 'IDENTIFIED WITH ', 'Bearer', "'a'@", 'password'],
+  ];
+  const unit = fc.array(fc.constantFrom(...pieces), { minLength: 1, maxLength: 3 });
+  fc.assert(
+    fc.property(unit, (parts) => {
+      const filler = parts.join('');
+      const text = `SELECT pwd=hunter2 ${filler.repeat(200_000 / filler.length)}`;
+      for (const redact of [redactStatement, redactMessage])
+        assert.ok(redact(text).startsWith('SELECT pwd=<redacted>'));
+    }),
+    { seed: 36, numRuns: 60, examples: pieces.map((piece) => [[piece]]) },
   );
 });
 

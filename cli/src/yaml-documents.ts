@@ -1,6 +1,16 @@
 /** Reads YAML as people save it, and as kubectl reads it. */
+
+import { escapeLines } from '@radondb/api/logs';
 import { messageOf } from '@radondb/runtime';
-import { parseAllDocuments, type YAMLParseError } from 'yaml';
+import {
+  type CreateNodeOptions,
+  Document,
+  isScalar,
+  parseAllDocuments,
+  type SchemaOptions,
+  visit,
+  type YAMLParseError,
+} from 'yaml';
 import { UsageError } from './exit-codes.ts';
 
 /** Mistakes that the parser's own message does not name. */
@@ -50,4 +60,14 @@ function describe(path: string, error: YAMLParseError): string {
   const place = start === undefined ? '' : `:${start.line}:${start.col}`;
   const [what = ''] = error.message.split('\n');
   return `  ${path}${place}: ${what.replace(/ at line \d+, column \d+:?$/, '')}`;
+}
+
+/** Control characters go into double quotes, where the terminal's escaping keeps their value. */
+export function toYaml(value: unknown, options?: CreateNodeOptions & SchemaOptions): string {
+  const document = new Document(value, options);
+  visit(document, (_key, node) => {
+    if (isScalar(node) && typeof node.value === 'string' && escapeLines(node.value) !== node.value)
+      node.type = 'QUOTE_DOUBLE';
+  });
+  return document.toString();
 }

@@ -28,8 +28,8 @@ test('the status shows each table in progress, without control characters', () =
   const tables = [{ name: 'shop.\x1b[2Jitems', rowsDone: 1_500, rowsTotal: 20_000 }];
   const status = { phase: 'Copying', message: 'Copying the source.', progress: { tables } };
   assert.deepEqual(migrationLines('demo', status).slice(2), [
-    'TABLE           ROWS   OF ABOUT',
-    'shop. [2Jitems  1,500  20,000',
+    'TABLE                ROWS   OF ABOUT',
+    'shop.\\u001b[2Jitems  1,500  20,000',
   ]);
 });
 

@@ -135,5 +135,5 @@ it("supersedes an earlier copy of the same name, but never the origin's own time
 
 it("prints the plan's warnings without control characters", () => {
   const plan = planOf({ storedBytes: 1 }, { segments: 0, segmentBytes: 0, warnings: ['a\x1bb'] });
-  assert.equal(describePlan(plan, {}).at(-1), 'Warning:   a b');
+  assert.equal(describePlan(plan, {}).at(-1), 'Warning:   a\\u001bb');
 });

@@ -1,16 +1,10 @@
 import { run } from '../src/program.ts';
-import type { Terminal } from '../src/terminal.ts';
+import { processTerminal, type Terminal } from '../src/terminal.ts';
 
 /** Nobody looks at it. */
 export function silentTerminal(): Terminal {
-  return {
-    isTty: false,
-    columns: 100,
-    rows: 40,
-    out: () => {},
-    err: () => {},
-    paint: (_colour, text) => text,
-  };
+  const nowhere = { write: () => {} };
+  return processTerminal({}, { stdout: nowhere, stderr: nowhere });
 }
 
 export interface RunOptions {
@@ -26,15 +20,9 @@ export async function runCli(
 ): Promise<{ code: number; out: string; err: string }> {
   let out = '';
   let err = '';
-  const terminal: Terminal = {
-    ...silentTerminal(),
-    out: (text) => {
-      out += text;
-    },
-    err: (text) => {
-      err += text;
-    },
-  };
+  const stdout = { write: (text) => (out += text) };
+  const stderr = { write: (text) => (err += text) };
+  const terminal = processTerminal({}, { stdout, stderr });
   const code = await run(args, { env, terminal, isPlugin });
   return { code, out, err };
 }

@@ -36,7 +36,7 @@ test('clusters are found, and a failed or damaged backup shows its cause', async
   const { out } = await run('list', '-n', 'shop');
   assert.match(
     out,
-    /Recoverable: +no period\n.* Failed +pinned\n.*a table is {2}\[2Jcorrupt\n.*is damaged/s,
+    /Recoverable: +no period\n.* Failed +pinned\n.*a table is \\u001b\[2Jcorrupt\n.*is damaged/s,
   );
   const missing = await run('list', 'dmeo');
   assert.equal(missing.code, 4);

@@ -5,6 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Finding } from '@radondb/api';
+import { escapeControls } from '@radondb/api/logs';
 import { only, type Session } from '@radondb/mysql/client';
 import { isUserSchema } from '@radondb/mysql/sql';
 import { nameList } from '@radondb/runtime';
@@ -66,7 +67,7 @@ function findingsOf(tables: readonly string[]): readonly Finding[] {
       type: 'TablesWithoutPrimaryKey',
       status: 'True',
       reason: 'PrimaryKeyMissing',
-      message: `Tables without a primary key slow down replication and failover: ${nameList(tables)}. To add a key, copy the rows into a new table that has one (INSERT ... SELECT, then RENAME TABLE). Do not add an AUTO_INCREMENT column with ALTER TABLE: each member may number the rows differently.`,
+      message: `Tables without a primary key slow down replication and failover: ${nameList(tables.map(escapeControls))}. To add a key, copy the rows into a new table that has one (INSERT ... SELECT, then RENAME TABLE). Do not add an AUTO_INCREMENT column with ALTER TABLE: each member may number the rows differently.`,
     },
   ];
 }

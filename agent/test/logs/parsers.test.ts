@@ -243,3 +243,18 @@ test('an unavoidable warning is a note, and other warnings stay', () => {
   assert.equal(severityOf('[MY-010068] [Server] CA certificate ca.crt is self signed.'), 'Note');
   assert.equal(severityOf("[MY-000067] [Server] unknown variable 'loose_x=1'."), 'Warning');
 });
+
+test('an error record hides the same secrets as a slow record', () => {
+  for (const sql of [
+    "UPDATE d SET v=AES_ENCRYPT('x','hunter2') WHERE id=2",
+    "INSERT INTO u (name, password) VALUES ('a', 'hunter2')",
+    "update u set pwd='hunter2'",
+    "UPDATE u SET secret='hunter2'",
+  ]) {
+    const message = `TRANSACTION 7, MySQL thread id 9, query id 3 10.0.0.7 app updating ${sql}`;
+    assert.doesNotMatch(
+      errorRecord({ severity: 'Note', message, isCut: false }, NOW).msg,
+      /hunter/,
+    );
+  }
+});

@@ -1,2 +1,3 @@
-export * from './safe-text.ts';
+export * from './escape.ts';
+export * from './redact.ts';
 export * from './settings.ts';

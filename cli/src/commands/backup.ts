@@ -1,6 +1,5 @@
 import { createInterface } from 'node:readline/promises';
 import { Command, Option } from 'commander';
-import { stringify } from 'yaml';
 import { type Call, createBackup, deleteBackup, verifyBackup } from '../backup/actions.ts';
 import { backupTable } from '../backup/describe.ts';
 import { listBackups } from '../backup/objects.ts';
@@ -12,6 +11,7 @@ import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { STATUS_FORMATS } from '../output/status-format.ts';
 import type { StoreOptions } from '../store/open.ts';
+import { toYaml } from '../yaml-documents.ts';
 import { findCommand } from './restore.ts';
 
 const WAIT_MS = 24 * 3_600_000;
@@ -55,7 +55,7 @@ function listCommand(context: Context): Command {
         if (items.length === 0 && name !== undefined) await getCluster(access, name);
         const list = { apiVersion: 'v1', kind: 'List', items };
         if (output === 'json') terminal.out(`${JSON.stringify(list, null, 2)}\n`);
-        else if (output === 'yaml') terminal.out(stringify(list));
+        else if (output === 'yaml') terminal.out(toYaml(list));
         else if (items.length === 0) terminal.err('There are no backups.\n');
         else terminal.out(backupTable(items));
       });

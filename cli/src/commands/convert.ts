@@ -1,12 +1,12 @@
 import { buffer } from 'node:stream/consumers';
+import { printable } from '@radondb/api/logs';
 import { Command } from 'commander';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { type Converted, convert } from '../convert/convert.ts';
 import type { Note } from '../convert/old-object.ts';
 import { UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
-import { decodeYaml, parseYaml } from '../yaml-documents.ts';
+import { decodeYaml, parseYaml, toYaml } from '../yaml-documents.ts';
 
 interface Options {
   readonly file: readonly string[];
@@ -34,7 +34,7 @@ Nothing is applied:  kubectl radondb convert -f old.yaml > new.yaml, review it, 
       for (const file of files) converted.push(...convert(await read(file), { migrate }));
       const { terminal } = context;
       for (const { from, notes } of converted)
-        for (const note of notes) terminal.err(`${oneLine(`${from}: ${textOfNote(note)}`)}\n`);
+        for (const note of notes) terminal.err(`${printable(`${from}: ${textOfNote(note)}`)}\n`);
       const objects = converted.flatMap((it) => it.objects);
       if (objects.length === 0)
         throw new UsageError(
@@ -58,12 +58,12 @@ function render({ from, objects, notes }: Converted): string {
     notes.length === 0 ? `From ${from}.` : `From ${from}. Not carried over as it was:`,
     ...notes.map((note) => `- ${textOfNote(note)}`),
   ];
-  const head = lines.map((line) => `# ${oneLine(line)}\n`).join('');
+  const head = lines.map((line) => `# ${printable(line)}\n`).join('');
   if (objects.length === 0) return `---\n${head}`;
   return objects
     .map((object, index) => {
       // kubectl reads YAML 1.1, in which an unquoted ON or no is a boolean.
-      const text = stringify(object, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
+      const text = toYaml(object, { aliasDuplicateObjects: false, compat: 'yaml-1.1' });
       return `---\n${index === 0 ? head : ''}${text}`;
     })
     .join('');
@@ -71,9 +71,4 @@ function render({ from, objects, notes }: Converted): string {
 
 function textOfNote({ field, message }: Note): string {
   return field === '' ? message : `${field}: ${message}`;
-}
-
-/** A comment ends with its line, and a terminal obeys control characters: what comes from a file must do neither. */
-function oneLine(text: string): string {
-  return text.replaceAll(/[\p{Cc}\u2028\u2029]+/gu, ' ');
 }

@@ -24,6 +24,6 @@ export function credentialsCommand(context: Context): Command {
     const login = isKube(context, options)
       ? await withAccess(context, options, (access) => kubeLogin(access, name, 'primary'))
       : await readLogin(layoutOf(context, options), name, 'primary');
-    context.terminal.out(formatLogin(login, options.format));
+    context.terminal.data(formatLogin(login, options.format));
   });
 }

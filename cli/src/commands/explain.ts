@@ -1,5 +1,4 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { operationLines } from '../explain/operations.ts';
 import { timelineLines } from '../explain/timeline.ts';
@@ -7,6 +6,7 @@ import { getCluster } from '../kube/clusters.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
+import { toYaml } from '../yaml-documents.ts';
 
 interface Options extends KubeOptions {
   readonly last: number;
@@ -45,7 +45,7 @@ function render(
     case 'json':
       return `${JSON.stringify(failovers, null, 2)}\n`;
     case 'yaml':
-      return stringify(failovers);
+      return toYaml(failovers);
     case 'table':
       if (failovers.length === 0) return `${name}: no change of primary has been reported yet\n`;
       return `${failovers.map((it, index) => timelineLines(it, terminal, index === 0).join('\n')).join('\n\n')}\n`;

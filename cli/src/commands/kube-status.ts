@@ -2,7 +2,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { isTrue } from '@radondb/box';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { getCluster, listClusters } from '../kube/clusters.ts';
 import type { KubeAccess } from '../kube/connect.ts';
@@ -13,6 +12,7 @@ import { kubeClusterLines } from '../status/kube-cluster-lines.ts';
 import { lookAround, NOTHING_AROUND } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';
 import type { Terminal } from '../terminal.ts';
+import { toYaml } from '../yaml-documents.ts';
 
 const WATCH_EVERY_MS = 1_000;
 
@@ -60,7 +60,7 @@ async function render(
     case 'json':
       return `${JSON.stringify(objectOf(clusters), null, 2)}\n`;
     case 'yaml':
-      return stringify(objectOf(clusters));
+      return toYaml(objectOf(clusters));
     case 'table': {
       if (clusters.length === 0)
         return `No MysqlCluster in namespace ${access.namespace}: use status -A to list all namespaces, or create one with kubectl apply -f (see manifests/samples)\n`;

@@ -1,6 +1,5 @@
 import { MYSQL_VERSIONS, SOURCE_DEFAULTS, SOURCE_TLS_MODES } from '@radondb/api/v1';
 import { Command, Option } from 'commander';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
@@ -15,6 +14,7 @@ import {
 import { type CheckOptions, runCheck } from '../migrate/check.ts';
 import { migrationLines } from '../output/migration-lines.ts';
 import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
+import { toYaml } from '../yaml-documents.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -69,7 +69,7 @@ function statusCommand(context: Context): Command {
       const text = {
         table: () => `${migrationLines(name, status).join('\n')}\n`,
         json: () => `${JSON.stringify(status, null, 2)}\n`,
-        yaml: () => stringify(status),
+        yaml: () => toYaml(status),
       };
       terminal.out(text[options.output]());
     });

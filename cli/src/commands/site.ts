@@ -1,5 +1,4 @@
 import { Command, Option } from 'commander';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
@@ -17,6 +16,7 @@ import {
 } from '../sites/peer.ts';
 import { discardSite, promoteSite } from '../sites/promote.ts';
 import { switchSites } from '../sites/switch.ts';
+import { toYaml } from '../yaml-documents.ts';
 
 export function siteCommand(context: Context): Command {
   return new Command('site')
@@ -72,7 +72,7 @@ function statusCommand(context: Context): Command {
       const text = {
         table: () => `${siteLines(cluster, context.terminal).join('\n')}\n`,
         json: () => `${JSON.stringify(status, null, 2)}\n`,
-        yaml: () => stringify(status),
+        yaml: () => toYaml(status),
       };
       context.terminal.out(text[options.output]());
     });

@@ -13,7 +13,6 @@ import {
   readLastStatus,
 } from '@radondb/box';
 import { Command } from 'commander';
-import { stringify } from 'yaml';
 import { type Context, layoutOf } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { isKube, withKubeOptions } from '../kube/kube-options.ts';
@@ -22,6 +21,7 @@ import { clusterLines } from '../output/cluster-table.ts';
 import { createScreen } from '../output/screen.ts';
 import { objectOf, parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
 import type { Terminal } from '../terminal.ts';
+import { toYaml } from '../yaml-documents.ts';
 import { type KubeStatusOptions, kubeStatus } from './kube-status.ts';
 
 const WATCH_EVERY_MS = 1_000;
@@ -132,7 +132,7 @@ function render(
     case 'json':
       return `${JSON.stringify(objectOf(views.map((view) => view.cluster)), null, 2)}\n`;
     case 'yaml':
-      return stringify(objectOf(views.map((view) => view.cluster)));
+      return toYaml(objectOf(views.map((view) => view.cluster)));
     case 'table':
       return `${views.map((view) => clusterLines(view, terminal, isRunning).join('\n')).join('\n\n')}\n`;
   }

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { escapeControls } from '@radondb/api/logs';
 import type { Login } from '@radondb/box';
 import { messageOf } from '@radondb/runtime';
 import { Command, InvalidArgumentError, Option } from 'commander';
@@ -60,7 +59,7 @@ async function top(context: Context, name: string, options: Options): Promise<vo
     return await watch((activity) => {
       const lines =
         options.output === 'json'
-          ? JSON.stringify(activity, null, 2).split('\n').map(escapeControls)
+          ? [JSON.stringify(activity, null, 2)]
           : activityLines(titleOf(activity), activity, terminal);
       terminal.out(`${lines.join('\n')}\n`);
       return false;

@@ -4,12 +4,12 @@ import { formatBytes } from '@radondb/api';
 import type { SourceCheck } from '@radondb/api/agent-protocol';
 import type { SourceTlsMode } from '@radondb/api/v1';
 import { printable } from '@radondb/mysql/sql';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import { readManifestText } from '../manifest-file.ts';
 import type { StatusFormat } from '../output/status-format.ts';
 import { count } from '../transfer/progress.ts';
+import { toYaml } from '../yaml-documents.ts';
 
 export interface CheckOptions {
   readonly host: string;
@@ -42,7 +42,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   const text = {
     table: () => `${checkLines(check).join('\n')}\n`,
     json: () => `${JSON.stringify(check, null, 2)}\n`,
-    yaml: () => stringify(check),
+    yaml: () => toYaml(check),
   };
   terminal.out(text[options.output]());
   if (check.findings.some(({ severity }) => severity === 'error')) throw new ExitError(EXIT.failed);

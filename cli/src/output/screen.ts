@@ -1,4 +1,4 @@
-import type { Terminal } from '../terminal.ts';
+import { escapeForeign, type Terminal } from '../terminal.ts';
 import { widthOf } from './table.ts';
 
 /** A block of lines at the end of a terminal that is written anew in its place. */
@@ -8,9 +8,6 @@ export interface Screen {
   end(): void;
 }
 
-const ERASE_BELOW = '\u001b[J';
-const ERASE_LINE_END = '\u001b[K';
-
 export function createScreen(terminal: Terminal): Screen {
   let height = 0;
   let last = '';
@@ -18,13 +15,11 @@ export function createScreen(terminal: Terminal): Screen {
     show: (all) => {
       // What scrolled away cannot be written anew.
       const lines = all.slice(0, Math.max(1, terminal.rows - 1));
-      const text = lines
-        .map((line) => `${fit(line, terminal.columns)}${ERASE_LINE_END}\n`)
-        .join('');
+      const text = lines.map((line) => `${fit(line, terminal)}${terminal.control('K')}\n`).join('');
       if (text === last) return;
       // Up to where the block begins; what is longer than before is erased below.
-      const up = height === 0 ? '' : `\u001b[${height}A`;
-      terminal.out(`${up}\r${text}${ERASE_BELOW}`);
+      const up = height === 0 ? '' : terminal.control(`${height}A`);
+      terminal.out(`${up}${terminal.control('1G')}${text}${terminal.control('J')}`);
       height = lines.length;
       last = text;
     },
@@ -38,10 +33,10 @@ export function createScreen(terminal: Terminal): Screen {
 /** A colour's escape sequence, or one character. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ESC is what a sequence begins with
 const PIECE = /\u001b\[[\d;]*m|[\s\S]/gu;
-const RESET = '\u001b[0m';
 
 /** A line that the terminal would wrap moves everything below it: it is cut. */
-function fit(line: string, columns: number): string {
+function fit(text: string, { columns, control }: Terminal): string {
+  const line = escapeForeign(text);
   if (widthOf(line) < columns) return line;
   let cut = '';
   let width = 0;
@@ -52,5 +47,5 @@ function fit(line: string, columns: number): string {
   }
   return cut === line.slice(0, cut.length) && cut.length === width - 1
     ? `${cut}…`
-    : `${cut}…${RESET}`;
+    : `${cut}…${control('0m')}`;
 }

@@ -3,11 +3,11 @@
 import { readFile } from 'node:fs/promises';
 import { CLUSTER_LABEL, type MysqlCluster, recordOf, textOf } from '@radondb/api';
 import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
+import { escapeLines } from '@radondb/api/logs';
 import { type BoxLayout, clusterLayout, memberLayout } from '@radondb/box';
 import { ApiError, type KubeObject, type Resource } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { listAll } from '../kube/list-all.ts';
@@ -16,9 +16,10 @@ import { LogLines } from '../output/log-lines.ts';
 import { kubeClusterLines } from '../status/kube-cluster-lines.ts';
 import { lookAround } from '../status/surroundings.ts';
 import { whyNotReady } from '../status/why-not-ready.ts';
+import { toYaml } from '../yaml-documents.ts';
 import { ReportedLogs } from './logs.ts';
-import { redactObject } from './redact-object.ts';
-import { type Redactor, redactor } from './redact-text.ts';
+import { redactLog, redactObject } from './redact-object.ts';
+import { type Redactor, redactor } from './redactor.ts';
 import { secretValues } from './secret-values.ts';
 
 export interface ReportFile {
@@ -79,11 +80,16 @@ export async function collectReport(
   );
   const files = raw.filter(({ text }) => text !== '');
   const about = readme(scope, namespace, { missing, knowsSecrets: secrets.length > 0 });
-  // Once more, over everything: what one of the builders forgets is not forgotten here.
-  return [{ path: 'README.txt', text: about }, ...files].map(({ path, text }) => ({
-    path,
-    text: redact(text),
+  return [{ path: 'README.txt', text: about }, ...files].map((file) => ({
+    path: file.path,
+    text: escapeLines(redactFile(file, redact)),
   }));
+}
+
+function redactFile({ path, text }: ReportFile, redact: Redactor): string {
+  // objectsFile has redacted these value by value.
+  if (path.endsWith('.yaml')) return text;
+  return path.endsWith('.log') ? redactLog(text, redact) : text.replaceAll(/[^\n]+/g, redact);
 }
 
 type List = (
@@ -120,7 +126,7 @@ function objectsFile(
   objects: readonly KubeObject[],
   redact: Redactor,
 ): ReportFile {
-  const text = objects.map((object) => `---\n${stringify(redactObject(object, redact))}`).join('');
+  const text = objects.map((object) => `---\n${toYaml(redactObject(object, redact))}`).join('');
   return { path: `${folder}/${plural}.yaml`, text };
 }
 
@@ -251,7 +257,7 @@ function readme(
 namespace ${namespace}, clusters: ${names}, operator in ${operatorNamespace}
 
 status/    as "kubectl radondb status" shows it
-objects/   Kubernetes objects; Secrets list only the names of their keys
+objects/   Kubernetes objects; Secrets list only the names of their keys, and inline SQL is left out
 events.txt Kubernetes events
 logs/      each member's agent log and error log (*.mysqld.log), and the operator's logs;
            slow query and audit records are left out, because they contain application data

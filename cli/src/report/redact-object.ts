@@ -1,13 +1,14 @@
 /** A Kubernetes object without what could be a secret. Whatever its kind is. Pure. */
-import { recordOf } from '@radondb/api';
+import { recordOf, textOf } from '@radondb/api';
+import { isSecretOption, REDACTED } from '@radondb/api/logs';
 import type { KubeObject } from '@radondb/kube';
-import { REDACTED, type Redactor } from './redact-text.ts';
+import type { Redactor } from './redactor.ts';
 
 /** Copies of the whole object, and who wrote which field: the first may hold anything, the second is of no use to a reader. */
 const LEFT_OUT_ANNOTATIONS = ['kubectl.kubernetes.io/last-applied-configuration'];
-/** A text below such a name is a secret; the name of a Secret is none. */
+/** A text below such a name is a secret or a script with data. The name of a Secret is neither. */
 const SECRET_FIELD =
-  /^(pass(word|wd|phrase)?|pwd|token|secret|secret[-_]?(access[-_]?)?key|access[-_]?key|private[-_]?key|api[-_]?key|bearer[-_]?token|.*password|.*\.key|authorization)$/i;
+  /^(pass(word|wd|phrase)?|pwd|token|secret|secret[-_]?(access[-_]?)?key|access[-_]?key|private[-_]?key|api[-_]?key|bearer[-_]?token|.*password|.*\.key|(.*\.)?sql|authorization)$/i;
 const SECRET_VARIABLE = /pass|pwd|secret|token|key|credential/i;
 
 export function redactObject(object: KubeObject, redact: Redactor): KubeObject {
@@ -30,6 +31,19 @@ export function redactObject(object: KubeObject, redact: Redactor): KubeObject {
   return walk(clean, '', redact) as KubeObject;
 }
 
+/** Record by record, because redaction can remove everything after a statement. */
+export function redactLog(log: string, redact: Redactor): string {
+  const records = log.trimEnd().split(/\n(?=\{"level":|\d{4}-\d\d-\d\dT\S{1,30} \d+ \[)/);
+  const clean = records.map((record) => {
+    try {
+      return JSON.stringify(walk(JSON.parse(record), '', redact));
+    } catch {
+      return redact(record);
+    }
+  });
+  return `${clean.join('\n')}\n`;
+}
+
 /** Names of what is in it, and nothing else. */
 function withoutData(secret: KubeObject): KubeObject {
   const hide = (value: unknown): unknown =>
@@ -46,7 +60,10 @@ function withoutData(secret: KubeObject): KubeObject {
 
 function walk(value: unknown, name: string, redact: Redactor): unknown {
   if (typeof value === 'string') return SECRET_FIELD.test(name) ? REDACTED : redact(value);
-  if (Array.isArray(value)) return value.map((item) => walk(withoutVariable(item), name, redact));
+  if (Array.isArray(value))
+    return value.map((item, at) =>
+      isSecretOption(textOf(value[at - 1])) ? REDACTED : walk(withoutVariable(item), name, redact),
+    );
   if (typeof value !== 'object' || value === null) return value;
   return Object.fromEntries(
     Object.entries(value).map(([key, below]) => [redact(key), walk(below, key, redact)]),

@@ -1,6 +1,7 @@
 /** A MysqlCluster of a Kubernetes cluster as lines of text. */
 
 import type { MemberStatus, MysqlCluster } from '@radondb/api';
+import { printable } from '@radondb/api/logs';
 import { isTrue } from '@radondb/box';
 import { healthOf, lagText, lastChangeOf, paintState, primaryOf } from '../output/cluster-table.ts';
 import { failoverEstimateOf } from '../output/failover-estimate.ts';
@@ -79,7 +80,7 @@ function operationLines({ status }: MysqlCluster, terminal: Terminal): readonly 
   return (status?.operations ?? [])
     .filter(({ state }, index) => state === 'Running' || index === 0)
     .map(({ operation, state, message, startedAt, finishedAt }) => {
-      const text = `${state === 'Running' ? 'running' : 'last'} operation: ${operation}: ${state}: ${message} (${finishedAt ?? startedAt})`;
+      const text = `${state === 'Running' ? 'running' : 'last'} operation: ${operation}: ${state}: ${printable(message)} (${finishedAt ?? startedAt})`;
       return terminal.paint(state === 'Running' ? 'cyan' : 'dim', text);
     });
 }

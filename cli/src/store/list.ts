@@ -5,11 +5,11 @@ import type { Store } from '@radondb/backup/store';
 import { NotFoundError } from '@radondb/box';
 import { printable } from '@radondb/mysql/sql';
 import { codeOf, messageOf } from '@radondb/runtime';
-import { stringify } from 'yaml';
 import type { Context } from '../context.ts';
 import { NotDoneError } from '../exit-codes.ts';
 import { renderTable } from '../output/table.ts';
 import { withProgress } from '../transfer/progress.ts';
+import { toYaml } from '../yaml-documents.ts';
 import { type ClusterFilter, type ClusterName, clustersIn, describePlace } from './clusters.ts';
 import { type StoreOptions, withStore } from './open.ts';
 
@@ -47,7 +47,7 @@ export async function listStore(
     () => withStore(options, env, read),
   );
   if (options.output === 'json') terminal.out(`${JSON.stringify(listing, null, 2)}\n`);
-  else if (options.output === 'yaml') terminal.out(stringify(listing));
+  else if (options.output === 'yaml') terminal.out(toYaml(listing));
   else terminal.out(listing.clusters.map(describeCluster).join('\n'));
   if (listing.problems.length > 0)
     throw new NotDoneError(`The list is incomplete: ${printable(listing.problems.join('; '))}`);

@@ -13,20 +13,21 @@ export async function withProgress<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const redraws = process.stderr.isTTY === true;
+  const erase = terminal.control('1G') + terminal.control('K');
   const startedMs = performance.now();
   const show = (): void => {
     const line = printable(
       `[${Math.round((performance.now() - startedMs) / 1000)} s] ${describe()}`,
     );
     const width = (process.stderr.columns || 80) - 1;
-    terminal.err(redraws ? `\r${line.slice(0, width)}\x1b[K` : `${line}\n`);
+    terminal.err(redraws ? `${erase}${line.slice(0, width)}` : `${line}\n`);
   };
   const timer = setInterval(show, redraws ? REDRAW_MS : LOG_LINE_MS);
   try {
     return await work();
   } finally {
     clearInterval(timer);
-    if (redraws) terminal.err('\r\x1b[K');
+    if (redraws) terminal.err(erase);
   }
 }
 

@@ -96,7 +96,7 @@ function settingFindings(cluster: MysqlCluster, from: string, to: string): Upgra
 }
 
 export function reportLines(report: UpgradeReport, format: 'table' | 'json'): readonly string[] {
-  if (format === 'json') return JSON.stringify(report, null, 2).split('\n').map(escapeControls);
+  if (format === 'json') return [JSON.stringify(report, null, 2)];
   const { cluster, from, to, passed, findings, omitted } = report;
   if (from === to) return [`${cluster} already runs MySQL ${to}.`];
   const errors = findings.filter(({ severity }) => severity === 'error').length;

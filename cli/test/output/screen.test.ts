@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { createScreen } from '../../src/output/screen.ts';
 import { renderTable } from '../../src/output/table.ts';
+import { processTerminal } from '../../src/terminal.ts';
 import { progressText } from '../../src/up/progress-text.ts';
 
 test('columns are as wide as their widest cell, whatever the colours', () => {
@@ -20,19 +21,14 @@ test('columns are as wide as their widest cell, whatever the colours', () => {
 
 test('a block is written anew in its place and cut to the width of the terminal', () => {
   let text = '';
-  const screen = createScreen({
-    isTty: true,
-    columns: 10,
-    rows: 40,
-    out: (it) => (text += it),
-    err: () => {},
-    paint: (_colour, it) => it,
-  });
+  const stdout = { isTTY: true, columns: 10, write: (it) => (text += it) };
+  const terminal = processTerminal({}, { stdout });
+  const screen = createScreen(terminal);
   screen.show(['one', 'a line that is too long']);
   screen.show(['two']);
   const plain = text.replaceAll('\u001b', '^');
-  assert.equal(plain, '\rone^[K\na line t…^[K\n^[J^[2A\rtwo^[K\n^[J');
-  screen.show(['\u001b[31mred and too long\u001b[39m']);
+  assert.equal(plain, '^[1Gone^[K\na line t…^[K\n^[J^[2A^[1Gtwo^[K\n^[J');
+  screen.show([terminal.paint('red', 'red and too long')]);
   assert.ok(text.endsWith('\u001b[31mred and …\u001b[0m\u001b[K\n\u001b[J'));
   screen.show(['two']);
   text = '';

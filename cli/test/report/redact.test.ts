@@ -3,8 +3,8 @@ import { generateKeyPairSync } from 'node:crypto';
 import { describe, it } from 'node:test';
 import type { KubeObject } from '@radondb/kube';
 import fc from 'fast-check';
-import { redactObject } from '../../src/report/redact-object.ts';
-import { redactor } from '../../src/report/redact-text.ts';
+import { redactLog, redactObject } from '../../src/report/redact-object.ts';
+import { redactor } from '../../src/report/redactor.ts';
 import { secretValues } from '../../src/report/secret-values.ts';
 
 const plain = redactor([]);
@@ -97,6 +97,38 @@ describe('a report', () => {
       secretValues([secret]).toSorted(),
       ['KEYKEYKEY', SECRET, 'tok-12345'].toSorted(),
     );
+  });
+
+  it('leaves out inline SQL and the credentials of sidecars', () => {
+    const sql = `INSERT INTO u (name, pin) VALUES ('admin', '${SECRET}');`;
+    const container = (fields) => ({ kind: 'Pod', spec: { containers: [fields] } });
+    for (const object of [
+      { kind: 'MysqlCluster', spec: { initSql: { sql } } },
+      { kind: 'ConfigMap', data: { 'init.sql': sql } },
+      container({ args: ['--password', SECRET] }),
+      container({ args: ['--mysqld.password', SECRET] }),
+      container({ args: ['-p', SECRET] }),
+      container({ args: [`-p${SECRET}`] }),
+      container({ command: ['sh', '-c', `mysqladmin -uapp -p${SECRET} ping`] }),
+      container({ command: ['sh', '-c', `exporter --api-key '${SECRET}'`] }),
+      container({ env: [{ name: 'DATA_SOURCE_NAME', value: `user:${SECRET}@(host:3306)/` }] }),
+      container({ env: [{ name: 'DSN', value: `user:${SECRET}@tcp(host:3306)/db` }] }),
+      container({ env: [{ name: 'DSN', value: `user:${SECRET}@/db` }] }),
+    ]) {
+      const clean = JSON.stringify(redactObject({ ...object, metadata: { name: 'x' } }, plain));
+      assert.ok(!clean.includes(SECRET), clean);
+    }
+  });
+
+  it('redacts a log record by record, and keeps the others whole', () => {
+    const sql = `UPDATE d\nSET v=AES_ENCRYPT('x',\n'${SECRET}')`;
+    const note = (text) => `2026-03-01T10:00:00.1Z 9 [Note] [MY-012469] [InnoDB] ${text}\n`;
+    const json = (msg) => `${JSON.stringify({ level: 30, msg, member: 'demo-0' })}\n`;
+    for (const record of [note, json])
+      assert.equal(
+        redactLog(record(sql) + record("it's ready"), plain),
+        record('UPDATE d\nSET v=AES_ENCRYPT(<redacted>') + record("it's ready"),
+      );
   });
 
   it('of an object leaves out what could be a secret, whatever its kind is', () => {

@@ -31,7 +31,4 @@ export function toBytes(text: string): string {
   return Buffer.from(text).toString('latin1');
 }
 
-/** Text from a dump or a server, without the control characters that a terminal would obey. */
-export function printable(text: string): string {
-  return text.replaceAll(/\p{Cc}+/gu, ' ');
-}
+export { printable } from '@radondb/api/logs';
