@@ -48,6 +48,7 @@ import { viewOf } from './member/view.ts';
 import { createAgentMetrics } from './metrics/agent-metrics.ts';
 import { processorMs, watchStandstills } from './metrics/standstill.ts';
 import type { MysqldServer } from './ports.ts';
+import { Disconnections } from './proxy/disconnections.ts';
 import { drainAll } from './proxy/drain.ts';
 import { type Proxies, startProxies } from './proxy/proxies.ts';
 import { RouteTable } from './proxy/route-table.ts';
@@ -118,7 +119,8 @@ export class Agent {
     const peers = peersOf(config, this.#client);
     const lease = new Lease({ clock, leaseMs: config.times.leaseMs });
     const health = new HealthTable(clock);
-    const context = { ...parts, lease, peers, health, memory: new MemberMemory() };
+    const disconnections = new Disconnections(log);
+    const context = { ...parts, lease, peers, health, disconnections, memory: new MemberMemory() };
     this.#health = health;
     this.#context = context;
     cluster.attach(raft, health);
@@ -216,7 +218,7 @@ export class Agent {
       await listenHttps(api, { ...config.listen.api, tls, signal, log }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
-    const proxies = await startProxies(this.#parts, this.#routes);
+    const proxies = await startProxies(context, this.#routes);
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
@@ -286,7 +288,8 @@ export class Agent {
     const routing = { cluster, routes: this.#routes, member: config.member, identity, log };
     const silent = (): readonly string[] => {
       const { epoch, config } = cluster.state;
-      if (holdsNow(memory.primary.serving, this.#context) !== epoch) return [];
+      // Without a lease, it may be this member that is cut off.
+      if (holdsNow(memory.primary.serving, this.#context) !== epoch || !lease.valid) return [];
       const names = this.#peerWatch.silent().map(({ name }) => name);
       return names.filter((name) => config.voters.includes(name));
     };

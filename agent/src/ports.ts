@@ -305,7 +305,7 @@ export interface MysqldSql {
   /** A replica's clients come in: offline_mode OFF while super_read_only is proven ON and the event scheduler OFF. */
   letReadersIn(): Promise<void>;
   /** offline_mode ON: cuts clients off and keeps them out; proven by reading back. */
-  shut(deadlineMs: number): Promise<void>;
+  shut(deadlineMs: number, onClosing?: (sessions: number) => void): Promise<void>;
   /** super_read_only ON within the deadline, before the signal aborts; false when a statement holds it up (it is then left as it was). */
   denyWrites(deadlineMs: number, signal?: AbortSignal): Promise<boolean>;
   /** True when no commit is in doubt: no session waits for acknowledgements and executed = binlog's content. */

@@ -60,8 +60,12 @@ test('an agent that stood still does not take what it has not read yet for silen
   ];
   nowMs = 3_500;
   const readers = (lateMs: number) =>
-    routeOf({ state, peers, health: table, nowMs, caughtUp: true, lateMs }).replicas.length;
-  assert.deepEqual([readers(0), readers(3_200)], [0, 1]);
+    routeOf({ state, peers, health: table, nowMs, caughtUp: true, lateMs }).replicas.map((it) =>
+      it.draining ? 'keeps its sessions' : 'takes clients',
+    );
+  assert.deepEqual([readers(0), readers(3_200)], [['keeps its sessions'], ['takes clients']]);
+  nowMs = 8_000;
+  assert.deepEqual(readers(0), []);
 });
 
 test('a process that was stopped gives what it hears a while to come in', () => {

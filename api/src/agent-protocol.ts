@@ -13,6 +13,7 @@ export * from './agent-protocol/client.ts';
 export * from './agent-protocol/comparison.ts';
 export * from './agent-protocol/configure.ts';
 export * from './agent-protocol/data-copy.ts';
+export * from './agent-protocol/disconnections.ts';
 export {
   type MemberHealth,
   type PromiseAnswer,

@@ -7,10 +7,12 @@ export async function writeManifest(
   repository: string,
   folder: string,
   replicas: number,
+  failoverDelay?: string,
 ): Promise<string> {
   const sample = await readFile(join(repository, 'manifests/samples/cluster.yaml'), 'utf8');
   const document = parseDocument(sample);
   document.setIn(['spec', 'replicas'], replicas);
+  if (failoverDelay) document.setIn(['spec', 'ha', 'failover', 'delay'], failoverDelay);
   const file = join(folder, 'chaos-cluster.yaml');
   await writeFile(file, document.toString());
   return file;

@@ -10,15 +10,17 @@ import {
   type RecoveredHistory,
 } from '../core/cluster-log.ts';
 import {
+  COORDINATION_TIMES,
   coordinate,
   type LeaderDecision,
   type LeaderView,
   type MemberSight,
 } from '../core/coordinate.ts';
+import { Isolation } from '../core/isolation.ts';
 import { Lateness, ProcessorTime } from '../core/lateness.ts';
 import type { SiteIdentity } from '../core/site.ts';
 import { isDraining } from '../core/time-to-open.ts';
-import type { Peers, RaftNode } from '../ports.ts';
+import type { Peers, RaftNode, RaftStatus } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';
 
@@ -66,6 +68,7 @@ export class Coordinator {
   #transferredAtMs = Number.NEGATIVE_INFINITY;
   #tickedAtMs = Number.POSITIVE_INFINITY;
   readonly #lateness = new Lateness();
+  readonly #isolation = new Isolation();
   readonly #processor: ProcessorTime;
   #blindUntilMs = Number.NEGATIVE_INFINITY;
   #said: LeaderDecision = { do: 'wait', reason: 'NotLeader', message: '' };
@@ -104,6 +107,7 @@ export class Coordinator {
     const connected = new Map(status.peers.map((p) => [p.id, p.connected]));
     for (const peer of config.peers)
       health.disconnectedMs(peer.name, connected.get(peer.raftId) ?? false);
+    this.#noteIsolation(status.peers);
     if (status.role !== 'leader' || !cluster.caughtUp) {
       this.#rest();
       return;
@@ -168,6 +172,19 @@ export class Coordinator {
     this.#tickedAtMs = now;
   }
 
+  #noteIsolation(connections: RaftStatus['peers']): void {
+    const { cluster, clock, config, health } = this.#deps;
+    const now = clock.monotonicMs();
+    const silences = cluster.state.config.voters.map((name) => {
+      if (name === config.member) return 0;
+      const raftId = config.peers.find((it) => it.name === name)?.raftId;
+      const raftMs = connections.find(({ id }) => id === raftId)?.lastActiveAgoMs;
+      const heardAtMs = health.of(name)?.heardAtMs ?? Number.NEGATIVE_INFINITY;
+      return Math.min(raftMs ?? Number.POSITIVE_INFINITY, now - heardAtMs);
+    });
+    this.#isolation.note(now, silences, COORDINATION_TIMES.silenceMs);
+  }
+
   #rest(): void {
     this.#leaderSinceMs = null;
     this.#endCollection();
@@ -198,6 +215,7 @@ export class Coordinator {
       self: config.member,
       state: cluster.state,
       leaderForMs: now - (this.#leaderSinceMs ?? now),
+      reconnectedForMs: this.#isolation.reconnectedForMs(now),
       phaseForMs: cluster.phaseForMs,
       noCloneForMs: now - this.#clonedAtMs,
       noDrainForMs: now - this.#drainedAtMs,

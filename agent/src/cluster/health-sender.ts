@@ -84,9 +84,9 @@ export class HealthSender {
 
 /** What a leader or a proxy acts on. Why somebody is as he is, how late he was and how far he has come can wait for the next report. */
 function urgent(health: MemberHealth): string {
-  const { epoch, serving, handsOver, mysqld, candidate, why, bootId, synced } = health;
+  const { epoch, serving, handsOver, paused, mysqld, candidate, why, bootId, synced } = health;
   return JSON.stringify([
-    ...[epoch, serving, handsOver, mysqld, candidate, bootId, synced],
+    ...[epoch, serving, handsOver, paused, mysqld, candidate, bootId, synced],
     candidate ? null : why,
   ]);
 }

@@ -51,7 +51,7 @@ export class HealthTable {
         epoch: served,
         atMs: heardAtMs - (health.hungForMs ?? 0),
       });
-    if (health.serving !== null)
+    if (health.serving !== null && health.paused !== true)
       this.#servedAtMs.set(`${health.member} ${health.serving}`, heardAtMs);
     for (const listener of this.#listeners) listener();
     return true;

@@ -3,6 +3,7 @@ import type { Route, RouteTarget } from '@radondb/api';
 import type { PeerConfig } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { PAUSE_LIMITS } from '../core/pause.ts';
 import type { HealthTable } from './health-table.ts';
 
 const HEARD_WITHIN_MS = 3_000;
@@ -39,7 +40,11 @@ export function routeOf(view: {
   const target = (name: string): RouteTarget | null => {
     const peer = peers.find((p) => p.name === name);
     if (peer === undefined) return null;
-    const { draining } = health.of(name)?.health ?? {};
+    const told = health.of(name);
+    // A silent replica gets no new clients, but keeps its sessions through a short outage.
+    const isSilent = nowMs - (told?.heardAtMs ?? nowMs) >= HEARD_WITHIN_MS + lateMs;
+    const isPrimary = name === current?.primary && activeSite === undefined;
+    const draining = told?.health.draining === true || (isSilent && !isPrimary);
     return { member: name, host: peer.host, port: peer.mysqlPort, ...(draining && { draining }) };
   };
   const primary = current === null ? null : health.of(current.primary);
@@ -53,7 +58,7 @@ export function routeOf(view: {
       return (
         told?.health.synced === true &&
         told.health.mysqld === 'up' &&
-        nowMs - told.heardAtMs < HEARD_WITHIN_MS + lateMs
+        nowMs - told.heardAtMs < PAUSE_LIMITS.keepMs + lateMs
       );
     })
     .map((p) => target(p.name))

@@ -9,6 +9,7 @@ import type {
   WantedMember,
 } from '@radondb/api/agent-protocol';
 import type { LogSettings } from '@radondb/api/logs';
+import type { PauseLimits } from '../core/pause.ts';
 
 /** A program and the arguments that always come first (a private root needs its own loader, see scripts). */
 export interface CommandSpec {
@@ -33,6 +34,8 @@ export interface HaTimes {
   readonly electionTimeoutMinMs: number;
   readonly electionTimeoutMaxMs: number;
   readonly leaseMs: number;
+  /** How long a primary without a lease stays paused. */
+  readonly pause?: PauseLimits;
   /** How long a mysqld that is stopped may leave a question unanswered before it counts as hung; one that runs has three times as long. */
   readonly hungAfterMs: number;
   /** How long a small write outside the binlog may take: longer than the stalls that disks recover from. */
@@ -45,7 +48,6 @@ export const HA_TIMES: HaTimes = Object.freeze({
   heartbeatMs: 100,
   electionTimeoutMinMs: 600,
   electionTimeoutMaxMs: 1_000,
-  // With the pause that follows it (member/promote.ts) half a second until clients are shut out.
   leaseMs: 400,
   hungAfterMs: 1_000,
   stalledAfterMs: 5_000,

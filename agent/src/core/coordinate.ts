@@ -42,6 +42,8 @@ export interface LeaderView {
   readonly self: string;
   readonly state: ClusterState;
   readonly leaderForMs: number;
+  /** Since this agent last heard no majority. Absent: it always has. */
+  readonly reconnectedForMs?: number;
   /** Since the current phase was applied here. */
   readonly phaseForMs: number;
   /** Since a voter last said that it takes a clone: the elected may need its acknowledgement, however long that is. */
@@ -71,6 +73,8 @@ export interface CoordinationTimes {
   readonly brokenMs: number;
   /** Silence for this long counts as the loss of the member. */
   readonly silenceMs: number;
+  /** After an outage of the whole network, members reconnect within this time of each other. */
+  readonly reconnectMs: number;
   /** An open primary whose mysqld is up may take this long to let clients in; a switchover that is taken back and a lapse of the lease fit in. */
   readonly openingMs: number;
   /** Health reports of a serving primary may stay away for this long while raft still hears its agent. */
@@ -88,6 +92,7 @@ export interface CoordinationTimes {
 export const COORDINATION_TIMES: CoordinationTimes = Object.freeze({
   brokenMs: 80,
   silenceMs: 950,
+  reconnectMs: 2_000,
   openingMs: 5_000,
   reportMs: 5_000,
   prepareMs: 30_000,
@@ -332,6 +337,8 @@ interface Trouble {
 function lossOf(view: LeaderView, name: string, times: CoordinationTimes): Trouble | null {
   const sight = view.members.get(name);
   if (sight === undefined) return { cause: `${name} is not a known member`, agoMs: 0 };
+  const mayReconnect = sight.gone !== true && Number.isFinite(sight.silentMs);
+  if (mayReconnect && (view.reconnectedForMs ?? times.reconnectMs) < times.reconnectMs) return null;
   if (sight.disconnectedMs !== null && (sight.gone || sight.disconnectedMs >= times.brokenMs)) {
     return { cause: `the connection to ${name} was lost`, agoMs: sight.disconnectedMs };
   }
@@ -363,9 +370,8 @@ function mysqldTrouble(
       : { cause, agoMs, noticedAgoMs: sight.silentMs };
   }
   if (health.serving === view.state.epoch) {
-    return sinceLed(view, agoMs) > times.reportMs
-      ? { cause: `${name} stopped reporting its health`, agoMs }
-      : null;
+    const what = health.paused ? 'cannot renew its lease' : 'stopped reporting its health';
+    return sinceLed(view, agoMs) > times.reportMs ? { cause: `${name} ${what}`, agoMs } : null;
   }
   if (sinceLed(view, agoMs) > times.openingMs)
     return { cause: `${name} is not accepting clients: ${health.why}`, agoMs };

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { countGtids, subtractGtids } from '@radondb/api';
 import type { Backlog } from '@radondb/api/agent-protocol';
 import { backlogOf, withSample } from '../core/backlog.ts';
-import { type MemberContext, servingEpoch } from './context.ts';
+import { isSuspended, type MemberContext, servingEpoch } from './context.ts';
 
 const INTERVAL_MS = { behind: 250, idle: 500 };
 /** An older measurement is not reported. */
@@ -35,7 +35,7 @@ export function backlogField(context: MemberContext): { readonly backlog?: Backl
 
 function isMeasured(context: MemberContext): boolean {
   const { server, memory, cluster, config } = context;
-  if (server.state !== 'up' || memory.mysqld.isSuspended || memory.mysqld.hung) return false;
+  if (server.state !== 'up' || isSuspended(context) || memory.mysqld.hung) return false;
   const isVoter = cluster.state.config.voters.includes(config.member);
   return isVoter && servingEpoch(context) === null;
 }

@@ -16,6 +16,7 @@ import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { MysqldServer, Peers, ReplicationSource } from '../ports.ts';
+import type { Disconnections } from '../proxy/disconnections.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
 import type { ForThisStart, MemberMemory } from './memory.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
@@ -33,6 +34,7 @@ export interface MemberContext {
   readonly clock: Clock;
   readonly log: Logger;
   readonly memory: MemberMemory;
+  readonly disconnections: Disconnections;
   /** What the others said of themselves last. */
   readonly health?: Pick<HealthTable, 'of'>;
   /** Where members are that are known by name. */
@@ -70,13 +72,13 @@ export function isLeading(context: MemberContext): boolean {
   return isLead(context) && phase === 'open' && isPrepared;
 }
 
-/** Clients of a primary are out only when this has resolved: until then it needs its lease (I7). */
-export async function shutOut(
-  { server, memory }: MemberContext,
-  deadlineMs: number,
-): Promise<void> {
-  await server.sql.shut(deadlineMs);
-  memory.primary.mayHaveClients = null;
+/** Whether the agent itself has paused mysqld (I7) or is stopping it, so that it cannot answer. */
+export function isSuspended(context: MemberContext): boolean {
+  return context.memory.mysqld.isStopping || isPaused(context);
+}
+
+export function isPaused(context: MemberContext): boolean {
+  return holdsNow(context.memory.primary.paused, context) !== null;
 }
 
 export function peerNamed(context: Pick<MemberContext, 'config'>, name: string): PeerConfig {

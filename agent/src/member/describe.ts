@@ -26,6 +26,7 @@ import {
   isElected,
   isLead,
   isLeading,
+  isPaused,
   type MemberContext,
   servingEpoch,
 } from './context.ts';
@@ -54,6 +55,7 @@ export function describeHealth(
     // Clients that hang are not served: the leader must not read it as well-being.
     serving: memory.mysqld.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
+    ...(isPaused(context) && { paused: true }),
     ...(memory.rebuild.isCloning ? { clones: true } : {}),
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { hangs: true } : {}),
@@ -119,7 +121,7 @@ export function describeMember(
   const { state } = cluster;
   const current = currentPrimaryship(state);
   const at = (a: { host: string; port: number }): string => `${a.host}:${a.port}`;
-  const serving = servingEpoch(context);
+  const serving = isPaused(context) ? null : servingEpoch(context);
   const shouldServe = current?.primary === config.member && !isLead(context);
   return {
     member: config.member,
@@ -168,6 +170,9 @@ export function describeMember(
     },
     rebuild: rebuildReport(context),
     ...silentBefore(context),
+    ...(context.disconnections.recent.length > 0 && {
+      disconnections: context.disconnections.recent,
+    }),
     ...(memory.leaving ? { leaving: true } : {}),
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { commitsHang: true } : {}),

@@ -4,6 +4,7 @@
  */
 import type { MemberStep } from '../core/member-step.ts';
 import { isElected, type MemberContext } from './context.ts';
+import { shutOut } from './disconnect.ts';
 
 const SHUT_DEADLINE_MS = 5_000;
 export const FENCED_BY_HAND = 'fenced by hand: radondb unfence allows clients again';
@@ -29,7 +30,7 @@ export async function fenceByHand(context: MemberContext, fenced: boolean): Prom
     memory.replica.readable = null;
   }
   // Once more when it is asked for again: the last time may have ended halfway.
-  if (fenced && server.state === 'up') await server.sql.shut(SHUT_DEADLINE_MS);
+  if (fenced && server.state === 'up') await shutOut(context, 'Fenced', SHUT_DEADLINE_MS);
 }
 
 /** Whoever is elected all the same, having answered before it was fenced, serves: the cluster takes writes first of all. */

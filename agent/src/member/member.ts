@@ -15,11 +15,13 @@ import { type MemberStep, nextMemberStep } from '../core/member-step.ts';
 import { isStandby, peerOf } from '../core/site.ts';
 import { letClientsLeave } from './clients-leave.ts';
 import { type MemberContext, report, servingEpoch, startServer } from './context.ts';
+import { killServer, recordEnd, shutOut } from './disconnect.ts';
 import { fenceByHand, keptOut } from './fence-by-hand.ts';
 import { aimAtTarget, becomeWhole, followPrimary, openForReads } from './follow.ts';
+import { endPause, pausePrimary } from './lost-lease.ts';
 import { judgedByLog, memberView } from './member-view.ts';
 import { answerPromise, makePromise } from './promise.ts';
-import { fencePrimary, letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
+import { letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import { askForRebuild } from './rebuild.ts';
 import { ACTIONS, afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
 import { reseed } from './reseed.ts';
@@ -203,15 +205,14 @@ export class Member {
     const { server, file, memory, log } = this.#context;
     if (server.state === 'starting') await server.kill();
     await this.#turn.take(async () => {
-      // A primary without a lease may be held.
-      server.letGoOn();
+      await endPause(this.#context);
       const { serving } = memory.primary;
       memory.primary.serving = null;
       this.#onChange();
       const mayBeInDoubt = file.record.inService !== null && !(await quietPrimary(this.#context));
       // One that was down already died in some other way: nothing says that its relay log is on the disk (I8).
       const wasUp = server.state === 'up' && !mayBeInDoubt;
-      if (!wasUp) await server.kill();
+      if (!wasUp) await killServer(this.#context, 'Shutdown');
       else if (clusterGoesOn) {
         // A hand-over that failed just now has closed it already.
         const { epoch } = this.#context.cluster.state;
@@ -219,7 +220,8 @@ export class Member {
         this.#onChange();
       }
       // It answers nobody while it ends: that is no sign of anything, and no reader is to be sent there.
-      memory.mysqld.isSuspended = true;
+      memory.mysqld.isStopping = true;
+      recordEnd(this.#context, 'Shutdown');
       memory.replica.readable = null;
       this.#say('down', 'its agent is stopping');
       this.#onChange();
@@ -308,7 +310,7 @@ export class Member {
         return await makePromise(context, step.epoch);
       case 'fence':
         this.#say('fenced', step.why);
-        return await fencePrimary(context, this.#onChange, signal);
+        return await pausePrimary(context, this.#onChange, signal);
       case 'kill':
         return await server.kill();
       case 'initialise':
@@ -407,6 +409,7 @@ export class Member {
   #exited(exit: { readonly code: number | null; readonly signal: string | null }): void {
     const { log, cluster, memory } = this.#context;
     const current = currentPrimaryship(cluster.state);
+    recordEnd(this.#context, 'MysqldExited');
     memory.mysqld.observation = null;
     log.debug({ ...exit, primary: current?.primary }, 'handling the exit of mysqld');
     this.wake();
@@ -431,7 +434,7 @@ async function quietPrimary(context: MemberContext): Promise<boolean> {
   const { server } = context;
   if (server.state !== 'up') return false;
   try {
-    await server.sql.shut(1_000);
+    await shutOut(context, 'Shutdown', 1_000);
     const until = context.clock.monotonicMs() + 1_000;
     while (!(await server.sql.isQuiet())) {
       if (context.clock.monotonicMs() > until) return false;

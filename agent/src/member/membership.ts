@@ -361,6 +361,7 @@ export class Membership {
     still();
     const { version, voters, w } = plan;
     const entry = { kind: 'members' as const, epoch, version, voters, w };
+    this.#context.memory.primary.proposedVersion = version;
     await cluster.propose(entry, { timeoutMs: PROPOSE_MS, signal });
   }
 

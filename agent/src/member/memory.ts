@@ -49,6 +49,10 @@ class PrimaryMemory {
   serving: ForThisStart | null = null;
   /** Set before mysqld is told to open, and until it is proven to have no clients. It needs the lease for that long (I7). */
   mayHaveClients: ForThisStart | null = null;
+  /** Its lease has expired, and mysqld has received SIGSTOP (I7). */
+  paused: ForThisStart | null = null;
+  /** The highest version of the voters that this member has proposed. */
+  proposedVersion = 0;
   /** The `serving` that a switchover is about to end, so that proxies begin nothing new here. No write's safety depends on it. */
   switchoverAnnounced: ForThisStart | null = null;
   /** A switchover has disconnected the clients and proved that no commit is in doubt, so the next promise needs no SIGKILL (X1). */
@@ -137,8 +141,10 @@ class MysqldMemory {
   hung = false;
   /** When the liveness check that found the hang was sent. */
   hungSinceMs: number | null = null;
-  /** The agent itself has paused mysqld (I7) or is stopping it, so a missing answer is no hang. */
-  isSuspended = false;
+  /** The agent is shutting mysqld down. */
+  isStopping = false;
+  /** How often the agent has paused mysqld. A liveness check that overlaps a pause does not count. */
+  pauses = 0;
   startFailure: string | null = null;
   /** Since when this replica's mysqld has failed to start, or a clone was last tried for that. */
   notStartedSinceMs: number | null = null;

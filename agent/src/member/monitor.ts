@@ -14,7 +14,7 @@ import type { Proxies } from '../proxy/proxies.ts';
 import type { RouteSource } from '../proxy/route-table.ts';
 import type { Settings } from '../settings/settings.ts';
 import type { TaskReport } from '../tasks/task.ts';
-import type { MemberContext } from './context.ts';
+import { isPaused, type MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
 import type { Member } from './member.ts';
 
@@ -45,8 +45,8 @@ export class Monitor implements MetricsAppDeps {
   constructor(parts: MonitorParts) {
     this.#parts = parts;
     this.#startedAtMs = parts.context.clock.unixMs();
-    const { config, log, server, memory } = parts.context;
-    const sql = () => (server.state === 'up' && !memory.mysqld.hung ? server.sql : null);
+    const { config, log, server } = parts.context;
+    const sql = () => (canAnswer(parts.context) ? server.sql : null);
     this.#serverMetrics = new ServerMetrics({ config, log, sql });
     this.#updateSiteMetrics = createSiteMetrics(parts.metrics.registry);
     this.#updateMigrationMetrics = createMigrationMetrics(parts.metrics.registry);
@@ -59,7 +59,7 @@ export class Monitor implements MetricsAppDeps {
     const { context, member, raft, routes, settings } = this.#parts;
     const { server, config } = context;
     const { mysqld } = context.memory;
-    if (server.state === 'up' && !mysqld.hung) {
+    if (canAnswer(context)) {
       // Callers compare GTID sets, so read them again. A slow server is reported as last seen.
       mysqld.observation = await server.sql.observe(500).catch(() => mysqld.observation);
     }
@@ -96,7 +96,7 @@ export class Monitor implements MetricsAppDeps {
   health(): ReturnType<MetricsAppDeps['health']> {
     const { context, member } = this.#parts;
     const { memory, server, cluster } = context;
-    const ready = (memory.primary.serving !== null && !memory.mysqld.hung) || isReadable(context);
+    const ready = (memory.primary.serving !== null && canAnswer(context)) || isReadable(context);
     return {
       live: true,
       ready: ready && !isDraining(context) && server.state === 'up' && cluster.caughtUp,
@@ -120,6 +120,8 @@ export class Monitor implements MetricsAppDeps {
       acknowledgedCommits: memory.mysqld.observation?.semiSync.acknowledgedCommits ?? null,
       unsafeCommits: memory.primary.unsafeCommits,
       tasks: this.#parts.tasks(),
+      disconnections: context.disconnections.totals,
+      pauses: memory.mysqld.pauses,
       ...(proxies && {
         proxies: { primary: proxies.primary.counters(), replicas: proxies.replicas.counters() },
       }),
@@ -130,4 +132,8 @@ export class Monitor implements MetricsAppDeps {
   close(): void {
     this.#loop.close();
   }
+}
+
+function canAnswer(context: MemberContext): boolean {
+  return context.server.state === 'up' && !context.memory.mysqld.hung && !isPaused(context);
 }

@@ -13,7 +13,15 @@ import { beyond, skippedIn } from '../core/content.ts';
 import { isMigrating, upstreamOf } from '../core/site.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
-import { holdsNow, isLead, type MemberContext, report, servingEpoch, settle } from './context.ts';
+import {
+  holdsNow,
+  isLead,
+  isPaused,
+  type MemberContext,
+  report,
+  servingEpoch,
+  settle,
+} from './context.ts';
 import { noteErrant } from './follow.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
@@ -63,7 +71,7 @@ export class Observer {
   async run(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       this.#guard();
-      if (this.#context.server.state === 'up') await this.#round();
+      if (this.#context.server.state === 'up' && !isPaused(this.#context)) await this.#round();
       await pause(INTERVAL_MS, signal);
     }
   }

@@ -11,6 +11,7 @@ import {
 import { lastOpened } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { holdsNow, type MemberContext, report, settle } from './context.ts';
+import { killServer, shutOut } from './disconnect.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
 import { ownSince } from './own-account.ts';
@@ -59,21 +60,20 @@ async function fence(context: MemberContext): Promise<void> {
   const handedOver = holdsNow(memory.primary.quiesced, context) !== null;
   if (server.state === 'down') return;
   if (memory.replica.receiverUncertain || (file.record.inService !== null && !handedOver))
-    await server.kill();
+    await killServer(context, 'Failover');
 }
 
 /**
  * The target of a switchover shuts readers out while its receiver stops, not after it was elected: one thing less for which writes wait, and it
  * cuts off no replica that comes to it. If that fails, its promotion does it.
  */
-async function shutEarly({ server, config, cluster, log }: MemberContext): Promise<void> {
+async function shutEarly(context: MemberContext): Promise<void> {
+  const { server, config, cluster, log } = context;
   if (server.state !== 'up' || cluster.state.revoke?.planned?.to !== config.member) return;
   if (isStandby(cluster.state)) return;
-  await server.sql
-    .shut(1_000)
-    .catch((error: unknown) =>
-      log.debug({ error: String(error) }, 'cannot disconnect clients yet'),
-    );
+  await shutOut(context, 'Promotion', 1_000).catch((error: unknown) =>
+    log.debug({ error: String(error) }, 'cannot disconnect clients yet'),
+  );
 }
 
 async function stopped(context: MemberContext): Promise<boolean> {

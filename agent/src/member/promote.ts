@@ -12,7 +12,8 @@ import {
 import { everyOne } from '@radondb/runtime';
 import { lastOpened, type Primaryship } from '../core/cluster-log.ts';
 import { isWholeAgain } from '../core/content.ts';
-import { type MemberContext, settle, shutOut, startServer } from './context.ts';
+import { type MemberContext, settle, startServer } from './context.ts';
+import { shutOut } from './disconnect.ts';
 import { withForceApply } from './force-apply.ts';
 import { importChangedAccounts } from './migration/import-accounts.ts';
 import { acknowledgersAreThere, handOn } from './others-first.ts';
@@ -42,7 +43,7 @@ export async function prepareEpoch(
 
   if (server.state === 'down') await startSound(context, base, signal);
   const first = server.sql.content();
-  await everyOne([first, server.sql.shut(1_000), stopThrottling(context)]);
+  await everyOne([first, shutOut(context, 'Promotion', 1_000), stopThrottling(context)]);
   let held = await first;
   if (!containsGtids(held.executed, base)) {
     const { executed } = held;
@@ -239,75 +240,4 @@ export async function letClientsIn(context: MemberContext, epoch: number): Promi
   await server.sql.open();
   memory.primary.serving = { epoch, generation: server.generation };
   settle(context, 'Available');
-}
-
-/** How long a mysqld is kept from running for want of a lease: first for a moment, which its clients need not notice; then, where it cannot be closed, for as long as a failover may take. */
-const HELD_MS = { first: 100, last: 4_000 } as const;
-const HELD_LOOK_MS = 5;
-/** A report reaches the other agents in that time, as a rule. */
-const TOLD_WITHIN_MS = 10;
-
-/**
- * I7. mysqld is stopped for a moment, in which nothing is read, since most lapses are an agent that was late itself. If no leader confirms this epoch
- * meanwhile it runs again, to shut its clients out, with proof; no proof in time, and it is stopped again; if no leader confirms the epoch, SIGKILL (never SIGTERM: fact 1).
- * A machine that is slow makes agents late and mysqld as well: killing a sound one costs a failover, whose work makes the next agent late.
- */
-export async function fencePrimary(
-  context: MemberContext,
-  onChange: () => void,
-  signal: AbortSignal,
-): Promise<void> {
-  const { server, memory, lease, log } = context;
-  if (await isConfirmedWhileHeld(context, HELD_MS.first, signal)) return;
-  // The promise of another epoch kills it.
-  if (signal.aborted) return;
-  memory.primary.serving = null;
-  // Proxies hold their clients back from now on: sent here they would be refused, again and again. They hear of it before anybody is.
-  onChange();
-  memory.mysqld.isSuspended = true;
-  await new Promise((resolve) => setTimeout(resolve, TOLD_WITHIN_MS));
-  memory.mysqld.isSuspended = false;
-  if (signal.aborted) return;
-  server.letGoOn();
-  // Then it opens again, and nobody was cut off.
-  if (lease.valid) return;
-  log.warn({}, 'the primary lost contact with the quorum; disconnecting clients');
-  try {
-    await shutOut(context, 300);
-  } catch (error) {
-    if (lease.valid && server.state === 'up') {
-      log.warn({ error: String(error) }, 'cannot disconnect clients, but the quorum is back');
-      return;
-    }
-    log.warn({ error: String(error) }, 'cannot disconnect clients; pausing mysqld with SIGSTOP');
-    if (await isConfirmedWhileHeld(context, HELD_MS.last, signal)) return;
-    // Whoever ended this decides what becomes of it: the promise of another epoch kills it, an agent that stops looks first.
-    if (signal.aborted) return;
-    log.warn({}, 'the primary still has no contact with the quorum; killing mysqld');
-    await server.kill();
-  }
-}
-
-/** SIGSTOP takes effect at once, whatever mysqld is busy with. Another epoch ends the wait: its promise needs this member, and kills what was not handed over. */
-async function isConfirmedWhileHeld(
-  { server, memory, lease, clock }: MemberContext,
-  forMs: number,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const untilMs = clock.monotonicMs() + forMs;
-  memory.mysqld.isSuspended = true;
-  server.hold();
-  lease.askNow();
-  try {
-    while (!signal.aborted && server.state === 'up' && clock.monotonicMs() < untilMs) {
-      if (lease.valid) {
-        server.letGoOn();
-        return true;
-      }
-      await new Promise((resolve) => setTimeout(resolve, HELD_LOOK_MS));
-    }
-    return false;
-  } finally {
-    memory.mysqld.isSuspended = false;
-  }
 }

@@ -4,7 +4,7 @@
  */
 
 import { aborted } from '@radondb/runtime';
-import { holdsNow, isElected, type MemberContext, servingEpoch } from './context.ts';
+import { holdsNow, isElected, isSuspended, type MemberContext, servingEpoch } from './context.ts';
 import { pause } from './pause.ts';
 
 const ANSWER_EVERY_MS = 250;
@@ -16,7 +16,7 @@ const CLOSING_EVERY_MS = 100;
 /** Timers may fire a little early by the clock. */
 const EARLY_MS = 2;
 /**
- * Longer than it takes to shut clients out (`fencePrimary`): that ends every session that is just logging in, this agent's own as well. So a connection that
+ * Longer than it takes to shut clients out (`shutOut`): that ends every session that is just logging in, this agent's own as well. So a connection that
  * breaks while nobody is served says nothing yet.
  */
 const BROKEN_AGAIN_MS = 350;
@@ -86,11 +86,12 @@ export class Pulse {
   async #answers(): Promise<boolean | null> {
     const { server, config, memory } = this.#context;
     const { hungAfterMs } = config.times;
+    const { pauses } = memory.mysqld;
     let answer = await this.#asked('answer', hungAfterMs);
     if (answer === 'late') {
       const isStopped = await server.isStopped();
       // By this agent, just now.
-      if (memory.mysqld.isSuspended) return null;
+      if (memory.mysqld.pauses !== pauses) return null;
       // It runs and has not come to it yet: two processors may have twenty to do.
       if (!isStopped) answer = await this.#asked('answer', 2 * hungAfterMs);
     }
@@ -127,13 +128,16 @@ export class Pulse {
   async #asked(what: 'answer' | 'ping', deadlineMs: number, isRetry = false): Promise<Heard> {
     const { server, clock, log, memory } = this.#context;
     const { generation } = server;
+    const { pauses } = memory.mysqld;
+    if (isSuspended(this.#context)) return null;
     const beganAtMs = clock.monotonicMs();
     try {
       await server.sql[what](deadlineMs);
       return server.generation === generation && server.state === 'up' ? 'done' : null;
     } catch (error) {
       if (server.generation !== generation || server.state !== 'up') return null;
-      if (memory.mysqld.isSuspended) return null;
+      // A pause may have used up most of the deadline, even if it has ended since.
+      if (isSuspended(this.#context) || memory.mysqld.pauses !== pauses) return null;
       const heard = clock.monotonicMs() - beganAtMs < deadlineMs - EARLY_MS ? 'broken' : 'late';
       if (heard === 'broken' && !isRetry && servingEpoch(this.#context) === null) {
         await new Promise((resolve) => setTimeout(resolve, BROKEN_AGAIN_MS));

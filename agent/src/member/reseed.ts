@@ -6,6 +6,7 @@ import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
 import { isMigrating } from '../core/site.ts';
 import { type MemberContext, report, settle } from './context.ts';
+import { killServer } from './disconnect.ts';
 import { answerForNothing, hasNoRoom, makeRoom, ROOM_FINDING } from './make-room.ts';
 import { copyFromSource } from './migration/copy.ts';
 import { whyCannotClone } from './series.ts';
@@ -47,7 +48,7 @@ async function clone(
   const isForeign = primaryship.primary === config.member;
   const donor = isForeign ? `site ${cluster.state.site?.peer}` : primaryship.primary;
   if (cluster.state.phase !== 'open') await mustBePrepared(context, primaryship);
-  await server.kill();
+  await killServer(context, 'Rebuild');
   memory.replica.readable = null;
   const obstacle = whyCannotClone(context, primaryship.primary);
   if (obstacle !== null) throw new Error(obstacle);

@@ -15,7 +15,8 @@ import {
 import { rankOf } from '@radondb/api/agent-protocol';
 import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
-import { isElected, type MemberContext, servingEpoch, shutOut } from './context.ts';
+import { isElected, type MemberContext, servingEpoch } from './context.ts';
+import { shutOut } from './disconnect.ts';
 import { beginBinlog } from './promote.ts';
 import { seriesObjections } from './series.ts';
 import type { Stopwatch } from './stopwatch.ts';
@@ -185,7 +186,7 @@ export async function stopWrites(context: MemberContext, took: Stopwatch): Promi
   const { epoch } = cluster.state;
   const untilMs = clock.monotonicMs() + QUIET_DEADLINE_MS;
   memory.primary.serving = null;
-  await shutOut(context, QUIET_DEADLINE_MS);
+  await shutOut(context, 'Switchover', QUIET_DEADLINE_MS);
   took.done('shut');
   // super_read_only waits for the commits that are under way, and so does this: side by side, and both have ended before anything is taken back.
   await everyOne([

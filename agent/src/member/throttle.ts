@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, type GtidSet, parseGtidSet, unionGtids } from '@radondb/api';
 import type { Backlog } from '@radondb/api/agent-protocol';
 import { NOT_THROTTLING, nextFlowState } from '../core/flow-control.ts';
-import { type MemberContext, servingEpoch } from './context.ts';
+import { isSuspended, type MemberContext, servingEpoch } from './context.ts';
 
 const INTERVAL_MS = 250;
 /** A voter is no candidate if its last report is older. */
@@ -47,8 +47,9 @@ export async function stopThrottling(context: MemberContext): Promise<void> {
   await applyDelay(context);
 }
 
-async function applyDelay({ memory, server, log }: MemberContext): Promise<void> {
-  if (memory.mysqld.isSuspended) return;
+async function applyDelay(context: MemberContext): Promise<void> {
+  const { memory, server, log } = context;
+  if (isSuspended(context)) return;
   await memory.primary.commitDelay
     .set(server, memory.primary.flow.delayMs, memory.mysqld.observation?.groupCommit)
     .catch((error: unknown) => log.warn({ error: String(error) }, 'cannot set the commit delay'));

@@ -4,6 +4,7 @@
  * left out: they keep a garbage collection observer and a second event loop histogram running.
  */
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
+import { DISCONNECTION_CAUSES, type Disconnection } from '@radondb/api/agent-protocol';
 import type { TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { ProxyCounters } from '../proxy/proxy.ts';
@@ -22,6 +23,9 @@ export interface AgentMetricsExtra {
   readonly unsafeCommits?: number;
   /** Starts of mysqld after the first. */
   readonly mysqldRestarts?: number;
+  /** How often the lease of the primary has expired. */
+  readonly pauses?: number;
+  readonly disconnections?: readonly Omit<Disconnection, 'atMs'>[];
   readonly tasks?: readonly TaskStatus[];
   readonly proxies?: { readonly primary: ProxyCounters; readonly replicas: ProxyCounters };
 }
@@ -122,6 +126,8 @@ class ReportedMetrics implements AgentMetrics {
     this.#total('acknowledgements', extra.acknowledgedCommits ?? null);
     this.#total('unsafeCommits', extra.unsafeCommits ?? null);
     this.#total('mysqldRestarts', extra.mysqldRestarts ?? null);
+    this.#total('pauses', extra.pauses ?? null);
+    if (extra.disconnections !== undefined) this.#disconnections(extra.disconnections);
     const leaseMs = extra.leaseRemainingMs ?? null;
     this.#gauge('lease', leaseMs === null ? null : leaseMs / 1_000);
     const fsync = extra.fsyncMs ?? null;
@@ -135,6 +141,14 @@ class ReportedMetrics implements AgentMetrics {
     const taskFailures = this.#counterOf('taskFailures', ['task']);
     taskFailures.reset();
     for (const { name, failures } of extra.tasks ?? []) taskFailures.inc({ task: name }, failures);
+  }
+
+  #disconnections(totals: readonly Omit<Disconnection, 'atMs'>[]): void {
+    const counter = this.#counterOf('sessionsClosed', ['reason']);
+    counter.reset();
+    // Every series exists from the start, so that its first value is an increase.
+    for (const reason of Object.keys(DISCONNECTION_CAUSES)) counter.inc({ reason }, 0);
+    for (const { reason, sessions } of totals) counter.inc({ reason }, sessions);
   }
 
   #proxies(proxies: Readonly<Record<string, ProxyCounters>>): void {

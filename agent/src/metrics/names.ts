@@ -95,6 +95,14 @@ export const METRICS = Object.freeze({
   connections: ['radondb_mysqld_connections', 'Client connections to mysqld.'],
   mysqldUp: ['radondb_mysqld_up', '1 while mysqld answers its agent.'],
   mysqldRestarts: ['radondb_mysqld_restarts_total', 'Restarts of mysqld since the agent started.'],
+  pauses: [
+    'radondb_primary_pauses_total',
+    'Times that the primary paused mysqld because its lease had expired.',
+  ],
+  sessionsClosed: [
+    'radondb_sessions_closed_total',
+    'Client sessions that the agent or its proxies closed, by reason.',
+  ],
   proxyConnections: [
     'radondb_proxy_connections',
     'Client connections forwarded to a server, by proxy.',

@@ -86,15 +86,18 @@ export class Fence {
    * offline_mode does not wait for running statements, super_read_only does (fact 6): so this is the fence. Sessions with
    * CONNECTION_ADMIN, which it spares, are killed one by one: only the agents and replicas stay.
    */
-  async shut(deadlineMs: number): Promise<void> {
+  async shut(deadlineMs: number, onClosing?: (sessions: number) => void): Promise<void> {
     const use = { what: 'enable offline_mode', deadlineMs };
     await this.#sessions.use(use, async (session) => {
       const now = only(
         await session.rows(
-          'SELECT @@GLOBAL.offline_mode AS offline, @@GLOBAL.event_scheduler AS scheduler',
+          `SELECT @@GLOBAL.offline_mode AS offline, @@GLOBAL.event_scheduler AS scheduler,
+            (SELECT COUNT(*) FROM performance_schema.processlist p WHERE ${isClient(this.#ownUsers)}
+              AND p.COMMAND NOT IN ('Quit', 'Killed', 'Connect')) AS clients`,
         ),
         'shut',
       );
+      if (!isOn(now['offline'])) onClosing?.(Number(now['clients']));
       const changes = [
         // First: an event that begins now would be one more to end.
         ...(isOn(now['scheduler']) ? ['GLOBAL event_scheduler=OFF'] : []),

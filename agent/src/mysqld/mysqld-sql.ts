@@ -240,8 +240,8 @@ export class MysqldSqlAdapter implements MysqldSql {
     await this.#fence.letReadersIn();
   }
 
-  async shut(deadlineMs: number): Promise<void> {
-    await this.#fence.shut(deadlineMs);
+  async shut(deadlineMs: number, onClosing?: (sessions: number) => void): Promise<void> {
+    await this.#fence.shut(deadlineMs, onClosing);
   }
 
   async denyWrites(deadlineMs: number, signal?: AbortSignal): Promise<boolean> {

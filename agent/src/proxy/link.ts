@@ -16,6 +16,8 @@ export interface LinkOptions {
   readonly isMoved?: boolean;
   /** While held: the server had not said a word yet, and was left. The client is paused and without a listener, and may be joined to any other. */
   readonly onUnmet: () => void;
+  /** The connection to the server failed, so the client is disconnected. */
+  readonly onServerLost: () => void;
   /** Called once, when both are gone or the client was let go. */
   readonly onClosed: () => void;
   /** While held, at a border: the server was left. The client is paused and without a listener; null: its session cannot be moved. */
@@ -180,7 +182,10 @@ export class Link {
     if (this.#isHeld && !conversation.isFresh && this.#waitsForClose()) return;
     this.#isTalking = true;
     this.#client.pause();
-    this.#speak(conversation).catch(() => this.cut());
+    this.#speak(conversation).catch(() => {
+      this.#onServerError();
+      this.cut();
+    });
   }
 
   async #speak(conversation: Conversation): Promise<void> {
@@ -277,7 +282,10 @@ export class Link {
 
   // A broken side is passed on as a broken side: a clean end would look like a complete answer.
   readonly #onServerError = (): void => {
-    if (!this.#isOver) reset(this.#client);
+    if (this.#isOver) return;
+    // A server may also reset the connection of a client that has already left.
+    if (!this.#client.destroyed && !this.#client.readableEnded) this.#options.onServerLost();
+    reset(this.#client);
   };
 
   readonly #onClientError = (): void => reset(this.#server);

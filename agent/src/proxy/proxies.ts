@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises';
 import type { EventLog } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
+import type { Disconnections } from './disconnections.ts';
 import type { KnownAccounts } from './known-accounts.ts';
 import { createProxy, type TcpProxy } from './proxy.ts';
 import type { RouteTable } from './route-table.ts';
@@ -10,10 +11,15 @@ import type { RouteTable } from './route-table.ts';
 export type Proxies = Readonly<Record<'primary' | 'replicas', TcpProxy>>;
 
 export async function startProxies(
-  parts: { config: AgentConfig; credentials: AgentCredentials; log: EventLog },
+  parts: {
+    config: AgentConfig;
+    credentials: AgentCredentials;
+    log: EventLog;
+    disconnections: Disconnections;
+  },
   routes: RouteTable,
 ): Promise<Proxies> {
-  const { config, credentials, log } = parts;
+  const { config, credentials, log, disconnections } = parts;
   const { user, password } = credentials.application;
   // The passwords of all other accounts are known by their hashes only.
   const accounts: KnownAccounts = {
@@ -21,8 +27,9 @@ export async function startProxies(
     authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
   };
   const { primaryProxy, replicasProxy } = config.listen;
-  const primary = createProxy({ listen: primaryProxy, kind: 'primary', routes, log, accounts });
-  const replicas = createProxy({ listen: replicasProxy, kind: 'replicas', routes, log, accounts });
+  const shared = { routes, log, accounts, disconnections };
+  const primary = createProxy({ ...shared, listen: primaryProxy, kind: 'primary' });
+  const replicas = createProxy({ ...shared, listen: replicasProxy, kind: 'replicas' });
   await Promise.all([primary.start(), replicas.start()]);
   return { primary, replicas };
 }

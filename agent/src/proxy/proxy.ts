@@ -17,6 +17,7 @@ import {
   stillServed,
 } from './backend.ts';
 import { DialGate } from './dial-gate.ts';
+import { Disconnections } from './disconnections.ts';
 import {
   ER_CON_COUNT_ERROR,
   ER_READ_ONLY,
@@ -38,6 +39,8 @@ export interface ProxyOptions {
   readonly kind: ProxyKind;
   readonly routes: RouteSource;
   readonly log: EventLog;
+  /** Where closed sessions are counted. By default they are only logged. */
+  readonly disconnections?: Disconnections;
   /** Milliseconds that a new connection waits for a server before it gets an error. */
   readonly waitMs?: number;
   /** Connections that may wait at the same time; one more gets ER_CON_COUNT_ERROR at once. */
@@ -99,6 +102,7 @@ class RoutedProxy implements TcpProxy {
   readonly #server: Server;
   readonly #gate = new DialGate();
   readonly #introductions: Introductions | null;
+  readonly #disconnections: Disconnections;
   readonly #links = new Map<Link, Backend>();
   readonly #load = new Map<string, number>();
   readonly #seekers = new Map<Seeker | Transfer, Socket>();
@@ -116,6 +120,7 @@ class RoutedProxy implements TcpProxy {
   constructor(options: ProxyOptions) {
     this.#options = options;
     const { accounts } = options;
+    this.#disconnections = options.disconnections ?? new Disconnections(options.log);
     this.#introductions = accounts === undefined ? null : new Introductions(accounts);
     this.#waitMs = options.waitMs ?? PROXY_DEFAULTS.waitMs;
     this.#maxWaiting = options.maxWaiting ?? PROXY_DEFAULTS.maxWaiting;
@@ -177,6 +182,8 @@ class RoutedProxy implements TcpProxy {
       client.resetAndDestroy();
     }
     this.#seekers.clear();
+    this.#disconnections.record('proxy', 'Shutdown', this.#links.size);
+    this.#disconnections.flush();
     for (const link of this.#links.keys()) link.cut();
     for (const client of this.#parting) client.destroy();
     return closed;
@@ -248,6 +255,7 @@ class RoutedProxy implements TcpProxy {
         else this.#load.set(key, load);
       },
       onUnmet: () => this.#seek(client),
+      onServerLost: () => this.#disconnections.record('proxy', 'ServerConnectionLost', 1),
       onLeft: (session) => {
         if (isEnding) this.#dismiss(client, ENDS, client.readableLength > 0);
         else if (session === null) this.#endAtBorder(client, 'its session cannot be moved');
@@ -331,14 +339,7 @@ class RoutedProxy implements TcpProxy {
       cut += 1;
     }
     this.#cutOff += cut;
-    if (cut > 0) {
-      const { kind } = this.#options;
-      const { epoch, open } = route;
-      this.#options.log.info(
-        { kind, epoch, open, connections: cut },
-        'proxy closed client connections to a server that lost its role',
-      );
-    }
+    this.#disconnections.record('proxy', 'ServerUnavailable', cut);
     if (this.#isStandbyWrite()) this.#refuseWaiting();
     for (const seeker of [...this.#seekers.keys()]) seeker.routeChanged();
     this.#introductions?.forgetOthers(new Set(route.replicas.map(backendKey)));
@@ -367,6 +368,7 @@ class RoutedProxy implements TcpProxy {
 
   /** Between two statements. If the client has sent one, it was not passed on, and the client is told so. */
   #dismiss(client: Socket, text: string, isAsking: boolean): void {
+    this.#disconnections.record('proxy', text === ENDS ? 'Shutdown' : 'Switchover', 1);
     this.#refuse(client, isAsking ? errorAnswer(ER_SERVER_SHUTDOWN, text) : null, text);
   }
 

@@ -75,8 +75,7 @@ suite('the pulse', () => {
     let wasHung = true;
     server.stop = async () => {
       server.make('answer', 'fails');
-      const asked = server.said('answer');
-      await eventually('asked again and again', () => server.said('answer') > asked + 4);
+      await new Promise((resolve) => setTimeout(resolve, 1_000));
       wasHung = hangs(harness);
       return await stop.call(server);
     };
@@ -110,12 +109,12 @@ suite('the pulse', () => {
     assert.ok(harness.server.said('answer') <= before + 2);
   });
 
-  test('a primary that its own agent stops just after it was late is not hung', async (t) => {
+  test('a primary that its own agent pauses just after it was late is not hung', async (t) => {
     const harness = await aPrimary(t);
     const { server, context } = harness;
     let looks = 0;
     server.isStopped = async () => {
-      context.memory.mysqld.isSuspended = true;
+      context.memory.mysqld.pauses += 1;
       looks += 1;
       return true;
     };
@@ -123,8 +122,23 @@ suite('the pulse', () => {
     let wasHung = false;
     await eventually('late again', () => {
       wasHung ||= hangs(harness);
-      if (context.memory.mysqld.isSuspended) context.memory.mysqld.isSuspended = false;
       return looks > 2;
+    });
+    assert.equal(wasHung, false);
+  });
+
+  test('a write that times out after a pause has ended is no hang', async (t) => {
+    const harness = await aPrimary(t);
+    let writes = 0;
+    harness.server.make('ping', async () => {
+      harness.context.memory.mysqld.pauses += 1;
+      writes += 1;
+      await new Promise((resolve) => setTimeout(resolve, 80));
+    });
+    let wasHung = false;
+    await eventually('asked twice more', () => {
+      wasHung ||= hangs(harness);
+      return writes > 2;
     });
     assert.equal(wasHung, false);
   });

@@ -183,7 +183,7 @@ suite('a switchover', () => {
       throw new Error('some are left at the deadline');
     });
     await assert.rejects(toC(harness), /some are left/);
-    await eventually('shut out', () => server.offline);
+    await eventually('paused', () => server.stopped);
     await rests('fenced');
     raft.reachable = true;
     await rests('primary');

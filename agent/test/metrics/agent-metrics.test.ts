@@ -59,6 +59,8 @@ const extra = {
   acknowledgedCommits: 77,
   unsafeCommits: 2,
   mysqldRestarts: 1,
+  pauses: 1,
+  disconnections: [{ by: 'agent', reason: 'Failover', sessions: 3 }],
   proxies: { primary: proxy, replicas: { ...proxy, cutOff: 0 } },
 };
 

@@ -13,6 +13,8 @@ export interface MemberHealth {
   readonly serving: number | null;
   /** It serves, and a switchover is about to shut clients out. Left out: no. */
   readonly handsOver?: boolean;
+  /** Its lease has expired, and mysqld is paused with the sessions intact. */
+  readonly paused?: boolean;
   readonly mysqld: 'up' | 'starting' | 'exited' | 'hung' | 'down';
   /** Whether it could become primary. */
   readonly candidate: boolean;
@@ -83,6 +85,7 @@ const memberHealthSchema = Type.Object({
   epoch: count,
   serving: countOrNull,
   handsOver: Type.Optional(flag),
+  paused: Type.Optional(flag),
   mysqld: Type.Union([
     Type.Literal('up'),
     Type.Literal('starting'),

@@ -2,6 +2,7 @@ import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { type ArchiveReport, archiveReportSchema } from './archive.ts';
 import { type Backlog, backlogSchema } from './backlog.ts';
+import { type Disconnection, disconnectionSchema } from './disconnections.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
 import { type InitSqlReport, initSqlReportSchema } from './init-sql.ts';
 import { type LinkReport, linkReportSchema } from './link.ts';
@@ -199,6 +200,8 @@ export interface MemberReport {
   readonly draining?: boolean;
   /** While it drains: the clients that its proxies lead to any member. */
   readonly proxyConnections?: number;
+  /** The latest occasions on which it closed client sessions, oldest first. */
+  readonly disconnections?: readonly Disconnection[];
   /** The agent's copy of `spec.sites`, or null. Absent: the agent does not support sites. */
   readonly siteSettings?: SiteSettings | null;
   /** Absent until the cluster log records that this cluster is one of two sites. */
@@ -354,6 +357,7 @@ const memberReportSchema = Type.Object({
   load: Type.Optional(loadSchema),
   draining: Type.Optional(flag),
   proxyConnections: Type.Optional(count),
+  disconnections: Type.Optional(Type.Array(disconnectionSchema)),
   siteSettings: Type.Optional(orNull(siteSettingsSchema)),
   site: Type.Optional(siteReportSchema),
   migration: Type.Optional(migrationReportSchema),

@@ -8,7 +8,7 @@ export interface RouteTarget {
   readonly member: string;
   readonly host: string;
   readonly port: number;
-  /** A reader that keeps its connections and gets no new ones. */
+  /** A replica that keeps its connections and gets no new ones. */
   readonly draining?: boolean;
 }
 

@@ -170,6 +170,36 @@ suite('radondb.com/recover', () => {
       },
     ],
     [
+      'the last primary has survived with its mysqld down',
+      'a member=demo-1',
+      /demo-0 was the last primary, so its disk has every acknowledged write/,
+      (world: World) => {
+        const report = world.report.bind(world);
+        const down = {
+          mysql: null,
+          disk: { hasData: true, lastPrimaryEpoch: 7 },
+          failovers: [
+            {
+              epoch: 7,
+              kind: 'bootstrap',
+              cause: '',
+              from: null,
+              to: 'demo-0',
+              steps: [],
+              noticedAtMs: 0,
+              revokedAtMs: 0,
+              electedAtMs: 0,
+              openedAtMs: 1,
+            },
+          ],
+        };
+        world.report = (member) => {
+          const told = report(member);
+          return told && member === 'demo-0' ? { ...told, ...down } : told;
+        };
+      },
+    ],
+    [
       'a majority is there and only starts',
       'a member=demo-1',
       /demo-0, demo-1, demo-2 answer, which is a majority/,

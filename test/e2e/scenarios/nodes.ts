@@ -2,6 +2,7 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { openTransactions } from '../../chaos/open-transactions.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { RealNode } from '../../nodes/node.ts';
 import { processesOf } from '../pod-processes.ts';
@@ -9,6 +10,8 @@ import type { Scenario, Stage } from '../scenario.ts';
 
 /** Longer than any lease and election. */
 const CUT_MS = 8_000;
+/** For the controller to give the members a setting, or for them to recover from an outage. */
+const SETTINGS_MS = 4_000;
 /** With writes going on all the time. */
 const RECEIVES_NOTHING_MS = 3_000;
 
@@ -49,6 +52,29 @@ export const NODE_SCENARIOS: readonly Scenario[] = [
       await sleep(CUT_MS, undefined, { signal });
       await node.isolate(primary.ip, false);
       say(`${primary.name} is let through again`);
+    },
+  },
+  {
+    name: 'packets of the primary are dropped for up to 5 s, and no session is lost',
+    act: async ({ mysql, primary, pods, nodeOf, say, signal, writesGoOn }) => {
+      const node = nodeOf(primary);
+      const account = { ...(await mysql.credentials()), port: 3306 };
+      const services = Object.values(await mysql.services()).map((host) => ({ ...account, host }));
+      const proxies = pods.map(({ ip }) => ({ ...account, host: ip, port: 6446 }));
+      const readers = proxies.map((login) => ({ ...login, port: 6447 }));
+      await mysql.patch({ ha: { failover: { delay: '7s' } } });
+      await sleep(SETTINGS_MS, undefined, { signal });
+      for (const ms of [450, 850, 1_500, 3_200, 5_000]) {
+        const finish = await openTransactions([...services, ...proxies], readers);
+        await node.isolate(primary.ip, true);
+        const errors = await finish(sleep(ms).then(() => node.isolate(primary.ip, false)));
+        if (errors.length > 0) throw new Error(`after ${ms} ms: ${errors.join('; ')}`);
+        say(`every session has committed after an outage of ${ms} ms`);
+        await writesGoOn();
+        await sleep(SETTINGS_MS, undefined, { signal });
+      }
+      await mysql.patch({ ha: { failover: { delay: '0s' } } });
+      await sleep(SETTINGS_MS, undefined, { signal });
     },
   },
   {

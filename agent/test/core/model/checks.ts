@@ -62,6 +62,14 @@ export function checkOpened(world: World, node: Node): void {
     throw new Violation(`${node.name} opens without ${names(vanished)}, which clients have read`);
 }
 
+/** I7: a paused primary runs the queued reads as soon as it resumes. Only a lease that is still running may excuse a stale one. */
+export function checkResumed(world: World, node: Node, epoch: number): void {
+  if (node.leaseUntil > world.now) return;
+  const later = world.truth.failovers.find((it) => it.epoch > epoch && it.openedAtMs !== null);
+  if (later !== undefined)
+    throw new Violation(`${node.name} serves reads after epoch ${later.epoch} opened (I7)`);
+}
+
 /** I8: whoever counts as whole has every acknowledged write that it acknowledged itself. */
 export function checkWhole(world: World, node: Node): void {
   const told = node.record.amnesiaSinceEpoch !== null && world.rules.amnesiacsAreTold;

@@ -61,7 +61,9 @@ export class Mysql {
 
   up = false;
   /** SIGSTOP: keeps its sockets and says nothing. */
-  frozen = false;
+  hangs = false;
+  /** The same, by its own agent (I7). */
+  paused = false;
   generation = 0;
   readOnly = true;
   offline = true;
@@ -80,10 +82,14 @@ export class Mysql {
     this.uuid = uuid;
   }
 
+  get frozen(): boolean {
+    return this.hangs || this.paused;
+  }
+
   /** Closed (I9). Recovery commits the whole binlog, acknowledged or not (fact 4). */
   start(): void {
     this.up = true;
-    this.frozen = false;
+    this.hangs = false;
     this.generation += 1;
     this.dataSeries = this.series;
     for (const tx of this.binlog) {
@@ -118,7 +124,8 @@ export class Mysql {
 
   kill(): void {
     this.up = false;
-    this.frozen = false;
+    this.hangs = false;
+    this.paused = false;
     this.#forget();
   }
 

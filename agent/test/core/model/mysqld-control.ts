@@ -41,16 +41,6 @@ export function start(world: World, node: Node): boolean {
   return false;
 }
 
-export function fence(world: World, node: Node): void {
-  node.memory.serving = null;
-  if (node.mysql.frozen) {
-    kill(world, node, 'could not be fenced');
-    return;
-  }
-  node.mysql.offline = true;
-  world.say(() => `${node.name}: fenced`);
-}
-
 /** What made it stop may be gone, or stop it again. */
 export function startApplier(world: World, mysql: Mysql): void {
   mysql.applying = true;

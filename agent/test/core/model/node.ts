@@ -84,6 +84,10 @@ export type Trim = Extract<
 export class Memory {
   prepared: (ForThisStart & { readonly barrier: Tx | null }) | null = null;
   serving: ForThisStart | null = null;
+  /** It no longer serves, and its clients are still connected. */
+  withdrawn: ForThisStart | null = null;
+  paused: { readonly epoch: number; readonly since: number } | null = null;
+  proposedVersion = 0;
   following: ForThisStart | null = null;
   readable: ForThisStart | null = null;
   refused: number | null = null;
@@ -178,8 +182,7 @@ export class Node {
       inService: record.inService,
       prepared: this.holdsNow(memory.prepared),
       serving: this.holdsNow(memory.serving),
-      // Here nobody is let in or shut out halfway.
-      mayHaveClients: this.holdsNow(memory.serving),
+      mayHaveClients: this.holdsNow(memory.serving) ?? this.holdsNow(memory.withdrawn),
       following: this.holdsNow(memory.following),
       readable: this.holdsNow(memory.readable) === state.epoch,
       amnesiaSinceEpoch: record.amnesiaSinceEpoch,

@@ -11,6 +11,7 @@ export function promise(world: World, node: Node, job: JobOf<'promise'>): void {
     job.stage = 1;
     if (rules.promiseFencesThePrimary) {
       memory.serving = null;
+      memory.withdrawn = null;
       memory.readable = null;
       const handedOver = node.holdsNow(memory.quiesced) !== null;
       if (mysql.up && record.inService !== null && !handedOver) {

@@ -135,6 +135,7 @@ export function letClientsIn(world: World, node: Node, epoch: number): void {
   mysql.readOnly = false;
   mysql.offline = false;
   memory.serving = { epoch, generation: mysql.generation };
+  memory.withdrawn = null;
   world.say(() => `${node.name}: lets clients in, epoch ${epoch}`);
   checkOpened(world, node);
   world.look(node);

@@ -5,6 +5,7 @@ import { choosePrimary } from '../../../src/core/choose.ts';
 import { acknowledgementsFor, applyEntry } from '../../../src/core/cluster-log.ts';
 import { isWholeAgain, planFollow } from '../../../src/core/content.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
+import { nextPauseStep } from '../../../src/core/pause.ts';
 import { rebuiltBefore, whyNoSubstitute } from '../../../src/core/repair.ts';
 import { decideRewind, whyNotRewound } from '../../../src/core/rewind.ts';
 import { neededSeries } from '../../../src/core/series.ts';
@@ -19,6 +20,7 @@ export interface Rules {
   readonly planFollow: typeof planFollow;
   readonly isWholeAgain: typeof isWholeAgain;
   readonly nextMemberStep: typeof nextMemberStep;
+  readonly nextPauseStep: typeof nextPauseStep;
   readonly amnesiaAfterBoot: typeof amnesiaAfterBoot;
   readonly decideRewind: typeof decideRewind;
   readonly whyNotRewound: typeof whyNotRewound;
@@ -76,6 +78,7 @@ export const SOUND: Rules = Object.freeze({
   planFollow,
   isWholeAgain,
   nextMemberStep,
+  nextPauseStep,
   amnesiaAfterBoot,
   decideRewind,
   whyNotRewound,

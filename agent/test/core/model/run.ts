@@ -95,7 +95,7 @@ export function pickEvent(events: readonly Event[], at: number): (world: World) 
 const runs = (node: Node): boolean => node.running;
 const isDown = (node: Node): boolean => !node.agentUp;
 const isUp = (node: Node): boolean => node.mysql.up;
-const isStuck = (node: Node): boolean => node.agentFrozen || node.mysql.frozen;
+const isStuck = (node: Node): boolean => node.agentFrozen || node.mysql.hangs;
 const receives = ({ mysql }: Node): boolean => mysql.up && mysql.receiver !== null;
 const lags = ({ mysql }: Node): boolean =>
   mysql.up && !mysql.frozen && mysql.applying && mysql.unapplied.length > 0;
@@ -236,13 +236,13 @@ function allLosePower(world: World): void {
 function freezes(world: World, node: Node): void {
   const what = world.random.below(3);
   if (what !== 0) node.agentFrozen = true;
-  if (what !== 1 && node.mysql.up) node.mysql.frozen = true;
+  if (what !== 1 && node.mysql.up) node.mysql.hangs = true;
   world.say(() => `${node.name}: ${['mysqld', 'agent', 'all'][what]} stops answering`);
 }
 
 function thaws(node: Node): void {
   node.agentFrozen = false;
-  node.mysql.frozen = false;
+  node.mysql.hangs = false;
 }
 
 function partitions(world: World): void {

@@ -3,8 +3,9 @@ import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship, lastOpened } from '../../../src/core/cluster-log.ts';
 import type { MemberStep } from '../../../src/core/member-step.ts';
 import { becomeWhole, follow } from './follow.ts';
-import { fence, kill, start } from './mysqld-control.ts';
+import { kill, start } from './mysqld-control.ts';
 import type { Job, Node } from './node.ts';
+import { continuePause, pause } from './pause.ts';
 import { promise } from './promise.ts';
 import { lead, letClientsIn, promote, proposeOpen } from './promote.ts';
 import { repair } from './repair.ts';
@@ -36,6 +37,8 @@ export function act(world: World, node: Node): boolean {
   if (!node.running) return false;
   if (node.caughtUp && node.record.rebooted)
     node.update(world.rules.boundByLog(node.record, lastOpened(node.state)?.epoch ?? 0));
+  // It holds the member's turn, so a switchover waits for it.
+  if (continuePause(world, node)) return true;
   if (node.job !== null) {
     proceed(world, node, node.job);
     return true;
@@ -62,7 +65,7 @@ function perform(world: World, node: Node, step: MemberStep): void {
       proceed(world, node, node.job);
       return;
     case 'fence':
-      fence(world, node);
+      pause(world, node);
       return;
     case 'kill':
       kill(world, node, step.why);

@@ -147,6 +147,7 @@ function silence(world: World, node: Node, leaver: Node, word: Silence): void {
 
 function propose(world: World, node: Node, { epoch, plan }: ChangeJob): void {
   const { version, voters, w } = plan;
+  node.memory.proposedVersion = version;
   world.propose(node, { kind: 'members', epoch, version, voters, w });
 }
 

@@ -1,12 +1,14 @@
 /** What an agent of the simulation has in memory beside its member: what it knows of others, and what it does as raft leader. */
 
 import { HealthTable } from '../../../src/cluster/health-table.ts';
+import { Isolation } from '../../../src/core/isolation.ts';
 import type { Job } from '../model/node.ts';
 
 export class AgentMemory {
   /** Since when commits of this primary wait. */
   waitingSince: number | null = null;
   readonly health: HealthTable;
+  readonly isolation = new Isolation();
   leaderSince: number | null = null;
   choosableSince: number | null = null;
   /** Voters that were asked for a promise, and until when their answer is waited for. */

@@ -2,7 +2,12 @@
 import { formatGtidSet, type MemberHealth } from '@radondb/api';
 import type { Choice } from '../../../src/core/choose.ts';
 import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';
-import { coordinate, type LeaderView, type MemberSight } from '../../../src/core/coordinate.ts';
+import {
+  COORDINATION_TIMES,
+  coordinate,
+  type LeaderView,
+  type MemberSight,
+} from '../../../src/core/coordinate.ts';
 import { Violation } from '../model/checks.ts';
 import { promiseOf } from '../model/leader.ts';
 import type { Node } from '../model/node.ts';
@@ -28,6 +33,7 @@ export function healthOf(world: ProtocolWorld, node: Node): MemberHealth {
     member: node.name,
     epoch: state.epoch,
     serving: hung ? null : node.holdsNow(memory.serving),
+    ...(mysql.paused && { paused: true }),
     mysqld: !mysql.up ? ended : hung ? 'hung' : 'up',
     candidate: able,
     why: able ? '' : (memory.reseed ?? 'refuses'),
@@ -43,7 +49,7 @@ export function reports(world: ProtocolWorld, node: Node, always: boolean): void
   if (!node.running) return;
   const agent = world.agent(node);
   const health = healthOf(world, node);
-  const said = `${health.epoch} ${health.serving} ${health.mysqld} ${health.candidate}`;
+  const said = `${health.epoch} ${health.serving} ${health.paused} ${health.mysqld} ${health.candidate}`;
   if (!always && said === agent.said) return;
   agent.said = said;
   agent.health.hear(health);
@@ -55,6 +61,10 @@ export function leads(world: ProtocolWorld, node: Node): void {
   if (!node.running) return;
   const agent = world.agent(node);
   for (const other of world.nodes) agent.health.disconnectedMs(other.name, world.connected(other));
+  const silences = node.state.config.voters.map(
+    (v) => sightOf(world, node, world.node(v)).silentMs,
+  );
+  agent.isolation.note(world.now, silences, COORDINATION_TIMES.silenceMs);
   if (!world.raft_.isLeader(world.idOf(node)) || !node.caughtUp) {
     agent.leaderSince = null;
     agent.choosableSince = null;
@@ -125,6 +135,7 @@ function viewOf(world: ProtocolWorld, node: Node): LeaderView {
     self: node.name,
     state,
     leaderForMs: world.now - (agent.leaderSince ?? world.now),
+    reconnectedForMs: agent.isolation.reconnectedForMs(world.now),
     phaseForMs: world.now - node.phaseSince,
     noCloneForMs: Number.POSITIVE_INFINITY,
     choosableForMs: agent.choosableSince === null ? null : world.now - agent.choosableSince,

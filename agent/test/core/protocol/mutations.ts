@@ -1,4 +1,5 @@
 /** Each rule of docs/design/failover.md switched off and each hole opened again, one at a time, in the world and among the faults that bring it about. */
+import { nextPauseStep } from '../../../src/core/pause.ts';
 import { MUTATIONS as OF_THE_MODEL } from '../model/mutations.ts';
 import type { Rules } from '../model/rules.ts';
 import { FAULTS } from './faults.ts';
@@ -59,8 +60,11 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'I3: elected with one promise fewer than Q': { from: 2, within: 300 },
   'I3: a promise does not bind the primary': {
-    world: { voters: 3, faults: CUT_OFF },
-    from: 410,
+    world: {
+      voters: 3,
+      faults: { ...CUT_OFF, 'lagging agent': 10, 'elected fails': 0, 'primary dies': 2 },
+    },
+    from: 376,
     within: 300,
   },
   'I3: a promise leaves the receiver running': { from: 25, within: 300 },
@@ -83,6 +87,11 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   },
   'I6: clients come in when the elected becomes writable': { from: 30, within: 300 },
   'I7: a primary without a lease serves on': { from: 362, within: 300 },
+  'I7: a paused primary is resumed without a lease, to disconnect its clients': {
+    world: { voters: 3, faults: { ...ONLY_THE_AMBUSH, 'primary is cut off': 1, compact: 20 } },
+    from: 7,
+    within: 300,
+  },
   'I8: amnesiac voters count as whole': { from: 40, within: 300 },
   'I8: an emptied disk still counts as the last primary’s': { from: 14, within: 300 },
   'I8: a mysqld that was down already is recorded as stopped and synced': {
@@ -183,6 +192,16 @@ const TUNED: Readonly<Record<string, Tuning>> = {
 
 const OWN: readonly Pick<ProtocolMutation, 'rule' | 'what' | 'rules'>[] = [
   { rule: 'I7', what: 'a primary without a lease serves on', rules: { aLeaseEnds: false } },
+  {
+    rule: 'I7',
+    what: 'a paused primary is resumed without a lease, to disconnect its clients',
+    rules: {
+      nextPauseStep: (view, limits) => {
+        const step = nextPauseStep(view, limits);
+        return step === 'withdraw' ? 'disconnect' : step;
+      },
+    },
+  },
   {
     rule: 'I8',
     what: 'a clone is swapped in before its amnesia is on disk',

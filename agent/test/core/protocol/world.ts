@@ -312,7 +312,7 @@ export class ProtocolWorld extends World {
       this.raft_.pause(this.idOf(node), ms);
     }
     if (what !== 'agent' && node.mysql.up) {
-      node.mysql.frozen = true;
+      node.mysql.hangs = true;
       this.#frozenSince.set(node, this.now);
     }
     this.say(() => `${node.name}: ${what} stops answering`);
@@ -320,12 +320,12 @@ export class ProtocolWorld extends World {
       if (this.agents.get(node) !== agent) return;
       if (node.agentFrozen && agent !== undefined) agent.runsSince = this.now;
       node.agentFrozen = false;
-      node.mysql.frozen = false;
+      node.mysql.hangs = false;
     });
   }
 
   hangsFor(node: Node): number {
-    return node.mysql.frozen ? this.now - (this.#frozenSince.get(node) ?? this.now) : 0;
+    return node.mysql.hangs ? this.now - (this.#frozenSince.get(node) ?? this.now) : 0;
   }
 
   /** Whether the connection to that agent is still believed in. */

@@ -16,6 +16,7 @@ import { describeHealth } from '../../../src/member/describe.ts';
 import { Member } from '../../../src/member/member.ts';
 import { MemberMemory } from '../../../src/member/memory.ts';
 import type { Peers, RaftNode, RaftStatus } from '../../../src/ports.ts';
+import { Disconnections } from '../../../src/proxy/disconnections.ts';
 import { elect, found, gtids, open, revoke, uuid } from '../../core/builders.ts';
 import { FakeServer } from './fake-server.ts';
 
@@ -199,6 +200,7 @@ export async function aMember(t: TestContext, options: HarnessOptions = {}): Pro
     peers: fakePeers(reports, marks),
     clock: CLOCK,
     log: SILENT,
+    disconnections: new Disconnections(SILENT),
     ...{ server, file, cluster, lease, memory },
     ...(options.book && { book: options.book }),
   };
@@ -315,6 +317,11 @@ export function aConfig(
     },
     credentialsFile: 'credentials',
     failover: { enabled: true, delayMs: 0 },
-    times: { ...HA_TIMES, drainDeadlineMs: 100, barrierDeadlineMs: 100 },
+    times: {
+      ...HA_TIMES,
+      pause: { keepMs: 300, killMs: 1_500 },
+      drainDeadlineMs: 100,
+      barrierDeadlineMs: 100,
+    },
   };
 }

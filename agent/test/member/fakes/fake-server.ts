@@ -53,6 +53,7 @@ export class FakeServer implements MysqldServer {
   retrieved: GtidSet = EMPTY_GTIDS;
   /** In the binlog and only prepared: seen by a scan, committed by the next start (fact 4). */
   tail: GtidSet = EMPTY_GTIDS;
+  clients = 0;
   offline = true;
   readOnly = true;
   applying = false;
@@ -325,7 +326,7 @@ export class FakeServer implements MysqldServer {
       readOnly: this.readOnly,
       superReadOnly: this.readOnly,
       offline: this.offline,
-      connections: 0,
+      connections: this.clients,
       source: null,
       receiver: this.receiver === null || this.receiverError !== null ? 'OFF' : 'ON',
       receiverError: this.receiverError,
@@ -463,8 +464,9 @@ export class FakeServer implements MysqldServer {
       await this.#sql('letReadersIn');
       this.offline = false;
     },
-    shut: async () => {
+    shut: async (_deadlineMs, onClosing) => {
       await this.#sql('shut');
+      if (!this.offline) onClosing?.(this.clients);
       this.offline = true;
     },
     denyWrites: async (_deadlineMs: number, signal?: AbortSignal) => {

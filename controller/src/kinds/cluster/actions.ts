@@ -21,6 +21,8 @@ export const EVENT_REASONS = Object.freeze({
   switchover: 'Switchover',
   /** A switchover was asked for and refused or failed. */
   switchoverFailed: 'SwitchoverFailed',
+  /** A member closed client sessions: the note names the cause. */
+  sessionsClosed: 'SessionsClosed',
   /** Certificates were issued or an authority was changed. */
   certificatesRenewed: 'CertificatesRenewed',
   /** Passwords were generated. */

@@ -15,6 +15,7 @@ import {
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
+import { DisconnectionEvents } from './disconnection-events.ts';
 import { HandOverPauses } from './hand-over-pauses.ts';
 import { type ObserveDeps, observe } from './observe.ts';
 import { pauseAmong, planMysqlCluster } from './plan.ts';
@@ -41,11 +42,13 @@ export interface MysqlClusterDeps extends ObserveDeps {
 export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
   const writtenAt = new Map<string, number>();
   const handOvers = new HandOverPauses(deps.random ?? Math.random);
+  const disconnections = new DisconnectionEvents();
   return async (key, { signal }) => {
     const cluster = deps.read(MYSQL_CLUSTERS, nameOfKey(key));
     if (cluster === undefined) {
       writtenAt.delete(key);
       handOvers.forget(key);
+      disconnections.forget(key);
       return { outcome: 'gone' };
     }
     // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
@@ -58,6 +61,7 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       if (event.reason === EVENT_REASONS.switchover) handOvers.forget(key);
       deps.events.record({ regarding: cluster, ...event });
     };
+    for (const event of disconnections.take(key, observation)) record(event);
     const actions = handOvers.isDue(key, observation.nowMs)
       ? plan.actions
       : plan.actions.filter((action) => action.do !== 'switchover');

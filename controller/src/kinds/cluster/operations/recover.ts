@@ -2,20 +2,13 @@
  * Writes after the majority was lost for good: all members stop, and the cluster begins anew from one member's data. That member's disk decides what there
  * is; what only the lost ones had is gone. So it is refused wherever a primary may still come by itself. Pure.
  */
-import {
-  containsGtids,
-  type GtidSet,
-  type MemberReport,
-  type MysqlClusterStatus,
-  type OperationStatus,
-  parseGtidSet,
-  unionGtids,
-} from '@radondb/api';
+import { containsGtids, type MysqlClusterStatus, type OperationStatus } from '@radondb/api';
 import { describeMembers, quorumOf } from '@radondb/api/status';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
 import { isStillAsked, whyTakenBack } from './recovery-request.ts';
+import { chooseSurvivor, contentOf, lastPrimary } from './survivor.ts';
 
 /** A majority that is there elects within seconds, and one that starts after an outage within this. Milliseconds. */
 const MAY_STILL_ELECT_MS = 30_000;
@@ -52,6 +45,10 @@ function refusal(member: string, input: OperationsInput): string | null {
   const electing = awayMs < GIVEN_UP_MS ? whoMayElect(input) : [];
   if (electing.length > 0)
     return `${electing.join(', ')} answer, which is a majority: they elect a primary as soon as their servers have started, and nothing is lost. ${describeMembers(view, electing)}. If there is none ${GIVEN_UP_MS / 60_000} minutes after the last one, ${again}.`;
+  const primary = survivingPrimary(input);
+  if (primary === member) return null;
+  if (primary !== null && view.members.get(primary)?.mysql === null)
+    return `${primary} was the last primary, so its disk has every acknowledged write: recover from ${primary}, ${again}.`;
   const better = betterThan(member, input);
   return better === null
     ? null
@@ -73,6 +70,14 @@ function whoMayElect({ view }: OperationsInput): readonly string[] {
   return isInVain || there.length < quorumOf(view.log?.voters.length ?? 1) ? [] : there;
 }
 
+/** A primary that has lost the majority kills its mysqld, and then reports no GTID set. */
+function survivingPrimary(input: OperationsInput): string | null {
+  const reports = input.voters.flatMap((name) => input.view.members.get(name) ?? []);
+  const survivor = chooseSurvivor(reports, lastEpoch(input));
+  const primary = lastPrimary(reports)?.member;
+  return 'member' in survivor && survivor.member === primary ? primary : null;
+}
+
 function isHibernated(spec: unknown): boolean {
   return (spec as { readonly replicas?: unknown }).replicas === 0;
 }
@@ -86,13 +91,6 @@ function betterThan(member: string, { view, voters }: OperationsInput): string |
     return other !== null && containsGtids(other, own) && !containsGtids(own, other);
   });
   return better ?? null;
-}
-
-/** What a member has executed or received; null: its mysqld does not tell. */
-export function contentOf(report: MemberReport | null | undefined): GtidSet | null {
-  if (report?.mysql == null) return null;
-  const { gtidExecuted, gtidRetrieved } = report.mysql;
-  return unionGtids(parseGtidSet(gtidExecuted), parseGtidSet(gtidRetrieved));
 }
 
 /** The new epochs follow on all that anybody knows of. */

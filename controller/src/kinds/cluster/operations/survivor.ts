@@ -1,6 +1,11 @@
 /** Whose data a cluster without a majority can go on with when no person is asked: only where there is nothing to weigh up. Pure. */
-import { containsGtids, type MemberReport } from '@radondb/api';
-import { contentOf } from './recover.ts';
+import {
+  containsGtids,
+  type GtidSet,
+  type MemberReport,
+  parseGtidSet,
+  unionGtids,
+} from '@radondb/api';
 
 export type Survivor = { readonly member: string } | { readonly obstacle: string };
 
@@ -23,7 +28,7 @@ export function chooseSurvivor(reports: readonly MemberReport[], epoch: number):
 }
 
 /** The disk of a primary since the last opening has every acknowledged write (I8). Its mysqld may be down and tell nothing (I9). */
-function lastPrimary(holders: readonly MemberReport[]): MemberReport | undefined {
+export function lastPrimary(holders: readonly MemberReport[]): MemberReport | undefined {
   const opened = holders
     .flatMap(({ failovers }) => failovers)
     .flatMap(({ epoch, openedAtMs }) => (openedAtMs === null ? [] : [epoch]));
@@ -47,4 +52,11 @@ function whyUnfit(report: MemberReport, epoch: number): string | null {
   if (findings.some(({ type }) => type === 'DataSound')) return `${member} may lack rows`;
   if (fencedByHand === true) return `${member} is fenced`;
   return state === 'failed' ? `${member} has failed: ${why}` : null;
+}
+
+/** What a member has executed or received; null: its mysqld does not tell. */
+export function contentOf(report: MemberReport | null | undefined): GtidSet | null {
+  if (report?.mysql == null) return null;
+  const { gtidExecuted, gtidRetrieved } = report.mysql;
+  return unionGtids(parseGtidSet(gtidExecuted), parseGtidSet(gtidRetrieved));
 }

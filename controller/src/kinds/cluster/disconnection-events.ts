@@ -1,0 +1,40 @@
+/** Turns the sessions that members report as closed into events, each of them once. */
+import { describeDisconnection, isPlannedDisconnection } from '@radondb/api/agent-protocol';
+import { EVENT_REASONS, type PlannedEvent } from './actions.ts';
+import type { Observation } from './observation.ts';
+
+/** Older entries are left out, so that a controller that has restarted repeats few of them. */
+const MAX_AGE_MS = 300_000;
+
+export class DisconnectionEvents {
+  /** By cluster and member: the newest entry that has its event. */
+  readonly #recorded = new Map<string, Map<string, number>>();
+
+  take(key: string, { reports, nowMs }: Pick<Observation, 'reports' | 'nowMs'>): PlannedEvent[] {
+    const events: PlannedEvent[] = [];
+    for (const [member, report] of reports) {
+      const afterMs = this.#recorded.get(key)?.get(member) ?? nowMs - MAX_AGE_MS;
+      const fresh = (report?.disconnections ?? []).filter(({ atMs }) => atMs > afterMs);
+      const newest = fresh.at(-1);
+      if (newest === undefined) continue;
+      this.#recorded.set(key, new Map(this.#recorded.get(key)).set(member, newest.atMs));
+      // One event for each reason: a cluster may record only a few events a minute.
+      const groups = new Map(fresh.map((it) => [`${it.by} ${it.reason}`, it]));
+      for (const { by, reason } of groups.values()) {
+        const same = fresh.filter((it) => it.by === by && it.reason === reason);
+        const sessions = same.reduce((sum, it) => sum + it.sessions, 0);
+        events.push({
+          type: isPlannedDisconnection(reason) ? 'Normal' : 'Warning',
+          reason: EVENT_REASONS.sessionsClosed,
+          action: 'CloseSessions',
+          note: `The ${by} of ${member} ${describeDisconnection({ reason, sessions })} (${reason})`,
+        });
+      }
+    }
+    return events;
+  }
+
+  forget(key: string): void {
+    this.#recorded.delete(key);
+  }
+}
