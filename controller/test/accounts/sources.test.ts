@@ -156,7 +156,10 @@ describe('what wakes a MysqlDatabase', () => {
     objects.put(anObject('MysqlDatabase', 'shop/orders', { spec }));
     const heard = heardFrom(mysqlDatabaseSources({ objects, clusters, namespaces }));
     objects.put(anObject('MysqlDatabase', 'shop/again', { spec: { ...spec, name: 'orders' } }));
-    assert.deepEqual([...heard.splice(0)].sort(), ['shop/again', 'shop/again', 'shop/orders']);
+    assert.deepEqual([...new Set(heard.splice(0))].sort(), ['shop/again', 'shop/orders']);
+    const status = { conditions: [{ type: 'Stalled', status: 'True', reason: 'Conflict' }] };
+    objects.put(anObject('MysqlDatabase', 'shop/orders', { spec, status }));
+    assert.deepEqual(heard.splice(0), ['shop/again'], 'one that stalls wakes only its rivals');
     clusters.put(anObject('MysqlCluster', 'shop/demo'));
     assert.deepEqual(heard.sort(), ['shop/again', 'shop/orders']);
   });

@@ -95,7 +95,7 @@ test('a grant does not outlive its schema, even if the password is deleted first
 test('grants of an earlier release remain and are reported, and can only be narrowed', async () => {
   await using world = await aTenant([{ schema: 'theirs', privileges: ['SELECT', 'INSERT'] }]);
   await world.patch(MYSQL_USERS, USER, { metadata: { finalizers: ['radondb.com/accounts'] } });
-  await world.setStatus(MYSQL_USERS, USER, { observedGeneration: 1 });
+  await world.setStatus(MYSQL_USERS, USER, { observedGeneration: 1, accounts: ["'app'@'%'"] });
   const declare = async (grants) => {
     await world.patch(MYSQL_USERS, USER, { spec: { grants } });
     return await reconcile(world);
@@ -113,6 +113,41 @@ test('grants of an earlier release remain and are reported, and can only be narr
   assert.deepEqual((await declare([read('theirs')])).granted, ['SELECT ON theirs']);
   assert.equal((await declare([])).ForeignGrants, undefined);
   assert.deepEqual((await declare([read('theirs')])).granted, []);
+});
+
+test('a copied finalizer does not make a new object one of an earlier release', async () => {
+  await using world = await aTenant([{ schema: 'theirs', privileges: ['SELCT'] }]);
+  await world.patch(MYSQL_USERS, USER, { metadata: { finalizers: ['radondb.com/accounts'] } });
+  assert.equal((await reconcile(world)).Stalled, 'True InvalidSpec');
+  await world.patch(MYSQL_USERS, USER, { spec: { grants: [read('theirs'), read('*')] } });
+  const { granted, Stalled } = await reconcile(world);
+  assert.deepEqual([granted, Stalled], [[], 'True SchemaNotAllowed']);
+});
+
+for (const [reason, expected] of [
+  ['InvalidSpec', []],
+  ['NamespaceNotAllowed', []],
+  ['WaitingForTable', ['SELECT ON theirs']],
+]) {
+  test(`an object that an earlier release left at ${reason} keeps only what was applied`, async () => {
+    await using world = await aTenant([read('theirs')]);
+    await world.patch(MYSQL_USERS, USER, { metadata: { finalizers: ['radondb.com/accounts'] } });
+    const lastTransitionTime = '2025-01-01T00:00:00Z';
+    const conditions = [
+      { type: 'Ready', status: 'False', reason, message: '', lastTransitionTime },
+    ];
+    await world.setStatus(MYSQL_USERS, USER, { observedGeneration: 1, conditions });
+    assert.deepEqual((await reconcile(world)).granted, expected);
+  });
+}
+
+test('an invalid spec does not let an object of an earlier release choose new grants', async () => {
+  await using world = await aTenant([{ schema: 'theirs', privileges: ['SELCT'] }]);
+  await world.patch(MYSQL_USERS, USER, { metadata: { finalizers: ['radondb.com/accounts'] } });
+  await world.setStatus(MYSQL_USERS, USER, { observedGeneration: 1, accounts: ["'app'@'%'"] });
+  await reconcile(world);
+  await world.patch(MYSQL_USERS, USER, { spec: { grants: [read('*')] } });
+  assert.deepEqual((await reconcile(world)).granted, []);
 });
 
 test("a removed namespace's accounts are locked, and nothing of it is ever dropped", async () => {

@@ -37,18 +37,38 @@ export async function observeCluster(
     deps.read(MYSQL_CLUSTERS, name) ??
     (options.mustBeSure ? await getCluster(deps.client, name, options.signal) : null);
   const spec = recordOf(object?.['spec']);
-  const allowed = recordOf(spec['accounts'])['namespaces'] as AccountNamespaces | undefined;
-  const namespace = deps.read(NAMESPACES, { name: askingNamespace });
   return {
     ...{ name, object },
     isBeingDeleted: object?.metadata.deletionTimestamp !== undefined,
     isPaused: spec['paused'] === true,
     ...activeSiteOf(object),
-    allows: isNamespaceAllowed(allowed, name, {
-      namespace: askingNamespace,
-      labels: namespace === undefined ? undefined : (namespace.metadata.labels ?? {}),
-    }),
+    allows: allowsNamespace(deps.read, { name, object }, askingNamespace),
   };
+}
+
+/** The other objects that declare the same. One that the cluster does not allow has no say. */
+export function rivalsAmong(
+  read: ReadObject,
+  cluster: ObservedCluster | null,
+  object: KubeObject,
+  namesakes: readonly KubeObject[],
+): readonly KubeObject[] {
+  return namesakes.filter(
+    ({ metadata: { uid, namespace = 'default' } }) =>
+      uid !== object.metadata.uid && cluster !== null && allowsNamespace(read, cluster, namespace),
+  );
+}
+
+function allowsNamespace(
+  read: ReadObject,
+  { name, object }: Pick<ObservedCluster, 'name' | 'object'>,
+  namespace: string,
+): boolean {
+  const { accounts } = recordOf(object?.['spec']);
+  const allowed = recordOf(accounts)['namespaces'] as AccountNamespaces | undefined;
+  const found = read(NAMESPACES, { name: namespace });
+  const labels = found === undefined ? undefined : (found.metadata.labels ?? {});
+  return isNamespaceAllowed(allowed, name, { namespace, labels });
 }
 
 /** The members' word counts. Before they have spoken, the spec does. */

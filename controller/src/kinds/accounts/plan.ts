@@ -118,10 +118,3 @@ export function invalidSpec(problems: readonly FieldProblem[]): Verdict {
 export function ownerOf(object: KubeObject): AccountOwner {
   return { name: keyOf(object.metadata), uid: object.metadata.uid };
 }
-
-/** Which of two objects that declare the same is in force: the older one, and of equals the first by name. */
-export function isBefore(a: KubeObject, b: KubeObject): boolean {
-  const order = (object: KubeObject) =>
-    `${object.metadata.creationTimestamp ?? ''} ${keyOf(object.metadata)}`;
-  return order(a) < order(b);
-}

@@ -38,7 +38,7 @@ export const ACCOUNT_REASONS = Object.freeze({
   secretConflict: 'SecretConflict',
   /** Stalled: the API server refuses to store the connection Secret. */
   secretNotWritten: 'SecretNotWritten',
-  /** Stalled: an older object declares the same. */
+  /** Stalled: another object declares the same, and has precedence. */
   declaredTwice: 'DeclaredTwice',
   /** Stalled: what is there was made by somebody else. */
   conflict: 'Conflict',

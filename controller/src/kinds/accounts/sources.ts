@@ -15,6 +15,7 @@ import {
 } from '@radondb/kube';
 import { schemaKey } from './database/observe.ts';
 import { activeSiteOf } from './observe-cluster.ts';
+import { stalledReason } from './rivals.ts';
 import { accountKey, clusterOf, secretKeys } from './user/observe.ts';
 
 /** Names of the indices that DECLARED_INDICES makes. */
@@ -124,6 +125,15 @@ function declaredSources(
         ...listOf(rivalKey(object)).flatMap((key) => keysBy(store, rivalIndex, key)),
       ],
       isRelevant: changedBeyondStatus,
+    }),
+    keysFrom({
+      ...{ source: objects, isDependent: true },
+      // So may one that has stalled.
+      keysOf: (object) =>
+        listOf(rivalKey(object))
+          .flatMap((key) => keysBy(store, rivalIndex, key))
+          .filter((key) => key !== keyOf(object.metadata)),
+      isRelevant: (now, old) => stalledReason(now) !== stalledReason(old),
     }),
     keysFrom({
       ...{ source: clusters, isDependent: true },

@@ -8,7 +8,7 @@ import {
 } from '@radondb/api';
 import type { KubeObject, KubeReader } from '@radondb/kube';
 import type { ReadObject } from '../../cluster/observe.ts';
-import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
+import { type ObservedCluster, observeCluster, rivalsAmong } from '../observe-cluster.ts';
 import { clusterOf } from '../user/observe.ts';
 
 export interface DatabaseObservation {
@@ -39,20 +39,26 @@ export async function observeDatabase(
   signal: AbortSignal,
 ): Promise<DatabaseObservation> {
   const { value, problems } = validateMysqlDatabase(object);
-  const { namespace = 'default', deletionTimestamp, uid } = object.metadata;
+  const { namespace = 'default', deletionTimestamp } = object.metadata;
   const clusterName = clusterOf(object);
   const schema = schemaKey(object);
   const mustBeSure = deletionTimestamp !== undefined;
+  const cluster =
+    clusterName === null
+      ? null
+      : await observeCluster(deps, clusterName, namespace, { signal, mustBeSure });
   return {
     nowMs: deps.now(),
     object,
     database: value === null ? null : applyDatabaseDefaults(value),
     problems,
-    cluster:
-      clusterName === null
-        ? null
-        : await observeCluster(deps, clusterName, namespace, { signal, mustBeSure }),
-    rivals: schema === null ? [] : deps.databasesOf(schema).filter((it) => it.metadata.uid !== uid),
+    cluster,
+    rivals: rivalsAmong(
+      deps.read,
+      cluster,
+      object,
+      schema === null ? [] : deps.databasesOf(schema),
+    ),
   };
 }
 

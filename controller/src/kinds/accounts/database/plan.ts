@@ -3,15 +3,9 @@ import { type CompleteMysqlDatabase, type ReleaseSchemaRequest, recordOf } from 
 import { isReservedSchema } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { REQUEST_MS } from '../call-primary.ts';
-import {
-  clusterVerdict,
-  type DeclaredPlan,
-  invalidSpec,
-  isBefore,
-  ownerOf,
-  planDeletion,
-} from '../plan.ts';
+import { clusterVerdict, type DeclaredPlan, invalidSpec, ownerOf, planDeletion } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
+import { describePrecedence, precedingRival } from '../rivals.ts';
 import type { Verdict } from '../verdict.ts';
 import type { DatabaseObservation } from './observe.ts';
 
@@ -57,10 +51,10 @@ function rivalVerdict(
   { rivals, object }: DatabaseObservation,
   { spec }: CompleteMysqlDatabase,
 ): Verdict | null {
-  const rival = rivals.find((other) => isBefore(other, object));
+  const rival = precedingRival(object, rivals);
   if (rival === undefined) return null;
   return {
     ...{ state: 'stalled', reason: R.declaredTwice },
-    message: `MysqlDatabase ${keyOf(rival.metadata)} declares schema ${spec.name} and is older: change spec.name of one, or delete one.`,
+    message: `MysqlDatabase ${keyOf(rival.metadata)} declares schema ${spec.name} and ${describePrecedence(rival, object)}: change spec.name of one, or delete one.`,
   };
 }

@@ -11,7 +11,7 @@ import {
 } from '@radondb/api';
 import { isNotFound, type KubeObject, type KubeReader, keyOf, unless } from '@radondb/kube';
 import { SECRETS } from '@radondb/kube/resources';
-import { type ObservedCluster, observeCluster } from '../observe-cluster.ts';
+import { type ObservedCluster, observeCluster, rivalsAmong } from '../observe-cluster.ts';
 import { type ObservedConnection, secretText } from './connection-secret.ts';
 import {
   generatedPasswords,
@@ -68,25 +68,23 @@ export async function observeUser(
   const clusterName = clusterOf(object);
   const account = accountKey(object);
   const connection = user && (await observeConnection(deps, user, signal));
+  const cluster =
+    clusterName === null
+      ? null
+      : await observeCluster(deps, clusterName, namespace, {
+          signal,
+          mustBeSure: deletionTimestamp !== undefined,
+        });
   return {
     nowMs: deps.now(),
     ...{ object, user, problems, connection },
-    cluster:
-      clusterName === null
-        ? null
-        : await observeCluster(deps, clusterName, namespace, {
-            signal,
-            mustBeSure: deletionTimestamp !== undefined,
-          }),
+    cluster,
     password:
       user === null || deletionTimestamp !== undefined
         ? { kind: 'no-secret' }
         : await observePassword(deps, user, connection, signal),
     databases: clusterName === null ? [] : deps.databasesIn(keyOf(clusterName)),
-    rivals:
-      account === null
-        ? []
-        : deps.usersOf(account).filter((other) => other.metadata.uid !== object.metadata.uid),
+    rivals: rivalsAmong(deps.read, cluster, object, account === null ? [] : deps.usersOf(account)),
   };
 }
 

@@ -15,11 +15,11 @@ import {
   type DeclaredPlan,
   FINALIZER,
   invalidSpec,
-  isBefore,
   ownerOf,
   planDeletion,
 } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
+import { describePrecedence, precedingRival } from '../rivals.ts';
 import type { Verdict } from '../verdict.ts';
 import type { UserObservation } from './observe.ts';
 import type { TenantGrants } from './tenancy.ts';
@@ -136,13 +136,12 @@ function rivalVerdict(
   { spec }: CompleteMysqlUser,
 ): Verdict | null {
   const hosts = new Set(spec.hosts.map((host) => host.toLowerCase()));
-  const rival = rivals
-    .filter((other) => hostsOf(other).some((host) => hosts.has(host)))
-    .find((other) => isBefore(other, object));
+  const overlapping = rivals.filter((other) => hostsOf(other).some((host) => hosts.has(host)));
+  const rival = precedingRival(object, overlapping);
   if (rival === undefined) return null;
   return {
     ...{ state: 'stalled', reason: R.declaredTwice },
-    message: `MysqlUser ${keyOf(rival.metadata)} declares '${spec.user}' of the same hosts and is older: change spec.user of one, or delete one.`,
+    message: `MysqlUser ${keyOf(rival.metadata)} declares '${spec.user}' of the same hosts and ${describePrecedence(rival, object)}: change spec.user of one, or delete one.`,
   };
 }
 

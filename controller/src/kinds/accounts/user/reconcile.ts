@@ -9,7 +9,7 @@ import { type ObserveUserDeps, observeUser } from './observe.ts';
 import { accountsOf, planUser } from './plan.ts';
 import { publishConnection } from './publish-connection.ts';
 import { COMPARE_EVERY_MS, comparePassword, type StandbyPasswordDeps } from './standby-password.ts';
-import { retainedCondition, tenantGrants } from './tenancy.ts';
+import { retainedCondition, retainedStatus, tenantGrants } from './tenancy.ts';
 
 export type MysqlUserDeps = DeclaredDeps &
   StandbyPasswordDeps &
@@ -38,10 +38,8 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
             plan.verdict.reason === R.primaryNotReachable && {
               requeueAfterMs: RETRY_MS.unreachable,
             }),
-          ...(tenant && {
-            always: { retainedGrants: tenant.retained },
-            warnings: retainedCondition(tenant),
-          }),
+          always: retainedStatus(observation, tenant),
+          ...(tenant && { warnings: retainedCondition(tenant) }),
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,

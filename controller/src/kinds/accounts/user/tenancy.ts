@@ -2,8 +2,8 @@
 import { type Condition, type MysqlCluster, recordOf } from '@radondb/api';
 import { type Grant, privilegeName, SCHEMA_PRIVILEGES, USAGE } from '@radondb/api/v1';
 import type { KubeObject } from '@radondb/kube';
-import { FINALIZER } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
+import { isInEffect, stalledReason } from '../rivals.ts';
 import type { UserObservation } from './observe.ts';
 
 export interface TenantGrants {
@@ -61,14 +61,28 @@ export function retainedCondition({ retained }: TenantGrants) {
 }
 
 /**
- * This release always writes `status.retainedGrants` for such an object. One with a status but
- * without that field was applied by an earlier release, which gave every grant.
+ * The fields of the status that record what a tenant may keep. An invalid spec gets them too: its
+ * correction must not count as what an earlier release applied.
  */
-function earlierGrants({ metadata, status }: KubeObject, declared: readonly Grant[]) {
-  const { retainedGrants, observedGeneration } = recordOf(status);
+export function retainedStatus({ object, cluster }: UserObservation, tenant: TenantGrants | null) {
+  if (cluster === null || object.metadata.namespace === cluster.name.namespace) return {};
+  return { retainedGrants: tenant?.retained ?? earlierGrants(object, []) };
+}
+
+/** Reasons that show that MySQL has run the statements, although `status.accounts` is not set. */
+const PARTLY_APPLIED: readonly string[] = [R.waitingForTable, R.statementFailed];
+
+/**
+ * An object that was applied and has no `status.retainedGrants` comes from a release that gave every
+ * grant. Only the status is evidence: anybody can put the finalizer in a manifest.
+ */
+function earlierGrants({ status }: KubeObject, declared: readonly Grant[]): readonly Grant[] {
+  const { retainedGrants, accounts, conditions = [] } = recordOf(status);
   if (Array.isArray(retainedGrants)) return retainedGrants as readonly Grant[];
-  const wasApplied = observedGeneration !== undefined && metadata.finalizers?.includes(FINALIZER);
-  return wasApplied === true ? declared : [];
+  const isPartly = (conditions as readonly Condition[]).some((it) =>
+    PARTLY_APPLIED.includes(it.reason),
+  );
+  return accounts !== undefined || isPartly ? declared : [];
 }
 
 function isWithin(grant: Grant, earlier: readonly Grant[]): boolean {
@@ -88,20 +102,12 @@ function schemaOf({ schema }: Grant): string {
   return schema;
 }
 
-/** `status.schema` is written only after MySQL has recorded the object as the schema's owner. */
 function ownedSchema(database: KubeObject): readonly string[] {
   const { schema } = recordOf(database['status']);
-  const reason = stalledReason(database);
-  const isLost = reason === R.conflict || reason === R.declaredTwice;
-  return typeof schema === 'string' && !isLost ? [schema] : [];
+  return typeof schema === 'string' && isInEffect(database) ? [schema] : [];
 }
 
 function pendingSchema(database: KubeObject): readonly string[] {
   const { name = database.metadata.name } = recordOf(database['spec']);
   return stalledReason(database) === undefined ? [String(name)] : [];
-}
-
-function stalledReason({ status }: KubeObject): string | undefined {
-  const conditions = (recordOf(status)['conditions'] ?? []) as readonly Condition[];
-  return conditions.find((it) => it.type === 'Stalled' && it.status === 'True')?.reason;
 }
