@@ -42,6 +42,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
   const accounts = new Accounts({
     write: (options, work) => server.sql.write(options, work),
     ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
+    applicationUser: credentials.application.user,
     clock,
     log,
   });

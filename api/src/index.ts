@@ -49,6 +49,7 @@ export {
   applyUserDefaults,
   type CompleteMysqlUser,
   defaultConnectionSecretName,
+  userReclaimPolicy,
 } from './defaults/mysql-user.ts';
 export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';

@@ -195,6 +195,9 @@ spec:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
                       reason: FieldValueInvalid
+                adopt:
+                  type: boolean
+                  description: Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.
                 reclaimPolicy:
                   enum:
                     - Retain

@@ -363,13 +363,15 @@ spec:
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
                       message: must be at most 168h (one week)
                       reason: FieldValueInvalid
+                adopt:
+                  type: boolean
+                  description: Takes over an existing account that no object owns, and replaces its password and privileges with the declared ones. Allowed only in the namespace of the cluster.
                 reclaimPolicy:
                   enum:
                     - Retain
                     - Delete
                   type: string
-                  default: Delete
-                  description: Whether the account is dropped when the MysqlUser is deleted.
+                  description: Whether the account is dropped when the MysqlUser is deleted. Defaults to Delete. With adopt, it defaults to Retain and is pinned.
             status:
               type: object
               description: Observed state of the account.

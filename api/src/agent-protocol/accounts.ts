@@ -56,6 +56,8 @@ export interface EnsureAccountRequest {
   readonly tls: AccountTls;
   readonly limits: AccountLimits;
   readonly grants: readonly AccountGrant[];
+  /** Takes over accounts without an owner. An older agent ignores it and reports the conflict. */
+  readonly adopt?: boolean;
 }
 
 /** The owner goes away. `drop`: its accounts with it; `retain`: they stay as they are, and an owner of the same name may have them back. */
@@ -82,6 +84,8 @@ export interface EnsureSchemaRequest {
   readonly schema: string;
   readonly charset: string | null;
   readonly collation: string | null;
+  /** As in `EnsureAccountRequest`. */
+  readonly adopt?: boolean;
 }
 
 /** The owner goes away: `drop` drops its schemas with everything in them, `retain` keeps them. */
@@ -159,6 +163,7 @@ const ensureAccountSchema = Type.Object({
     userConnections: count,
   }),
   grants: Type.Array(grantSchema),
+  adopt: Type.Optional(flag),
 });
 
 const releaseAccountSchema = Type.Object({
@@ -175,6 +180,7 @@ const ensureSchemaSchema = Type.Object({
   schema: text,
   charset: textOrNull,
   collation: textOrNull,
+  adopt: Type.Optional(flag),
 });
 
 const releaseSchemaSchema = Type.Object({

@@ -7,6 +7,7 @@ export interface CompleteMysqlDatabaseSpec {
   readonly name: string;
   readonly characterSet: NonNullable<MysqlDatabaseSpec['characterSet']>;
   readonly collation?: string | undefined;
+  readonly adopt?: boolean;
   readonly reclaimPolicy: 'Retain' | 'Delete';
 }
 

@@ -1,3 +1,4 @@
+import { recordOf } from '../record.ts';
 import type { Grant, MysqlUser, MysqlUserSpec } from '../v1/mysql-user.ts';
 import { privilegeName, USAGE } from '../v1/privileges.ts';
 
@@ -20,6 +21,7 @@ export interface CompleteMysqlUserSpec {
   readonly connectionSecretName?: string;
   /** A duration. */
   readonly keepOldPassword: string;
+  readonly adopt?: boolean;
   readonly reclaimPolicy: 'Retain' | 'Delete';
 }
 
@@ -36,6 +38,12 @@ const NO_LIMITS = {
 
 export function defaultConnectionSecretName(user: string): string {
   return `${user}-mysql`;
+}
+
+/** Also of a stored spec that is invalid. An unknown policy keeps the account, as a drop is final. */
+export function userReclaimPolicy(spec: unknown): 'Retain' | 'Delete' {
+  const { adopt, reclaimPolicy = adopt === true ? 'Retain' : 'Delete' } = recordOf(spec);
+  return reclaimPolicy === 'Delete' ? 'Delete' : 'Retain';
 }
 
 /** Fills in what is absent and spells privileges as MySQL does. Applied twice it gives the same. */
@@ -56,7 +64,8 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
         : { passwordSecretRef: { key: 'password', ...spec.passwordSecretRef } }),
       ...(spec.connectionSecretName && { connectionSecretName: spec.connectionSecretName }),
       keepOldPassword: spec.keepOldPassword ?? '1h',
-      reclaimPolicy: spec.reclaimPolicy ?? 'Delete',
+      ...(spec.adopt === true && { adopt: true }),
+      reclaimPolicy: userReclaimPolicy(spec),
     },
   };
 }

@@ -44,6 +44,12 @@ const mysqlDatabaseSpecSchema = Type.Object(
         'x-radondb-message': 'must be the name of a collation, as utf8mb4_0900_ai_ci',
       }),
     ),
+    adopt: Type.Optional(
+      Type.Boolean({
+        description:
+          'Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.',
+      }),
+    ),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',

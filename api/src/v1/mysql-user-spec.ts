@@ -155,11 +155,17 @@ export const mysqlUserSpecSchema = Type.Object(
       }),
     ),
     keepOldPassword: Type.Optional(keepOldPasswordSchema),
+    adopt: Type.Optional(
+      Type.Boolean({
+        description:
+          'Takes over an existing account that no object owns, and replaces its password and privileges with the declared ones. Allowed only in the namespace of the cluster.',
+      }),
+    ),
     reclaimPolicy: Type.Optional(
       Type.Enum(['Retain', 'Delete'], {
         type: 'string',
-        default: 'Delete',
-        description: 'Whether the account is dropped when the MysqlUser is deleted.',
+        description:
+          'Whether the account is dropped when the MysqlUser is deleted. Defaults to Delete. With adopt, it defaults to Retain and is pinned.',
       }),
     ),
   },

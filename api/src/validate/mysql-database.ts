@@ -1,6 +1,7 @@
 import { applyDatabaseDefaults } from '../defaults/mysql-database.ts';
 import { makeChecker } from '../schema/checker.ts';
 import { type MysqlDatabase, mysqlDatabaseSchema } from '../v1/mysql-database.ts';
+import { checkAdopt } from './adopt.ts';
 import { checkClusterKept } from './cluster-ref.ts';
 import type { DatabaseRule, ObjectValidation } from './rule.ts';
 import { checkCollation, checkSchemaName, checkSchemaNameKept } from './schema-name.ts';
@@ -14,7 +15,7 @@ const checkSchema = makeChecker(mysqlDatabaseSchema);
 
 /** Whether this is a good MysqlDatabase. All findings at once; nothing is thrown. */
 export function validateMysqlDatabase(value: unknown): ObjectValidation<MysqlDatabase> {
-  return validate(value, [checkSchemaName, checkCollation]);
+  return validate(value, [checkSchemaName, checkCollation, checkAdopt]);
 }
 
 function validate(value: unknown, rules: readonly DatabaseRule[]): ObjectValidation<MysqlDatabase> {
@@ -33,7 +34,7 @@ export function validateMysqlDatabaseUpdate(
   value: unknown,
 ): ObjectValidation<MysqlDatabase> {
   // The name is immutable, and an object that is stored with a reserved one must stay editable.
-  const validation = validate(value, [checkCollation]);
+  const validation = validate(value, [checkCollation, checkAdopt]);
   // What has not the shape of a schema cannot be compared with one.
   if (validation.value === null && checkSchema(value).length > 0) return validation;
   const after = value as MysqlDatabase;

@@ -3,6 +3,7 @@ import { makeChecker } from '../schema/checker.ts';
 import { type MysqlUser, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { checkUserName, checkUserNameKept } from './account-name.ts';
 import { checkAccountTls } from './account-tls.ts';
+import { checkAdopt, warnOfAdoptedDrop } from './adopt.ts';
 import { checkClusterKept } from './cluster-ref.ts';
 import { checkConnectionSecret, warnOfRotation } from './connection-secret.ts';
 import { checkGrants } from './grants.ts';
@@ -17,6 +18,7 @@ const RULES: readonly UserRule[] = [
   checkAccountTls,
   checkKeepOldPassword,
   checkConnectionSecret,
+  checkAdopt,
 ];
 
 const checkSchema = makeChecker(mysqlUserSchema);
@@ -30,7 +32,11 @@ export function validateMysqlUser(value: unknown): ObjectValidation<MysqlUser> {
   const spec = { ...applyUserDefaults(user).spec, grants: user.spec.grants ?? [] };
   const complete = { ...user, spec };
   const problems = RULES.flatMap((rule) => rule(complete));
-  return { value: problems.length === 0 ? user : null, problems, warnings: warnOfRotation(user) };
+  return {
+    value: problems.length === 0 ? user : null,
+    problems,
+    warnings: [...warnOfRotation(user), ...warnOfAdoptedDrop(user)],
+  };
 }
 
 /** As `validateMysqlUser`, and whether the account may become this from what it was. */

@@ -43,6 +43,8 @@ export interface AccountsOptions {
   ) => Promise<T>;
   /** The operator's own accounts. */
   readonly ownUsers: readonly string[];
+  /** The user name of the cluster's application account, which no object can adopt. */
+  readonly applicationUser: string;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -172,7 +174,10 @@ export class Accounts {
       })),
     );
     const desired = desiredAccounts(request, await passwords.fingerprint(request.password));
-    const plan = planAccounts(request.owner, desired, withPassword, this.#options.clock.unixMs());
+    const { clock, applicationUser } = this.#options;
+    const wish = request.adopt === true ? 'requested' : 'not-requested';
+    const adoption = request.user === applicationUser ? 'forbidden' : wish;
+    const plan = planAccounts(request.owner, desired, withPassword, clock.unixMs(), adoption);
     return { plan, oldPasswordUntilMs: oldPasswordUntil(desired, observed) };
   }
 

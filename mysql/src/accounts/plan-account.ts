@@ -22,6 +22,12 @@ export interface ObservedWithPassword extends ObservedAccount {
   readonly isDeclaredPassword: boolean;
 }
 
+/** `forbidden`: the user name is that of the cluster's application account. */
+export type Adoption = 'requested' | 'not-requested' | 'forbidden';
+
+/** SHA-256 of an empty authentication string. MySQL cannot retain an empty password. */
+const EMPTY_PASSWORD = 'e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855';
+
 /**
  * `observed` holds every account of the wanted names and every one that carries the owner's uid. Nothing is done as long as one of
  * the names belongs to somebody else.
@@ -31,17 +37,25 @@ export function planAccounts(
   desired: readonly DesiredAccount[],
   observed: readonly ObservedWithPassword[],
   nowMs: number,
+  adoption: Adoption = 'not-requested',
 ): Plan {
   const find = (name: AccountName) => observed.find((account) => isSame(account.name, name));
   // MySQL lets a client in by the narrowest host that fits, and adds up what all accounts of that user name may do: a new one would take over others' clients.
+  const isAdopted = ({ name, mark }: ObservedAccount): boolean =>
+    adoption === 'requested' && mark === null && desired.some((it) => isSame(it.name, name));
   const namesake = ({ user }: AccountName) =>
-    observed.find(({ name, mark }) => name.user === user && !belongsTo(owner, mark));
+    observed.find((it) => it.name.user === user && !belongsTo(owner, it.mark) && !isAdopted(it));
+  // Adoption covers every host of the user name: one that is left out would keep its password.
+  const obstacle = (name: AccountName) => {
+    const account = find(name);
+    return account === undefined || isAdopted(account) ? namesake(name) : account;
+  };
   const inTheWay = new Set(
     desired
       .filter(({ name }) => !isMigratedFor(owner, find(name)?.mark?.owner))
-      .map(({ name }) => find(name) ?? namesake(name)),
+      .map(({ name }) => obstacle(name)),
   );
-  const conflicts = [...inTheWay].flatMap((account) => conflictOf(account, owner));
+  const conflicts = [...inTheWay].flatMap((account) => conflictOf(account, owner, adoption));
   if (conflicts.length > 0) return { statements: [], problems: conflicts };
   const kept = desired.flatMap((account) => {
     const before = find(account.name);
@@ -91,9 +105,17 @@ function belongsTo(owner: AccountOwner, mark: AccountMark | null): boolean {
   return mark?.owner === owner.name || mayTakeOver(owner, mark);
 }
 
+const UNOWNED: Readonly<Record<Adoption, string>> = {
+  'not-requested':
+    "exists and was not created by the operator: set spec.adopt to take it over from the cluster's namespace, or choose another name",
+  requested: 'has the same user name: add its host to spec.hosts to adopt it too, or drop it',
+  forbidden: "is the cluster's application account, which cannot be adopted: choose another name",
+};
+
 function conflictOf(
   before: ObservedAccount | undefined,
   owner: AccountOwner,
+  adoption: Adoption,
 ): readonly AccountProblem[] {
   if (before === undefined || belongsTo(owner, before.mark)) return [];
   const who = describeAccount(before.name);
@@ -107,7 +129,7 @@ function conflictOf(
   }
   const message =
     before.mark === null
-      ? `${who} exists and was not created by the operator: choose another name, or drop that account`
+      ? `${who} ${UNOWNED[adoption]}`
       : before.mark.retained
         ? `${who} was kept when ${before.mark.owner} was deleted: only an object of that name may have it back; choose another name, or drop that account`
         : `${who} is declared by ${before.mark.owner}: choose another name, or change that object`;
@@ -183,7 +205,12 @@ function passwordChange(desired: DesiredAccount, before: ObservedWithPassword, n
     before.expired ||
     (before.mark?.stored != null && before.mark.stored !== before.stored);
   if (before.isDeclaredPassword && !isForeign) return null;
-  const isRotation = !before.isDeclaredPassword && before.mark?.fingerprint != null && !isForeign;
+  // The clients of an adopted account get the same time to change, provided they could log in.
+  const isInUse =
+    before.mark === null
+      ? !before.locked && before.stored !== EMPTY_PASSWORD
+      : before.mark.fingerprint !== null;
+  const isRotation = !before.isDeclaredPassword && isInUse && !isForeign;
   const retainCurrent = isRotation && desired.keepOldPasswordMs > 0;
   return {
     password: { secret: desired.password, retainCurrent },

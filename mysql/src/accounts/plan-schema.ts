@@ -38,7 +38,7 @@ export function planSchema(wanted: EnsureSchemaRequest, observed: ObservedSchema
   const claim = observed.claims.find((it) => it.schema === schema);
   const existing = observed.existing.find((it) => it.schema === schema);
   const problems = [
-    ...conflictOf(schema, owner, claim, existing !== undefined),
+    ...conflictOf(wanted, claim, existing !== undefined),
     ...charsetProblems(wanted, observed),
   ];
   if (problems.length > 0) return { statements: [], problems };
@@ -77,8 +77,7 @@ export function planSchemaRelease(
 }
 
 function conflictOf(
-  schema: string,
-  owner: AccountOwner,
+  { schema, owner, adopt }: EnsureSchemaRequest,
   claim: SchemaClaim | undefined,
   exists: boolean,
 ): readonly AccountProblem[] {
@@ -88,9 +87,9 @@ function conflictOf(
     { code: 'CONFLICT', field: 'schema', message },
   ];
   if (claim === undefined)
-    return exists
+    return exists && adopt !== true
       ? conflict(
-          `schema ${schema} exists and was not created by the operator: choose another name, or drop it`,
+          `schema ${schema} exists and was not created by the operator: set spec.adopt to take it over from the cluster's namespace, or choose another name`,
         )
       : [];
   if (isUnclaimed(claim))

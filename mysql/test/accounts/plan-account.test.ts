@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { describe, it } from 'node:test';
 import fc from 'fast-check';
 import {
@@ -67,6 +68,52 @@ const grant = (schema: string, privilege: string): Grant => ({
   privilege,
   column: null,
 });
+describe('adoption', () => {
+  const unowned = (fields = {}) => anObserved({ mark: null, isDeclaredPassword: false, ...fields });
+  const adopt = (...observed) => planAccounts(OWNER, [aDesired()], observed, NOW_MS, 'requested');
+  const elsewhere = { name: { user: 'app', host: 'localhost' } };
+
+  it('keeps the previous password only if MySQL can, and if it was usable', () => {
+    assert.match(said(adopt(unowned()))[0], /RETAIN CURRENT PASSWORD.*owner.*shop\/app/u);
+    const empty = { stored: createHash('sha256').digest('hex') };
+    for (const fields of [
+      { plugin: 'sha256_password' },
+      { expired: true },
+      { locked: true },
+      empty,
+    ]) {
+      const [first] = said(adopt(unowned(fields)));
+      assert.match(first, /IDENTIFIED WITH/u);
+      assert.doesNotMatch(first, /RETAIN/u);
+    }
+  });
+
+  for (const [what, observed, message] of [
+    [
+      "another object's account",
+      [anObserved({ mark: aMark({ owner: 'a/b' }) })],
+      /declared by a\/b/u,
+    ],
+    [
+      'a retained account',
+      [anObserved({ mark: aMark({ owner: 'a/b', retained: true }) })],
+      /was kept/u,
+    ],
+    ['a part of the hosts', [unowned(), unowned(elsewhere)], /'localhost'.*spec\.hosts/u],
+    [
+      "a namesake of another object's account",
+      [unowned(), anObserved({ ...elsewhere, mark: aMark({ owner: 'a/b' }) })],
+      /declared by a\/b/u,
+    ],
+  ]) {
+    it(`is refused for ${what}`, () => {
+      const { statements, problems } = adopt(...observed);
+      assert.deepEqual(statements, []);
+      assert.match(problems[0].message, message);
+    });
+  }
+});
+
 const global = (privilege: string): Grant => ({
   scope: { kind: 'global' },
   privilege,

@@ -80,7 +80,6 @@ export function describeShape(target: () => KubectlTarget): void {
         clusterRef: { name: 'demo' },
         passwordSecretRef: { name: 'app', key: 'password' },
         keepOldPassword: '1h',
-        reclaimPolicy: 'Delete',
       });
       assert.deepEqual((await read('myd', 'shop')).spec, {
         clusterRef: { name: 'demo' },

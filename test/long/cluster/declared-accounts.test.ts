@@ -1,9 +1,9 @@
 /** Generated passwords and adoption on a local cluster with one member. */
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import mysql from 'mysql2/promise';
 import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
@@ -41,6 +41,20 @@ describe('declared accounts', { skip }, () => {
       return secret[key] !== undefined && secret[key] !== before[key];
     });
     return secret;
+  }
+  async function adopt(resource, name) {
+    await objects.patch(resource, name, { spec: { adopt: true } });
+    const isReady = async () => (await objects.settled(resource, name)).status === 'True';
+    await demo.eventually(`${name} is adopted`, isReady);
+  }
+  /** No declared account can create others. */
+  async function asAdministrator(sql) {
+    const pod = join(demo.data, 'node/pods/default/demo-0');
+    const password = readFileSync(join(pod, readdirSync(pod)[0], 'internal/agent'), 'utf8').trim();
+    const [host, port] = (await demo.member('demo-0')).local.mysqlAddress.split(':');
+    const login = { host, port, user: 'radondb_agent', password, multipleStatements: true };
+    const connection = await mysql.createConnection(login);
+    await connection.query(sql).finally(() => connection.destroy());
   }
   const annotate = (resource, name, annotations) =>
     objects.patch(resource, name, { metadata: { annotations } });
@@ -84,6 +98,42 @@ describe('declared accounts', { skip }, () => {
     await objects.deleteUser('blog');
     await demo.eventually('the Secret goes', async () => !(await objects.find(SECRETS, name)));
     assert.equal(await query(replaced), 1045);
+  });
+
+  it('an existing schema is adopted on request, and keeps its data', async () => {
+    await demo.sql('CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY) SELECT 7 AS id');
+    assert.match((await objects.database('shop')).message, /not created by .*spec\.adopt/);
+    await adopt(MYSQL_DATABASES, 'shop');
+    await objects.deleteDatabase('shop');
+    assert.match(await demo.sql('SELECT id FROM shop.t'), /7/);
+    const other = await objects.database('other', { name: 'shop', adopt: true });
+    assert.match(other.message, /was kept when default\/shop was deleted/);
+  });
+
+  it('an existing account is adopted on request, and gets what is declared', async () => {
+    await asAdministrator(`CREATE DATABASE old; CREATE TABLE old.t (id INT PRIMARY KEY);
+      CREATE USER legacy IDENTIFIED BY 'by-hand', legacy@'10.%'; GRANT ALL ON old.* TO legacy`);
+    const grants = [{ schema: 'old', privileges: ['SELECT'] }];
+    const refused = await objects.generatedUser('legacy', { grants, hosts: ['%', '10.%'] });
+    assert.match(refused.message, /not created by .*spec\.adopt/);
+    await adopt(MYSQL_USERS, 'legacy');
+    const secret = await secretOf('legacy-mysql');
+    assert.deepEqual(await query(secret, 'TABLE t'), []);
+    assert.equal(await query(secret, 'INSERT INTO t VALUES (1)'), 1142);
+    assert.equal(await objects.login('legacy', 'by-hand'), 'ok');
+    await objects.patch(MYSQL_USERS, 'legacy', { spec: { keepOldPassword: '0s', adopt: null } });
+    const isOver = async () => (await objects.login('legacy', 'by-hand')) === '1045';
+    await demo.eventually('the old password ends', isOver);
+    await objects.deleteUser('legacy');
+    assert.deepEqual(await query(await secretOf('legacy-mysql'), 'TABLE t'), []);
+  });
+
+  it('the application account is never adopted', async () => {
+    const { message } = await objects.generatedUser('app', { adopt: true });
+    assert.match(message, /application account, which cannot be adopted/);
+    assert.deepEqual(await secretOf('app-mysql'), {});
+    await objects.deleteUser('app');
+    assert.match(await demo.sql('SELECT CURRENT_USER()'), /app@%/);
   });
 
   it('a retained account and its Secret return to an object of the same name', async () => {

@@ -1,5 +1,5 @@
 /** What the primary answered, or why it did not, in words. Pure. */
-import type { AccountProblem, AccountsAnswer } from '@radondb/api';
+import type { AccountProblem, AccountsAnswer, AccountsRequest } from '@radondb/api';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -62,6 +62,23 @@ export function retryAfterMs(outcome: Outcome, nowMs: number): number | null {
 /** An older agent answers a new kind of request with the list of those that it knows. */
 export function isUnknownToAgent(outcome: Outcome): boolean {
   return outcome.kind === 'unreachable' && outcome.why.includes('must be one of ensureAccount');
+}
+
+/** How released agents, which do not know `adopt`, report what it would take over. */
+const OLD_UNMANAGED = /(?<=was not created by the operator: )choose another name, or drop [a-z ]+$/;
+
+/** Replaces an old agent's advice to drop an account or schema with what adoption needs. */
+export function withAdoptionAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
+  if (outcome.kind !== 'answer') return outcome;
+  const advice =
+    'adopt' in request && request.adopt
+      ? "the cluster's agent is too old for spec.adopt, so restart the cluster to update it"
+      : "choose another name, or restart the cluster to update its agent and set spec.adopt to take it over from the cluster's namespace";
+  const problems = outcome.answer.problems.map((problem) => ({
+    ...problem,
+    message: problem.message.replace(OLD_UNMANAGED, advice),
+  }));
+  return { ...outcome, answer: { ...outcome.answer, problems } };
 }
 
 export function describeLock(outcome: Outcome): string {

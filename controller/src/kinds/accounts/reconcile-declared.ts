@@ -21,6 +21,7 @@ import {
   type Outcome,
   retryAfterMs,
   verdictOf,
+  withAdoptionAdvice,
 } from './outcome.ts';
 import { type DeclaredPlan, FINALIZER } from './plan.ts';
 import {
@@ -159,7 +160,7 @@ class Run {
     // Before the first statement: from here on a deletion has something to undo.
     await this.#addFinalizer();
     const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
-    const result = verdictOf(outcome, planned.inForce);
+    const result = verdictOf(withAdoptionAdvice(outcome, plan.request), planned.inForce);
     this.#published = await planned.publish?.(isApplied(outcome));
     const { verdict: unpublished, requeueAfterMs } = this.#published ?? {};
     const refusal = plan.refusal ?? (isApplied(outcome) ? unpublished : undefined);

@@ -5934,13 +5934,15 @@ spec:
                     - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('168h')"
                       message: must be at most 168h (one week)
                       reason: FieldValueInvalid
+                adopt:
+                  type: boolean
+                  description: Takes over an existing account that no object owns, and replaces its password and privileges with the declared ones. Allowed only in the namespace of the cluster.
                 reclaimPolicy:
                   enum:
                     - Retain
                     - Delete
                   type: string
-                  default: Delete
-                  description: Whether the account is dropped when the MysqlUser is deleted.
+                  description: Whether the account is dropped when the MysqlUser is deleted. Defaults to Delete. With adopt, it defaults to Retain and is pinned.
             status:
               type: object
               description: Observed state of the account.
@@ -6236,6 +6238,9 @@ spec:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
                       reason: FieldValueInvalid
+                adopt:
+                  type: boolean
+                  description: Takes over an existing schema that no object owns. Its tables are not changed. Allowed only in the namespace of the cluster.
                 reclaimPolicy:
                   enum:
                     - Retain

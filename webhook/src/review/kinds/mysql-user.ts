@@ -22,8 +22,14 @@ export const mysqlUserRules: KindRules = {
     ...clusterReferences(object, namespace),
     ...secretReferences(object, namespace),
   ],
-  // Who may log in must not change with the operator's version.
-  pins: (_object, oldObject) => (oldObject === undefined ? { spec: { hosts: ['%'] } } : {}),
+  pins: (object, oldObject) => ({
+    spec: {
+      // Who may log in must not change with the operator's version.
+      ...(oldObject === undefined && { hosts: ['%'] }),
+      // An adopted account is kept even if `adopt` is removed later.
+      ...(fieldOf(fieldOf(object, 'spec'), 'adopt') === true && { reclaimPolicy: 'Retain' }),
+    },
+  }),
 };
 
 function secretReferences(object: unknown, namespace: string): readonly Reference[] {

@@ -20,7 +20,7 @@ export function planDatabase(observation: DatabaseObservation): DeclaredPlan {
     rivalVerdict(observation, database);
   if (obstacle !== null) return { do: 'say', verdict: obstacle };
   if (cluster.object === null) return { do: 'nothing' };
-  const { name, characterSet, collation } = database.spec;
+  const { name, characterSet, collation, adopt } = database.spec;
   return {
     do: 'ensure',
     cluster: cluster.object,
@@ -31,6 +31,7 @@ export function planDatabase(observation: DatabaseObservation): DeclaredPlan {
       schema: name,
       charset: characterSet,
       collation: collation ?? null,
+      ...(adopt && { adopt }),
     },
   };
 }

@@ -6,6 +6,7 @@ import {
   parseDurationMs,
   type ReleaseAccountRequest,
   recordOf,
+  userReclaimPolicy,
 } from '@radondb/api';
 import type { LockAccountRequest } from '@radondb/api/agent-protocol';
 import { type KubeObject, keyOf } from '@radondb/kube';
@@ -117,17 +118,16 @@ function ensureRequest(
       columns: grant.columns ?? [],
       grantOption: grant.withGrantOption ?? false,
     })),
+    ...(spec.adopt && { adopt: true }),
   };
 }
 
-/** A stored policy that cannot be read keeps the account: what is dropped does not come back. */
 function releaseOf(object: KubeObject): ReleaseAccountRequest {
-  const { reclaimPolicy = 'Delete' } = recordOf(object['spec']);
   return {
     kind: 'releaseAccount',
     owner: ownerOf(object),
     timeoutMs: REQUEST_MS,
-    policy: reclaimPolicy === 'Delete' ? 'drop' : 'retain',
+    policy: userReclaimPolicy(object['spec']) === 'Delete' ? 'drop' : 'retain',
   };
 }
 
