@@ -85,6 +85,7 @@ describe('a report', () => {
       Object.entries({
         ...{ password: SECRET, username: 'app', host: 'demo-primary.shop.svc', port: '3306' },
         ...{ 'ca.crt': 'CERT', 'tls.key': 'KEYKEYKEY', token: 'tok-12345' },
+        ...{ type: 'mysql', provider: 'radondb' },
       }).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
     );
     const secret = {
