@@ -20,11 +20,11 @@ test('a member can be compared without writing to its binlog', {
   const tls = { mode: 'VerifyCA', ca: await readFile(server.login.caFile, 'utf8') } as const;
   const login = { ...server.login, ...verifyAccount(password), tls };
   const gainedKeys = new GainedKeys();
-  const gained = async () => {
-    const use = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };
-    return (await sql.write(use, (session) => gainedKeys.check(session))).map(({ name }) => name);
-  };
-  await server.sql('CREATE TABLE shop.old (a INT)');
+  const use = { what: 'test', deadlineMs: DEADLINE_MS, signal: NEVER };
+  const changed = async (how) =>
+    (await sql.write(use, (session) => gainedKeys.check(session)))[how].map(({ name }) => name);
+  const gained = () => changed('gainedKey');
+  await server.sql('CREATE TABLE shop.old SELECT 1 AS a');
   await server.sql('CREATE TABLE shop.keyed (id SERIAL PRIMARY KEY)');
   assert.deepEqual(await gained(), []);
   await server.sql('CREATE TABLE shop.quick SELECT 1 AS a');
@@ -33,10 +33,44 @@ test('a member can be compared without writing to its binlog', {
   assert.deepEqual((await gained()).sort(), ['old', 'quick']);
   assert.deepEqual(await gained(), []);
 
+  for (const statement of [
+    'CREATE DATABASE more',
+    // As sysbench does it.
+    'CREATE TABLE more.sbtest (id INT AUTO_INCREMENT PRIMARY KEY, k INT)',
+    'INSERT INTO more.sbtest (k) VALUES (1), (2)',
+    'CREATE INDEX k ON more.sbtest (k)',
+    'ALTER TABLE more.sbtest ADD c INT, AUTO_INCREMENT = 9',
+    'CREATE TABLE more.vacant (a INT)',
+    'ALTER TABLE more.vacant ADD id SERIAL PRIMARY KEY',
+    'CREATE TABLE more.later (a INT)',
+    'ALTER TABLE more.later ADD id SERIAL PRIMARY KEY',
+    'INSERT INTO more.later (a) VALUES (1), (2)',
+    'CREATE TABLE more.filled SELECT 1 AS a',
+    'ALTER TABLE more.filled ADD id SERIAL PRIMARY KEY',
+    'INSERT INTO more.filled (a) VALUES (1), (2)',
+  ])
+    await server.sql(statement);
+  assert.deepEqual(await gained(), ['filled']);
+  await server.sql('CREATE TABLE more.draft SELECT 1 AS a');
+  await server.sql('ALTER TABLE more.draft ADD id SERIAL PRIMARY KEY');
+  await server.sql('RENAME TABLE more.draft TO more.final');
+  assert.deepEqual(await gained(), ['final']);
+  await server.sql('DO SLEEP(1)');
+  await server.sql('RENAME TABLE more.filled TO more.moved');
+  assert.deepEqual(await changed('dropped'), []);
+  await server.sql('DROP DATABASE more');
+  assert.deepEqual((await changed('dropped')).sort(), [
+    'final',
+    'later',
+    'moved',
+    'sbtest',
+    'vacant',
+  ]);
+
   const before = String((await sql.content()).executed);
   const input = { source: login, targets: [{ member: 'self', login }], load: 0.5 };
   const [{ comparison }] = await startWorker('verify', input, { signal: NEVER }).done;
-  assert.deepEqual([comparison.verdict, comparison.tables, comparison.rows], ['equal', 3, 1]);
+  assert.deepEqual([comparison.verdict, comparison.tables, comparison.rows], ['equal', 3, 2]);
   assert.equal(String((await sql.content()).executed), before);
   const plain = { ...login, tls: { mode: 'Disabled' } } as const;
   await assert.rejects(compareServers({ source: plain, target: plain }, { signal: NEVER }), /1045/);

@@ -49,7 +49,10 @@ describe('tables without a primary key', { skip }, () => {
     const stop = new AbortController();
     const sql = new Sessions({ ...primary.config.listen.admin, ...sandbox.credentials.agent });
     const gained = [];
-    const verifier = { compareGainedKeys: (tables) => gained.push(...tables) };
+    const verifier = {
+      compareGainedKeys: (tables) => gained.push(...tables),
+      noteTables: () => {},
+    };
     const context = {
       verifier,
       sql,

@@ -1,44 +1,103 @@
 /**
- * Notices tables that have gained their primary key. When ALTER TABLE adds an AUTO_INCREMENT
- * column, each member numbers the rows in its own physical order.
+ * Notices tables that had rows when they gained their primary key. When ALTER TABLE adds an
+ * AUTO_INCREMENT column, each member numbers the rows in its own physical order. Where the server
+ * does not tell what has happened to a table, it counts as such a table.
  */
-import { only, type Session } from '@radondb/mysql/client';
-import { isUserSchema, type Named } from '@radondb/mysql/sql';
+import { MysqlStatementError, only, quote, type Session } from '@radondb/mysql/client';
+import { isUserSchema, type Named, quoteName } from '@radondb/mysql/sql';
+import { NumberingAlters } from './numbering-alters.ts';
 
 const TABLES = `SELECT TABLE_SCHEMA AS db, TABLE_NAME AS name, MAX(COLUMN_KEY = 'PRI') AS has_key,
-    MAX(EXTRA LIKE '%auto_increment%') AS is_numbered,
+    MAX(EXTRA LIKE '%auto_increment%') AS is_numbered, MAX(CREATE_TIME) AS created,
     MAX(CREATE_TIME) > NOW() - INTERVAL 2 MINUTE AS is_recent
   FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
   WHERE TABLE_TYPE = 'BASE TABLE' AND ${isUserSchema('TABLE_SCHEMA')}
   GROUP BY 1, 2`;
+const NO_SUCH_TABLE = 1146;
+const COUNT_MS = 1_000;
 
-/** It also counts the statements that this member has applied as a replica. */
-const ALTERS = "SHOW GLOBAL STATUS LIKE 'Com_alter_table'";
+interface Table extends Named {
+  readonly hasKey: boolean;
+  readonly isNumbered: boolean;
+  readonly isRecent: boolean;
+  /** RENAME TABLE keeps it. */
+  readonly created: string;
+}
+
+/** What has happened since the last check. */
+export interface TableChanges {
+  readonly gainedKey: readonly Named[];
+  readonly created: readonly Named[];
+  readonly dropped: readonly Named[];
+}
 
 export class GainedKeys {
-  /** Whether each table had a key at the last check; null before the first. */
-  #hadKey: ReadonlyMap<string, boolean> | null = null;
-  #alters = '0';
+  readonly #alters = new NumberingAlters();
+  /** Null before the first check. */
+  #known: ReadonlyMap<string, Table> | null = null;
 
-  /** The tables that have gained a key since the last call. */
-  async check(session: Session): Promise<Named[]> {
-    const rows = await session.rows(TABLES);
-    const alters = String(only(await session.rows(ALTERS), 'count ALTER TABLE')['Value']);
-    const tables = rows.map((row) => ({
-      table: { schema: String(row['db']), name: String(row['name']) },
-      key: `${row['db']}\0${row['name']}`,
-      hasKey: Number(row['has_key']) === 1,
-      // A table can be created and altered between two checks, or just before a change of primary.
-      mayBeAltered:
-        alters !== this.#alters &&
-        Number(row['is_numbered']) === 1 &&
-        (this.#hadKey !== null || Number(row['is_recent']) === 1),
-    }));
-    const gained = tables.filter(
-      ({ key, hasKey, mayBeAltered }) => hasKey && !(this.#hadKey?.get(key) ?? !mayBeAltered),
+  async check(session: Session): Promise<TableChanges> {
+    const known = this.#known;
+    const tables = await readTables(session);
+    const altered = await this.#alters.check(session);
+    const names = new Set([...tables.values()].map(({ name }) => name.toLowerCase()));
+    // An altered table that is gone may have been renamed.
+    const isAny = altered === null || [...altered].some((name) => !names.has(name));
+    // A table can be created and altered between two checks, or just before a change of primary.
+    const mayBeAltered = ({ name, isNumbered, isRecent }: Table): boolean =>
+      isNumbered && (known !== null || isRecent) && (isAny || altered.has(name.toLowerCase()));
+    const gainedKey: Table[] = [];
+    for (const [key, table] of tables) {
+      const hadKey = known?.get(key)?.hasKey ?? !mayBeAltered(table);
+      if (table.hasKey && !hadKey && (await mayHaveHadRows(session, table))) gainedKey.push(table);
+    }
+    const created = [...tables].filter(([key]) => !known?.has(key)).map(([, table]) => table);
+    const renamed = new Set(created.map((it) => it.created));
+    const dropped = [...(known ?? [])]
+      .filter(([key, table]) => !tables.has(key) && !renamed.has(table.created))
+      .map(([, table]) => table);
+    this.#known = tables;
+    return { gainedKey: named(gainedKey), created: named(created), dropped: named(dropped) };
+  }
+}
+
+const named = (tables: readonly Table[]): Named[] =>
+  tables.map(({ schema, name }) => ({ schema, name }));
+
+async function readTables(session: Session): Promise<ReadonlyMap<string, Table>> {
+  const rows = await session.rows(TABLES);
+  return new Map(
+    rows.map((row) => [
+      `${row['db']}\0${row['name']}`,
+      {
+        schema: String(row['db']),
+        name: String(row['name']),
+        hasKey: Number(row['has_key']) === 1,
+        isNumbered: Number(row['is_numbered']) === 1,
+        isRecent: Number(row['is_recent']) === 1,
+        created: String(row['created']),
+      },
+    ]),
+  );
+}
+
+/** False if the table is empty, or has just the rows that were inserted since it was last altered. */
+async function mayHaveHadRows(session: Session, { schema, name }: Named): Promise<boolean> {
+  // ALTER TABLE resets these counters when it rebuilds or indexes the table.
+  const [counters] = await session.rows(
+    `SELECT COUNT_INSERT AS inserted, COUNT_DELETE AS deleted FROM performance_schema.table_io_waits_summary_by_table
+      WHERE OBJECT_TYPE = 'TABLE' AND OBJECT_SCHEMA = ${quote(schema)} AND OBJECT_NAME = ${quote(name)}`,
+  );
+  const inserted = Number(counters?.['deleted']) === 0 ? Number(counters?.['inserted']) : 0;
+  try {
+    const rows = await session.rows(
+      `SELECT /*+ MAX_EXECUTION_TIME(${COUNT_MS}) */ COUNT(*) AS count
+        FROM (SELECT 1 FROM ${quoteName(schema)}.${quoteName(name)} LIMIT ${inserted + 1}) AS first_rows`,
     );
-    this.#hadKey = new Map(tables.map(({ key, hasKey }) => [key, hasKey]));
-    this.#alters = alters;
-    return gained.map(({ table }) => table);
+    const count = Number(only(rows, 'count rows')['count']);
+    return count > 0 && count !== inserted;
+  } catch (error) {
+    if (error instanceof MysqlStatementError) return error.errno !== NO_SUCH_TABLE;
+    throw error;
   }
 }

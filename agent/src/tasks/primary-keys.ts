@@ -1,6 +1,6 @@
 /**
  * Reports tables without a primary key: a replica scans such a table to apply each change. A table
- * that gains its key is compared between the members.
+ * with rows that gains its key is compared between the members.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
@@ -45,7 +45,9 @@ export const primaryKeys: BackgroundTask = {
         const ddlCount = String(only(await session.rows(DDL_COUNT), use.what)['count']);
         if (ddlCount === checked.ddlCount && beganAtMs < checked.atMs + RECHECK_MS) return;
         setFindings(findingsOf(await tablesWithoutKey(session)));
-        verifier.compareGainedKeys(await gainedKeys.check(session));
+        const changes = await gainedKeys.check(session);
+        verifier.noteTables(changes);
+        verifier.compareGainedKeys(changes.gainedKey);
         checked = { ddlCount, atMs: beganAtMs };
       });
       const pauseMs = PAUSE_FACTOR * (clock.monotonicMs() - beganAtMs);

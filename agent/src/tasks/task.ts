@@ -57,7 +57,10 @@ export interface TaskContext {
   readonly log: Logger;
   readonly view: MemberView;
   readonly peers: Peers;
-  readonly verifier: { compareGainedKeys(tables: readonly Named[]): void };
+  readonly verifier: {
+    compareGainedKeys(tables: readonly Named[]): void;
+    noteTables(changes: Record<'created' | 'dropped', readonly Named[]>): void;
+  };
   /** The task's own connections to the local mysqld, with `sql_log_bin=0`. */
   readonly sql: Pick<Sessions, 'use'>;
   /** Replaces the task's findings. Each one becomes a condition of the cluster. */

@@ -43,13 +43,18 @@ const WATCH_MS = 250;
 const EPOCH_ENDS_MS = 5_000;
 const RUNS_KEPT = 3;
 const MAX_GAINED_KEYS = 100;
+const MAX_DROPPED = 200;
+
+const nameOf = ({ schema, name }: Named): string => printable(`${schema}.${name}`);
 
 export class Verifier {
   readonly #parts: VerifierParts;
   #full: Job | null = null;
   #finished: readonly VerifyRun[] = [];
   /** These have their own worker, so that they do not wait for a comparison of all tables. */
-  readonly #gainedKeys: Named[] = [];
+  #gainedKeys: Named[] = [];
+  /** When each table was found to be gone; unix milliseconds, oldest first. */
+  readonly #dropped = new Map<string, number>();
   #isComparingKeys = false;
 
   constructor(parts: VerifierParts) {
@@ -74,7 +79,8 @@ export class Verifier {
 
   /** Compares tables whose rows each member may have numbered differently. */
   compareGainedKeys(tables: readonly Named[]): void {
-    this.#gainedKeys.push(...tables);
+    const waiting = new Set(this.#gainedKeys.map(nameOf));
+    this.#gainedKeys.push(...tables.filter((it) => !waiting.has(nameOf(it))));
     if (this.#isComparingKeys || this.#gainedKeys.length === 0) return;
     this.#isComparingKeys = true;
     const id = `keys-${this.#parts.clock.unixMs()}`;
@@ -85,12 +91,23 @@ export class Verifier {
     });
   }
 
+  /** The controller removes a dropped table from the cluster's status. */
+  noteTables({ created, dropped }: Record<'created' | 'dropped', readonly Named[]>): void {
+    for (const table of created) this.#dropped.delete(nameOf(table));
+    for (const table of dropped) this.#dropped.set(nameOf(table), this.#parts.clock.unixMs());
+    this.#gainedKeys = this.#gainedKeys.filter((it) => !this.#dropped.has(nameOf(it)));
+    for (const name of [...this.#dropped.keys()].slice(0, -MAX_DROPPED)) this.#dropped.delete(name);
+  }
+
   report(): VerifyReport {
-    const finished = [...this.#finished];
-    if (this.#full === null) return { finished };
+    const dropped = [...this.#dropped].map(([name, atMs]) => ({ name, atMs }));
+    // Only the source learns that a table has been created again.
+    const isCurrent = dropped.length > 0 && this.#epoch() !== null;
+    const past = { finished: [...this.#finished], ...(isCurrent && { dropped }) };
+    if (this.#full === null) return past;
     const { id, progress, requestedAtMs } = this.#full;
     const requestedAgoMs = this.#parts.clock.monotonicMs() - requestedAtMs;
-    return { running: { id, ...progress, requestedAgoMs }, finished };
+    return { running: { id, ...progress, requestedAgoMs }, ...past };
   }
 
   #job(request: VerifyRequest): Job {
@@ -124,7 +141,7 @@ export class Verifier {
       await delay(EPOCH_ENDS_MS, undefined, { signal: job.stop.signal }).catch(() => {});
     clearInterval(watch);
     if (job.stop.signal.aborted || this.#epoch() !== epoch) return;
-    const only = job.only?.map(({ schema, name }) => printable(`${schema}.${name}`));
+    const only = job.only?.map(nameOf);
     const run = {
       id: job.id,
       finishedAtMs: clock.unixMs(),

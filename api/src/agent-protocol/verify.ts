@@ -41,6 +41,8 @@ export const verifyReportSchema = Type.Object({
   ),
   /** The latest comparisons that this agent has finished, oldest first. */
   finished: Type.Array(verifyRun),
+  /** The latest tables that the primary has found to be gone, and when; unix milliseconds. */
+  dropped: Type.Optional(Type.Array(Type.Object({ name: text, atMs: amount }))),
 });
 
 export type VerifyRequest = Static<typeof verifyRequest>;

@@ -56,6 +56,7 @@ async function comparing(spec = {}) {
   };
   return {
     world,
+    agents,
     calls,
     finish,
     request,
@@ -154,4 +155,23 @@ test('a bad load, a single member and an agent that cannot compare are refused',
     );
     assert.match(operations(world)[0].message, expected);
   }
+});
+
+test('an automatic comparison lists a table once, until it is compared or dropped', async () => {
+  const { world, agents, finish, state } = await comparing();
+  await finish({ 'demo-1': 'late', 'demo-2': 'late' }, ['a.t', 'a.u']);
+  await finish({ 'demo-1': 'gone', 'demo-2': 'gone' }, ['a.t']);
+  assert.deepEqual(statusOf(world).verify.notCompared, [
+    'a.t on demo-1, demo-2 (gone)',
+    'a.u on demo-1, demo-2 (late)',
+  ]);
+  const droppedEarlier = { name: 'a.u', atMs: world.nowMs - 1 };
+  await finish({ 'demo-1': differing('a.u'), 'demo-2': EQUAL }, ['a.u']);
+  assert.deepEqual(statusOf(world).verify.notCompared, ['a.t on demo-1, demo-2 (gone)']);
+  agents.get('demo-0').dropped = [droppedEarlier];
+  await pass(world, 3);
+  assert.equal(state(), 'False RowsDiffer');
+  agents.get('demo-0').dropped = ['a.t', 'a.u'].map((name) => ({ name, atMs: world.nowMs }));
+  await pass(world, 3);
+  assert.equal(state(), undefined);
 });

@@ -1,5 +1,5 @@
 /** Merges the members' comparisons into `status.verify`, and puts them into words. Pure. */
-import type { VerifyRun } from '@radondb/api/agent-protocol';
+import type { VerifyReport, VerifyRun } from '@radondb/api/agent-protocol';
 import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 
 const MAX_PER_MEMBER = 20;
@@ -27,10 +27,31 @@ export function withRun(
   const differences = [...new Set(all.map(({ member }) => member))]
     .sort()
     .flatMap((name) => all.filter(({ member }) => member === name).slice(0, MAX_PER_MEMBER));
-  const earlier = run.only === undefined ? [] : (before?.notCompared ?? []);
+  const { only } = run;
+  const earlier = (before?.notCompared ?? []).filter((gap) =>
+    only?.every((table) => !isAbout(gap, table)),
+  );
   const notCompared = [...new Set([...gapsOf(run), ...earlier])].slice(0, MAX_PER_MEMBER);
   return { updatedAt, ...(comparedAt && { comparedAt }), differences, notCompared };
 }
+
+/** A difference that was found after the drop belongs to a new table of the same name. */
+export function withoutDropped(
+  status: VerifyStatus,
+  dropped: NonNullable<VerifyReport['dropped']>,
+): VerifyStatus {
+  return {
+    ...status,
+    differences: status.differences.filter(({ object, foundAt }) =>
+      dropped.every(({ name, atMs }) => name !== object || atMs < Date.parse(foundAt)),
+    ),
+    notCompared: status.notCompared.filter((gap) =>
+      dropped.every(({ name }) => !isAbout(gap, name)),
+    ),
+  };
+}
+
+const isAbout = (gap: string, table: string): boolean => gap.startsWith(`${table} on `);
 
 /** A member that has become the source is covered by its comparison with every other member. */
 function wasCompared(
@@ -51,11 +72,20 @@ function wasCompared(
   );
 }
 
+/** An automatic comparison lists each table once, with the cause on the first member. */
 function gapsOf({ members, only }: VerifyRun): string[] {
-  const scope = only === undefined ? '' : `${firstOf(only, ', ')} on `;
+  if (only !== undefined)
+    return [...new Set(only)].flatMap((table) => {
+      const gaps = members.flatMap(({ member, comparison, error }) => {
+        const cause = error ?? comparison?.skipped.find(({ name }) => name === table)?.cause;
+        return cause === undefined ? [] : [{ member, cause }];
+      });
+      const names = gaps.map(({ member }) => member).join(', ');
+      return gaps[0] === undefined ? [] : [`${table} on ${names} (${gaps[0].cause})`];
+    });
   return members.flatMap(({ member, comparison, error }) =>
     comparison === undefined
-      ? [`${scope}${member} (${error})`]
+      ? [`${member} (${error})`]
       : comparison.skipped.map(({ name, cause }) => `${name} on ${member} (${cause})`),
   );
 }

@@ -6,7 +6,13 @@ import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
 import type { FeaturePlan } from '../feature.ts';
 import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';
-import { describeDifferences, describeGaps, type Place, withRun } from './results.ts';
+import {
+  describeDifferences,
+  describeGaps,
+  type Place,
+  withoutDropped,
+  withRun,
+} from './results.ts';
 
 const TYPE = 'DataConsistent';
 const REASONS = Object.freeze({
@@ -28,10 +34,12 @@ export function verifyStatus(observation: Observation, members: readonly string[
     stored.verify,
   );
   if (merged === undefined) return {};
-  const differences = merged.differences.filter(
+  const dropped = [...observation.reports.values()].flatMap((it) => it?.verify?.dropped ?? []);
+  const current = withoutDropped(merged, dropped);
+  const differences = current.differences.filter(
     (it) => (members.length === 0 || members.includes(it.member)) && !wasRebuilt(it, stored),
   );
-  const verify = { ...merged, differences };
+  const verify = { ...current, differences };
   const { name, namespace } = observation.cluster.metadata;
   const conditions = conditionsOf(verify, { name, namespace, primary: stored.primary });
   const isNews = differences.some(({ foundAt }) => Date.parse(foundAt) > sinceMs);
