@@ -30,6 +30,7 @@ import { peersOf } from './http/peers-of.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { Link } from './links/link.ts';
+import { LoginCheck } from './logins/login-check.ts';
 import { sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
@@ -99,6 +100,7 @@ export class Agent {
   readonly #verifier: Verifier;
   readonly #monitor: Monitor;
   readonly #tlsReloader: TlsReloader;
+  readonly #logins: LoginCheck;
   readonly #loops: readonly Task[];
   /** Where clients are sent, as this agent sees it. */
   readonly #routes = new RouteTable();
@@ -120,7 +122,10 @@ export class Agent {
     const lease = new Lease({ clock, leaseMs: config.times.leaseMs });
     const health = new HealthTable(clock);
     const disconnections = new Disconnections(log);
-    const context = { ...parts, lease, peers, health, disconnections, memory: new MemberMemory() };
+    const logins = new LoginCheck(parts);
+    this.#logins = logins;
+    const memory = new MemberMemory();
+    const context = { ...parts, lease, peers, health, disconnections, logins, memory };
     this.#health = health;
     this.#context = context;
     cluster.attach(raft, health);
@@ -230,6 +235,7 @@ export class Agent {
         link: (signal) => this.#link.run(signal),
         migration: (signal) => leadMigration(context, this.#member, signal),
         backlog: (signal) => sampleBacklog(context, signal),
+        logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),
       ...agentTasks(false, { tls: (signal) => this.#tlsReloader.run(signal) }),
@@ -297,6 +303,11 @@ export class Agent {
       'pod-roles': (signal) => keepPodRoles({ ...routing, holdsLease: () => lease.valid, signal }),
       'silent-pods': (signal) => keepSilentPodsOut({ silent, identity, log, signal }),
     });
+  }
+
+  #loginCircumstances(): string {
+    const seen = this.#context.memory.mysqld.observation;
+    return [seen?.offline, seen?.superReadOnly, this.#tlsReloader.report.revision].join();
   }
 
   #findings(): readonly Finding[] {

@@ -81,7 +81,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
         checkPassword(session, request),
       ),
     ...(settings && {
-      configure: (request) => settings.apply(request, context.server),
+      configure: (request) => settings.apply(request, context.server, context.logins),
       setSites: ({ sites }) => {
         settings.sites = sites ?? undefined;
       },

@@ -225,3 +225,23 @@ suite('settings without a restart', () => {
     );
   });
 });
+
+test('dynamic settings that lock clients out are undone, unless clients were locked out before', async () => {
+  for (const [refuses, expected] of [
+    [
+      (done) => done.at(-1) === 'set sql_mode ANSI',
+      /^with these settings, mysqld refuses client logins \(why\)$/,
+    ],
+    [() => true, /^$/],
+  ]) {
+    const { settings, set, done, why } = theSettings({});
+    const check = async () => ({
+      replicas: 'accepted',
+      clients: refuses(done) ? 'refused' : 'accepted',
+      cause: 'why',
+    });
+    await settings.apply({ revision: 'r2', config: { sql_mode: 'ANSI' } }, set, { check });
+    assert.match(why(), expected);
+    assert.equal(done.includes('set sql_mode DEFAULT'), why() !== '');
+  }
+});

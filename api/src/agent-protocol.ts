@@ -28,6 +28,7 @@ export * from './agent-protocol/events.ts';
 export * from './agent-protocol/force-apply.ts';
 export * from './agent-protocol/init-sql.ts';
 export * from './agent-protocol/link.ts';
+export * from './agent-protocol/logins.ts';
 export * from './agent-protocol/member-report.ts';
 export * from './agent-protocol/members.ts';
 export * from './agent-protocol/migration.ts';

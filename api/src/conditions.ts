@@ -35,6 +35,8 @@ export const CONDITION_REASONS = Object.freeze({
   invalidSpec: 'InvalidSpec',
   /** Stalled, ConfigApplied: mysqld rejected the settings; the last good ones stay in use. */
   settingsRejected: 'SettingsRejected',
+  /** Stalled, Ready, Redundant, Available: a member refuses the logins of clients or replicas. */
+  loginsRefused: 'LoginsRefused',
   /** Stalled: a member has failed and does not come back by itself. */
   memberFailed: 'MemberFailed',
   /** Available: the primary is open. */

@@ -162,8 +162,13 @@ const CLOSED: readonly Line[] = [
   ['event_scheduler', 'OFF'],
 ];
 
-function access({ tls }: MyCnfInput): Line[] {
+function access({ tls, spec }: MyCnfInput): Line[] {
+  const versions = Object.entries(spec.mysql.config).filter(
+    ([written]) => readVariableName(written).modern === 'tls_version',
+  );
   return [
+    // The admin port has its own TLS context. Its ciphers stay as they are, so that the agent gets in.
+    ...versions.map(([, value]): Line => ['admin_tls_version', configText(value)]),
     ['skip_name_resolve', 'ON'],
     ['partial_revokes', 'ON'],
     ['local_infile', 'OFF'],

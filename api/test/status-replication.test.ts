@@ -5,7 +5,7 @@ import { aCluster, aMemberReport, aMysqlReport } from './builders.ts';
 
 const ERROR = "1032: Can't find record in 'line'";
 
-function conditionsWith(...replicas) {
+function statusWith(...replicas) {
   const primary = aMemberReport({
     member: 'demo-0',
     role: 'primary',
@@ -15,8 +15,11 @@ function conditionsWith(...replicas) {
   const others = replicas.map((it, i) => aMemberReport({ member: `demo-${i + 1}`, ...it }));
   const reports = new Map([primary, ...others].map((it) => [it.member, it]));
   const now = '2026-11-22T10:00:00Z';
-  const { conditions } = computeStatus({ cluster: aCluster(), reports, now, previous: null });
-  return Object.fromEntries(conditions.map((it) => [it.type, it]));
+  return computeStatus({ cluster: aCluster(), reports, now, previous: null });
+}
+
+function conditionsWith(...replicas) {
+  return Object.fromEntries(statusWith(...replicas).conditions.map((it) => [it.type, it]));
 }
 
 const verdict = ({ status, reason }) => `${status}/${reason}`;
@@ -51,4 +54,26 @@ test('lag above maxLag is reported and leaves the cluster ready', () => {
   assert.equal(verdict(lagging(30_000).ReplicationHealthy), 'True/AllFollowing');
   assert.equal(verdict(lagging(38_000).ReplicationHealthy), 'False/ReplicaLagging');
   assert.equal(lagging(38_000).Ready.status, 'True');
+});
+
+test('a replica that refuses logins is no redundancy, and no basis for the failover time', () => {
+  const backlog = (catchUpMs) => ({ transactions: 0, stalledMs: 0, catchUpMs });
+  const logins = { replicas: 'refused', clients: 'unchecked', cause: 'no cipher' };
+  const refusing = { logins, backlog: backlog(0) };
+  const slow = { backlog: backlog(5_000) };
+  const { Ready, Redundant, Stalled, Available } = conditionsWith(refusing, slow);
+  assert.deepEqual([Ready, Redundant, Stalled, Available].map(verdict), [
+    'False/LoginsRefused',
+    'False/LoginsRefused',
+    'True/LoginsRefused',
+    'True/PrimaryOpen',
+  ]);
+  assert.match(Stalled.message, /^demo-1 refuses replication logins \(no cipher\)/);
+  assert.ok(statusWith(refusing, slow).estimatedFailover.fastestMs > 5_000);
+  assert.equal(statusWith(refusing, refusing).estimatedFailover, undefined);
+});
+
+test('a replica whose init_connect writes can still take over', () => {
+  const logins = { replicas: 'accepted', clients: 'needs-writes', cause: 'read-only' };
+  assert.equal(verdict(conditionsWith({ logins }, { logins }).Redundant), 'True/CanLoseOne');
 });

@@ -5,7 +5,8 @@
 import { decodeBytes, type Line } from './line-splitter.ts';
 
 /** The agent's own account, which connects through the loopback interface only. */
-const AGENT_USER = 'radondb_agent';
+/** The second one has no privileges, and only checks that clients can log in. */
+const AGENT_USERS = ['radondb_agent', 'radondb_probe'];
 const QUARTER_HOUR_MS = 900_000;
 const TEXT = String.raw`"((?:[^"\\]|\\.){0,512})"`;
 const TIME = String.raw`"(\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{6})"`;
@@ -90,8 +91,8 @@ export function clientOf({ client }: Row): { readonly user: string; readonly hos
 }
 
 export function isAgent({ client }: Row): boolean {
-  return (
-    client.startsWith(`${AGENT_USER}[${AGENT_USER}] @ `) || client.startsWith(`[${AGENT_USER}] @ `)
+  return AGENT_USERS.some(
+    (user) => client.startsWith(`${user}[${user}] @ `) || client.startsWith(`[${user}] @ `),
   );
 }
 

@@ -2,6 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { Finding } from '@radondb/api';
+import { loginRefusalOf } from '@radondb/api/agent-protocol';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -12,6 +13,7 @@ import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-l
 import { isStandby } from '../core/site.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
+import type { LoginCheck } from '../logins/login-check.ts';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
@@ -40,6 +42,12 @@ export interface MemberContext {
   /** Where members are that are known by name. */
   readonly book?: Pick<AddressBook, 'of'>;
   readonly series?: InstalledSeries;
+  readonly logins?: Pick<LoginCheck, 'report' | 'check' | 'asReplica'>;
+}
+
+/** Whether mysqld is known to refuse the logins of clients or of replicas. */
+export function refusesLogins({ logins }: MemberContext): boolean {
+  return loginRefusalOf({ logins: logins?.report }) !== null;
 }
 
 export function holdsNow(marked: ForThisStart | null, context: MemberContext): number | null {

@@ -28,6 +28,7 @@ import {
   isLeading,
   isPaused,
   type MemberContext,
+  refusesLogins,
   servingEpoch,
 } from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
@@ -76,6 +77,7 @@ export function describeHealth(
     // Whoever lags on purpose is asked by name only.
     synced:
       isReadable(context) &&
+      context.logins?.report.clients !== 'needs-writes' &&
       (leads || (seen?.applierRunning ?? false)) &&
       delayOf(cluster.state, config.member) === 0,
   };
@@ -85,6 +87,7 @@ export function describeHealth(
 export function isReadable(context: MemberContext): boolean {
   const { config, cluster, memory } = context;
   if (holdsNow(memory.replica.readable, context) === null || memory.mysqld.hung) return false;
+  if (refusesLogins(context)) return false;
   return delayOf(cluster.state, config.member) > 0 || isFreshEnough(context);
 }
 
@@ -160,6 +163,7 @@ export function describeMember(
         : mysqlReport(memory.mysqld.observation, lagOf(context)),
     errant: memory.rebuild.errant,
     ...applierReport(context),
+    ...(context.logins && { logins: context.logins.report }),
     ...siteField(context),
     ...migrationField(context),
     ...seriesReport(context),

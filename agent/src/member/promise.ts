@@ -10,7 +10,7 @@ import {
 } from '@radondb/api';
 import { lastOpened } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
-import { holdsNow, type MemberContext, report, settle } from './context.ts';
+import { holdsNow, type MemberContext, refusesLogins, report, settle } from './context.ts';
 import { killServer, shutOut } from './disconnect.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
@@ -121,7 +121,7 @@ export async function answerPromise(
     source: held.source,
     candidate: unable === null,
     reason: unable,
-    priority: isLastResort(context) ? LAST_RESORT : (own?.priority ?? 0),
+    priority: isLastResort(context) || refusesLogins(context) ? LAST_RESORT : (own?.priority ?? 0),
     memberSince,
     ...seriesField(context),
   };

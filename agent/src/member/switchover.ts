@@ -20,6 +20,7 @@ import { shutOut } from './disconnect.ts';
 import { beginBinlog } from './promote.ts';
 import { seriesObjections } from './series.ts';
 import type { Stopwatch } from './stopwatch.ts';
+import { loginObjections } from './target-logins.ts';
 
 const QUIET_DEADLINE_MS = 1_000;
 /** How long the target may take to come near, while clients still write. */
@@ -70,7 +71,10 @@ export async function planSwitchover(
   const problems = long.map(
     (t) => `connection ${t.id} has been in a ${t.what} for ${t.ageSeconds} s: end it, or wait`,
   );
-  const objections = seriesObjections(context, reports, request.allowsNewerSeries === true);
+  const objections = new Map([
+    ...seriesObjections(context, reports, request.allowsNewerSeries === true),
+    ...(await loginObjections(context, reports, request.to)),
+  ]);
   const fit = reports.filter(
     (r) =>
       r !== null &&

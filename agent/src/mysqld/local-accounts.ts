@@ -6,6 +6,7 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { exporterAccountStatements } from '../config/exporter-account.ts';
+import { probeAccountStatements } from './probe-account.ts';
 import { verifyAccountStatements } from './verify-account.ts';
 
 const INIT_FILE = '--init-file=';
@@ -26,6 +27,7 @@ export async function withLocalAccounts(
     'SET SESSION sql_log_bin=0, transaction_read_only=0',
     ...(exporter === undefined ? [] : exporterAccountStatements(exporter)),
     ...verifyAccountStatements(agent.password),
+    ...probeAccountStatements(agent.password),
   ];
   try {
     await appendFile(file, `\n${statements.join(';\n')};\n`, { mode: 0o600 });

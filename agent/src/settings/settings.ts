@@ -1,6 +1,12 @@
 /** The settings that an agent and its mysqld take without a restart, in a pod: all members read one file, and each applies its own part. */
 import { type ClusterConfig, checkConfig, type Finding } from '@radondb/api';
-import type { ConfigureRequest, HaSettings, SiteSettings } from '@radondb/api/agent-protocol';
+import {
+  type ConfigureRequest,
+  type HaSettings,
+  type LoginReport,
+  loginRefusalOf,
+  type SiteSettings,
+} from '@radondb/api/agent-protocol';
 import { type Config, DYNAMIC_VARIABLES, settingLiteral, splitConfig } from '@radondb/api/my-cnf';
 import { settingsRejected } from '@radondb/api/status';
 import { MysqlStatementError } from '@radondb/mysql/client';
@@ -39,6 +45,10 @@ export function settingChanges(
 export interface ConfiguredServer {
   readonly state: 'down' | 'starting' | 'up';
   readonly sql: { setGlobals(changes: readonly SettingChange[]): Promise<void> };
+}
+
+interface Logins {
+  check(): Promise<LoginReport>;
 }
 
 export interface SettingsDeps {
@@ -125,8 +135,8 @@ export class Settings {
    * a request is free.
    * @throws SettingsRefusedError, or MysqlUnreachableError: then it is to be asked again
    */
-  apply(request: ConfigureRequest, server: ConfiguredServer): Promise<void> {
-    const done = this.#last.then(() => this.#apply(request, server));
+  apply(request: ConfigureRequest, server: ConfiguredServer, logins?: Logins): Promise<void> {
+    const done = this.#last.then(() => this.#apply(request, server, logins));
     this.#last = done.catch(() => {});
     return done;
   }
@@ -134,6 +144,7 @@ export class Settings {
   async #apply(
     { revision, config, ha }: ConfigureRequest,
     server: ConfiguredServer,
+    logins: Logins | undefined,
   ): Promise<void> {
     if (revision === this.#revision) return;
     // Whatever becomes of the server's settings: a failover may wait for it.
@@ -153,23 +164,38 @@ export class Settings {
     if (!isSameConfig(wanted, checked.wanted)) {
       if (checked.isStarting) throw new SettingsRefusedError('mysqld is starting: try again');
       // A server that is down tries them at its next start.
-      if (server.state === 'up') await this.#setGlobals(config, wanted, server);
+      if (server.state === 'up') await this.#setGlobals(config, wanted, server, logins);
       else checked.wanted = wanted;
     }
     this.#revision = revision;
   }
 
-  /** All or nothing. */
-  async #setGlobals(config: Config, wanted: Config, { sql }: ConfiguredServer): Promise<void> {
+  /** All or nothing. All members get these settings at once, so each undoes what locks logins out. */
+  async #setGlobals(
+    config: Config,
+    wanted: Config,
+    { sql }: ConfiguredServer,
+    logins: Logins | undefined,
+  ): Promise<void> {
     const { checked } = this.#deps;
     const { restart, dynamic } = splitConfig(checked.running);
+    const refusal = async (): Promise<string | null> =>
+      loginRefusalOf({ logins: await logins?.check() });
+    const wasRefusing = (await refusal()) !== null;
+    let objection: string | null = null;
     try {
       await sql.setGlobals(settingChanges(dynamic, config));
+      const refused = await refusal();
+      if (refused !== null && !wasRefusing) objection = `with these settings, mysqld ${refused}`;
     } catch (error) {
       if (!(error instanceof MysqlStatementError)) throw error;
+      objection = error.message.replace(/^settings: /u, '');
+    }
+    if (objection !== null) {
       await sql.setGlobals(settingChanges(config, dynamic));
+      await logins?.check();
       checked.wanted = wanted;
-      checked.reject(wanted, error.message.replace(/^settings: /u, ''));
+      checked.reject(wanted, objection);
       return;
     }
     checked.wanted = wanted;

@@ -140,6 +140,7 @@ test('a login is recorded once, with its outcome', () => {
       ...[1, 2, 3].map((id) => connect(id, 'app')),
       connect(4, 'old'),
       connect(5, 'radondb_agent'),
+      connect(7, 'radondb_probe'),
       connect(6, 'Access denied for user'),
       generalRow(1, 'Query', 'SELECT 1'),
       generalRow(2, 'Connect', "Access denied for user 'app'@'h' (using password: YES)"),

@@ -6,6 +6,7 @@ import { type Disconnection, disconnectionSchema } from './disconnections.ts';
 import { type ForceApplyReport, forceApplyReportSchema } from './force-apply.ts';
 import { type InitSqlReport, initSqlReportSchema } from './init-sql.ts';
 import { type LinkReport, linkReportSchema } from './link.ts';
+import { type LoginReport, loginReportSchema } from './logins.ts';
 import { type MigrationReport, migrationReportSchema } from './migration.ts';
 import {
   amount,
@@ -167,6 +168,8 @@ export interface MemberReport {
   readonly errant: string | null;
   /** The error at which its applier has stopped. It still receives and acknowledges. */
   readonly applierStopped?: string;
+  /** Absent: the agent does not check logins. */
+  readonly logins?: LoginReport;
   /** The latest request to apply the relay log in spite of row conflicts. */
   readonly forceApply?: ForceApplyReport;
   /** `host:port` each: its mysqld, and its proxy's ways to the primary and to the replicas. */
@@ -338,6 +341,7 @@ const memberReportSchema = Type.Object({
   mysql: orNull(mysqlSchema),
   errant: textOrNull,
   applierStopped: Type.Optional(text),
+  logins: Type.Optional(loginReportSchema),
   forceApply: Type.Optional(forceApplyReportSchema),
   endpoints: Type.Object({ mysql: text, primary: text, replicas: text }),
   findings: Type.Array(findingSchema),

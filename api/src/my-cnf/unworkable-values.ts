@@ -6,6 +6,12 @@ import { type FieldProblem, fieldPath } from '../schema/field-problem.ts';
 import { nearest } from '../schema/nearest.ts';
 import { CHARACTER_SETS, canonicalCharsetName } from '../v1/character-sets.ts';
 import type { Config } from './dynamic-variables.ts';
+import {
+  cipherProblem,
+  cipherSuitesProblem,
+  compressionProblem,
+  memoryChunkProblem,
+} from './login-values.ts';
 import { readVariableName } from './variable-name.ts';
 import { configText, wholeNumber } from './variable-value.ts';
 
@@ -14,8 +20,8 @@ type Texts = ReadonlyMap<string, string>;
 
 interface Rule {
   readonly name: string;
-  /** A change of this other setting also has the rule checked. */
-  readonly dependsOn?: string;
+  /** A change of one of these settings also has the rule checked. */
+  readonly dependsOn?: readonly string[];
   readonly problem: (text: string, all: Texts) => string | undefined;
 }
 
@@ -36,7 +42,7 @@ const RULES: readonly Rule[] = [
   { name: 'default_time_zone', problem: timeZoneProblem },
   { name: 'character_set_server', problem: characterSetProblem },
   { name: 'character_set_filesystem', problem: characterSetProblem },
-  { name: 'collation_server', dependsOn: 'character_set_server', problem: collationProblem },
+  { name: 'collation_server', dependsOn: ['character_set_server'], problem: collationProblem },
   {
     name: 'max_allowed_packet',
     problem: (text) =>
@@ -44,7 +50,7 @@ const RULES: readonly Rule[] = [
   },
   {
     name: 'replica_max_allowed_packet',
-    dependsOn: 'max_allowed_packet',
+    dependsOn: ['max_allowed_packet'],
     problem: (text, all) => {
       const least = all.get('max_allowed_packet') ?? '64M';
       return isBelow(text, wholeNumber(least) ?? 0n)
@@ -66,22 +72,48 @@ const RULES: readonly Rule[] = [
   },
   {
     name: 'default_tmp_storage_engine',
-    dependsOn: 'disabled_storage_engines',
+    dependsOn: ['disabled_storage_engines'],
     problem: (text, all) =>
       text.toLowerCase() === 'innodb' || all.has('disabled_storage_engines')
         ? undefined
         : 'must be InnoDB: the other storage engines are disabled',
   },
+  { name: 'tls_ciphersuites', dependsOn: ['tls_version'], problem: cipherSuitesProblem },
+  {
+    name: 'protocol_compression_algorithms',
+    dependsOn: ['replica_compressed_protocol'],
+    problem: compressionProblem,
+  },
+  {
+    name: 'connection_memory_chunk_size',
+    dependsOn: ['global_connection_memory_limit', 'global_connection_memory_tracking'],
+    problem: memoryChunkProblem,
+  },
 ];
+
+const CIPHER_RULE: Rule = {
+  name: 'ssl_cipher',
+  dependsOn: ['tls_version'],
+  problem: cipherProblem,
+};
 
 /** @param before the settings that the cluster already has; their values are not checked again */
 export function checkWorkable(config: Config, before: Config = {}): readonly FieldProblem[] {
+  return check(RULES, config, before);
+}
+
+/** As `checkWorkable`, for what depends on the key type of the operator's certificate. */
+export function checkCiphers(config: Config, before: Config = {}): readonly FieldProblem[] {
+  return check([CIPHER_RULE], config, before);
+}
+
+function check(rules: readonly Rule[], config: Config, before: Config): readonly FieldProblem[] {
   const [now, earlier] = [textsOf(config), textsOf(before)];
-  const isChanged = (name = ''): boolean => now.get(name) !== earlier.get(name);
+  const isChanged = (name: string): boolean => now.get(name) !== earlier.get(name);
   return Object.entries(config).flatMap(([written, value]): readonly FieldProblem[] => {
     const { modern } = readVariableName(written);
-    const rule = RULES.find(({ name }) => name === modern);
-    if (rule === undefined || !(isChanged(rule.name) || isChanged(rule.dependsOn))) return [];
+    const rule = rules.find(({ name }) => name === modern);
+    if (rule === undefined || ![rule.name, ...(rule.dependsOn ?? [])].some(isChanged)) return [];
     const message = rule.problem(configText(value), now);
     const field = fieldPath(['spec', 'mysql', 'config', written]);
     return message === undefined ? [] : [{ field, reason: 'FieldValueInvalid', message }];

@@ -1,6 +1,7 @@
 import type { Finding, LogReport } from '../agent-protocol.ts';
 import { CONDITION_REASONS as R, CONDITION_TYPES as T } from '../conditions.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { loginsRefused, refusesLogins } from './logins.ts';
 import { describeRejections } from './rejected-settings.ts';
 import {
   applierErrorOf,
@@ -81,6 +82,8 @@ function whileOpen(view: ClusterView, log: LogReport): ConditionDraft {
     const message = `Commits on ${log.primary} are waiting for acknowledgements from ${log.w} of the other voters: ${describeMembers(view, others) || 'see radondb logs'}.`;
     return { type, status: 'False', reason: R.commitsHang, message };
   }
+  const refused = loginsRefused(view, [log.primary ?? '']);
+  if (refused !== null) return { type, status: 'False', ...refused };
   const message = `${log.primary} accepts writes (epoch ${log.epoch}).`;
   return { type, status: 'True', reason: R.primaryOpen, message };
 }
@@ -132,7 +135,9 @@ export function redundant(view: ClusterView): ConditionDraft {
       `${which} be lost without stopping writes: set spec.replicas to 3 to survive a loss.`,
     );
   }
-  const whole = view.readyVoters.filter((name) => view.members.get(name)?.amnesiac === false);
+  const whole = view.readyVoters.filter(
+    (name) => view.members.get(name)?.amnesiac === false && !refusesLogins(view, name),
+  );
   // After one more loss a majority must be there to elect, and W beside the primary to acknowledge.
   const needed = Math.max(quorumOf(voters.length), (view.log?.w ?? 0) + 1);
   const spare = whole.length - needed;
@@ -141,6 +146,9 @@ export function redundant(view: ClusterView): ConditionDraft {
     const service = view.site?.role === 'standby' ? 'be promoted' : 'accept writes';
     return draft('True', R.canLoseOne, `Can lose ${losses} and still ${service}.`);
   }
+  const refused = loginsRefused(view, voters);
+  if (refused !== null)
+    return draft('False', refused.reason, `A failover may not be possible: ${refused.message}`);
   const stopped = stoppedAppliers(view, voters);
   if (view.open && stopped.length > 0)
     return draft(
@@ -225,6 +233,8 @@ export function ready(view: ClusterView): ConditionDraft {
   const isStandby = writes.reason === R.standby;
   if (writes.status !== 'True' && !isStandby) return draft('False', writes.reason, writes.message);
   const serving = isStandby ? 'Reads are served' : 'Writes are accepted';
+  const refused = loginsRefused(view, view.declared);
+  if (refused !== null) return draft('False', refused.reason, `${serving}. ${refused.message}`);
   const away = view.declared.filter((name) => !view.ready.includes(name));
   if (away.length > 0) {
     return draft(
@@ -258,6 +268,8 @@ export function stalled(view: ClusterView, problems: readonly FieldProblem[]): C
       message: `Invalid spec; the last valid spec remains in effect: ${list}`,
     };
   }
+  const refused = loginsRefused(view, view.declared);
+  if (refused !== null) return { type: T.stalled, status: 'True', ...refused };
   const failed = [...view.members].filter(([, report]) => report?.state === 'failed');
   const rejections = describeRejections(view.members);
   if (rejections !== null && failed.length === 0) {

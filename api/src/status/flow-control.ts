@@ -3,6 +3,7 @@ import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import { parseDurationMs } from '../duration.ts';
 import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { DURATION_PATTERN } from '../v1/values.ts';
+import { refusesLogins } from './logins.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
 /** The type of the condition that is present, and False, while flow control throttles writes. */
@@ -40,7 +41,9 @@ export function estimatedFailover(
   });
   const isQuorum = replicas.length > log.voters.length / 2;
   if (!isQuorum || replicas.some(({ backlog }) => backlog === undefined)) return undefined;
-  const applying = replicas.filter(({ mysql }) => mysql?.sqlRunning === true);
+  const applying = replicas.filter(
+    ({ member, mysql }) => mysql?.sqlRunning === true && !refusesLogins(view, member),
+  );
   if (applying.length === 0) return undefined;
   const delayMs = new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0;
   const timesMs = applying.map(({ backlog }) => {

@@ -1,6 +1,7 @@
 export * from './archive.ts';
 export * from './conditions.ts';
 export * from './flow-control.ts';
+export * from './logins.ts';
 export * from './migration.ts';
 export * from './outages.ts';
 export * from './polarity.ts';

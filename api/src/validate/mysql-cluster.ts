@@ -1,5 +1,6 @@
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import type { Config } from '../my-cnf/dynamic-variables.ts';
+import { checkCiphers } from '../my-cnf/unworkable-values.ts';
 import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { type MysqlCluster, mysqlClusterSchema } from '../v1/mysql-cluster.ts';
@@ -7,6 +8,7 @@ import { checkAccountNamespaces } from './account-namespaces.ts';
 import { checkAutoscale } from './autoscale.ts';
 import { checkBinlogAge, warnOfBinlogExpiry } from './binlog.ts';
 import { checkBufferPool, warnOfBufferPool } from './buffer-pool.ts';
+import { checkCertificateRemoved, suppliesCertificate } from './ciphers.ts';
 import { checkBackup } from './cluster-backup.ts';
 import { checkConfigOf } from './config.ts';
 import { warnOfEvenReplicas } from './even-replicas.ts';
@@ -115,6 +117,9 @@ export function validateMysqlCluster(value: unknown, settingsInUse: Config = {})
   const problems = [
     ...settings,
     ...checkBufferPool(complete, settingsInUse),
+    ...(suppliesCertificate(cluster)
+      ? []
+      : checkCiphers(complete.spec.mysql.config, settingsInUse)),
     ...PROBLEM_RULES.flatMap((rule) => rule(complete)),
   ];
   const warnings = WARNING_RULES.flatMap((rule) => rule(complete));
@@ -136,6 +141,7 @@ export function validateMysqlClusterUpdate(before: MysqlCluster, value: unknown)
     ),
     ...checkVersionKept(before.spec, after.spec),
     ...checkImageFollows(old, now),
+    ...checkCertificateRemoved(before, after),
     ...checkFixedSettings(before, after),
     ...checkStorageKept(before.spec, after.spec),
     ...checkSitesUpdate(before, after),

@@ -1,8 +1,9 @@
 /** Which member is restarted next, so that all run with what the spec says now. Pure. */
 import type { MemberReport } from '@radondb/api';
-import { type ClusterView, rejectionOf } from '@radondb/api/status';
+import { type ClusterView, refusesLogins, rejectionOf } from '@radondb/api/status';
 import { hasReceivedAll, isCatchingUp } from './catching-up.ts';
 import type { PodFacts } from './pod-facts.ts';
+import { lockedOutPrimary, whyLoginsHold } from './rollout-logins.ts';
 
 export type RolloutStep =
   | { readonly kind: 'done' }
@@ -39,7 +40,15 @@ export function nextRolloutStep(input: RolloutInput): RolloutStep {
   if (idle !== undefined) return { kind: 'delete', pod: idle };
   if (isNew) return firstOf(outdated);
   if (!view.open) return wait('no primary is available');
-  const replicas = outdated.filter((pod) => pod.name !== primary);
+  const lockedOut = lockedOutPrimary(pods, view);
+  if (lockedOut !== null) {
+    const hasTarget = view.readyVoters.some((name) => !refusesLogins(view, name));
+    return hasTarget ? { kind: 'switchover', from: lockedOut.name } : firstOf([lockedOut]);
+  }
+  const refuses = ({ name }: PodFacts): number => Number(refusesLogins(view, name));
+  const replicas = outdated
+    .filter((pod) => pod.name !== primary)
+    .toSorted((a, b) => refuses(b) - refuses(a));
   const down = members.filter((name) => !view.ready.includes(name));
   const behind = members.filter((name) => isCatchingUp(view, name));
   const lacking = [...down, ...behind];
@@ -51,8 +60,9 @@ export function nextRolloutStep(input: RolloutInput): RolloutStep {
         lacking.includes(name) &&
         lacking.every((other) => other === name || spared.includes(other)),
     );
-    if (next !== undefined) return { kind: 'delete', pod: next };
-    return wait(whatLacks(down, behind));
+    if (next === undefined) return wait(whatLacks(down, behind));
+    const held = whyLoginsHold(pods, view);
+    return held === null ? { kind: 'delete', pod: next } : wait(held);
   }
   const rejected = rejectedBy(input);
   if (rejected !== null) return rejected;
@@ -72,7 +82,7 @@ export function nextReaderStep(input: Omit<RolloutInput, 'isNew'>): RolloutStep 
   const idle = outdated.find(
     (pod) => !pod.isRunning || view.members.get(pod.name)?.state === 'failed',
   );
-  const next = idle ?? outdated[0];
+  const next = idle ?? outdated.find(({ name }) => refusesLogins(view, name)) ?? outdated[0];
   if (next === undefined) return { kind: 'done' };
   if (!isTemplateSeen) return wait('the StatefulSet controller has not seen the new template yet');
   const down = members.filter((name) => name !== next.name && !view.ready.includes(name));
@@ -94,7 +104,9 @@ function rejectedBy({ pods, view }: Omit<RolloutInput, 'isNew'>): RolloutStep | 
   if (broken !== undefined)
     return wait(`the sidecar ${broken.downSidecar} of ${broken.name} is not running`);
   const pod = settled.find((it) => rejectionOf(view.members.get(it.name)) !== null);
-  return pod === undefined ? null : wait(`MySQL rejected the settings on ${pod.name}`);
+  if (pod !== undefined) return wait(`MySQL rejected the settings on ${pod.name}`);
+  const why = whyLoginsHold(pods, view);
+  return why === null ? null : wait(why);
 }
 
 function isIdle(
@@ -104,6 +116,8 @@ function isIdle(
   const alone = members.length === 1;
   const report: MemberReport | null = view.members.get(pod.name) ?? null;
   if (pod.isRunning) {
+    // It may be the only one with every write, and cannot open until replicas can log in to it.
+    if (!view.open && report?.logins?.replicas === 'refused') return true;
     // While a primary is open the others come first. While none is, a voter that has refused its epoch or could not clone is needed to elect the next one.
     return report?.state === 'failed' && (alone || (!view.open && !startsMysqld(report)));
   }

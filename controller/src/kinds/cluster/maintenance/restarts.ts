@@ -1,4 +1,5 @@
 /** Which restarts wait for the maintenance window. Pure. */
+import { loginRefusalOf } from '@radondb/api/agent-protocol';
 import { rejectionOf } from '@radondb/api/status';
 import type { Kept } from '../kept.ts';
 import type { Observation } from '../observation.ts';
@@ -60,10 +61,11 @@ function isUrgent(observation: Observation, secrets: ClusterModel['secrets']): b
   );
 }
 
-/** The member is out of service or is a replica that has rejected its settings. */
+/** The member is out of service, refuses logins, or is a replica that has rejected its settings. */
 function needsRepair({ reports }: Observation, pod: PodFacts): boolean {
   const report = reports.get(pod.name);
   const isSidecarDown = pod.isExporterDown === true || pod.downSidecar !== undefined;
   if (!pod.isRunning || pod.isTerminating || isSidecarDown) return true;
+  if (loginRefusalOf(report) !== null) return true;
   return report?.state === 'failed' || (report?.role === 'replica' && rejectionOf(report) !== null);
 }

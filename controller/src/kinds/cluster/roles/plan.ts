@@ -1,5 +1,7 @@
 /** Moves the primary to where `spec.primary` wants it, and reports where it is. Pure. */
+
 import { memberNames, parseDurationMs } from '@radondb/api';
+import { refusesLogins } from '@radondb/api/status';
 import { DEFAULT_SWITCH_BACK_DELAY } from '@radondb/api/v1';
 import type { Action } from '../actions.ts';
 import { isCatchingUp } from '../catching-up.ts';
@@ -71,6 +73,7 @@ function canTakeOver(context: PlacementContext, name: string, primary: string): 
   const report = view.members.get(name);
   if (!report || !view.readyVoters.includes(name) || isCatchingUp(view, name)) return false;
   if (report.leaving === true || leaving.includes(name)) return false;
+  if (refusesLogins(view, name)) return false;
   if (report.findings.some(({ type }) => IMPAIRMENTS.includes(type))) return false;
   const { differences = [] } = storedStatus(observation).verify ?? {};
   if (differences.some(({ member }) => member === name)) return false;
