@@ -75,10 +75,22 @@ describe('without Kubernetes', () => {
     );
   });
 
-  it('nothing hibernates, and accounts are not made', () => {
-    const { clusters, problems } = parseManifest([aCluster({ replicas: 0 }), aUser()]);
+  it('nothing hibernates, and backups are applied with kubectl', () => {
+    const backup = { apiVersion: 'radondb.com/v1', kind: 'Backup' };
+    const { clusters, problems } = parseManifest([aCluster({ replicas: 0 }), backup]);
     assert.deepEqual(clusters, []);
     assert.match(problems[0]?.message ?? '', /radondb down/);
-    assert.match(problems[1]?.message ?? '', /MysqlUser in a separate file/);
+    assert.match(problems[1]?.message ?? '', /Backup in a separate file/);
+  });
+
+  it('users and databases are validated, and may share a name', () => {
+    const database = { ...aDatabase(), metadata: aUser().metadata };
+    const good = parseManifest([aCluster(), database, aUser()]);
+    assert.deepEqual([good.accountObjects, good.problems], [[database, aUser()], []]);
+    const { problems } = parseManifest([aUser(), aUser(), aDatabase({ name: 'mysql' })]);
+    assert.deepEqual(
+      problems.map(({ object, field }) => `${object} ${field}`),
+      ['MysqlUser/app metadata.name', 'MysqlDatabase/orders spec.name'],
+    );
   });
 });

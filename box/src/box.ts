@@ -1,6 +1,6 @@
-import type { MysqlCluster, SwitchoverRequest } from '@radondb/api';
+import type { Manifest, MysqlCluster, SwitchoverRequest } from '@radondb/api';
 import { ApiError, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
-import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { readText } from '@radondb/runtime/files';
 import type { Logger } from 'pino';
@@ -39,11 +39,18 @@ const STOP_WITHIN_MS = { replica: 15_000, primary: 20_000 };
 /** Fields that stand in the file of `radondb up` are its. */
 const FIELD_MANAGER = 'radondb-up';
 const APPLY_WITHIN_MS = 30_000;
+const RESOURCES = {
+  MysqlCluster: MYSQL_CLUSTERS,
+  MysqlDatabase: MYSQL_DATABASES,
+  MysqlUser: MYSQL_USERS,
+};
 
 export interface BoxOptions {
   readonly dataFolder: string;
   /** What should run, as validated. */
   readonly clusters: readonly MysqlCluster[];
+  /** Applied at every start, after the clusters. */
+  readonly accountObjects?: Manifest['accountObjects'];
   readonly env: NodeJS.ProcessEnv;
   /** How the box was started, for people who find the data folder held. */
   readonly command: string;
@@ -170,6 +177,7 @@ class RunningBox implements Box {
       await this.#apply(client, withLocalBackups(cluster, stored, env));
       await keepAppliedSpec(layout, cluster);
     }
+    for (const object of this.#options.accountObjects ?? []) await this.#apply(client, object);
     const issueToken = kube ? tokensOfKube(api, this.#ended.signal) : tokensOfOwnApi(layout.api);
     await this.#run(client, { api, issueToken, addresses, tools, programs });
     this.#phase = 'running';
@@ -230,22 +238,27 @@ class RunningBox implements Box {
   }
 
   /** @throws SpecRefusedError in the words of the API */
-  async #apply(client: KubeClient, cluster: MysqlCluster): Promise<void> {
-    const { metadata } = cluster;
+  async #apply(
+    client: KubeClient,
+    declared: MysqlCluster | Manifest['accountObjects'][number],
+  ): Promise<void> {
+    const { kind, metadata } = declared;
     const object = {
-      ...cluster,
+      ...declared,
       metadata: { namespace: 'default', ...metadata },
     } as unknown as ObjectToWrite;
     try {
-      await client.apply(MYSQL_CLUSTERS, object, {
+      await client.apply(RESOURCES[kind], object, {
         ...{ fieldManager: FIELD_MANAGER, force: true, timeoutMs: APPLY_WITHIN_MS },
         signal: this.#options.signal,
       });
     } catch (error) {
       if (!(error instanceof ApiError) || error.code >= 500) throw error;
-      throw new SpecRefusedError(`${metadata.name}: ${messageOf(error)}. Nothing was changed.`, {
-        cause: error,
-      });
+      const message =
+        kind === 'MysqlCluster'
+          ? `${metadata.name}: ${messageOf(error)}. Nothing was changed.`
+          : `Cannot apply ${kind}/${metadata.name}: ${messageOf(error)}`;
+      throw new SpecRefusedError(message, { cause: error });
     }
   }
 

@@ -1,11 +1,10 @@
 import { readFile } from 'node:fs/promises';
-import { type Manifest, type MysqlCluster, parseManifest } from '@radondb/api';
+import { type Manifest, parseManifest } from '@radondb/api';
 import { codeOf } from '@radondb/runtime';
 import { UsageError } from './exit-codes.ts';
 import { decodeYaml, parseYaml } from './yaml-documents.ts';
 
-export interface ClusterFile {
-  readonly clusters: readonly MysqlCluster[];
+export interface ClusterFile extends Pick<Manifest, 'clusters' | 'accountObjects'> {
   /** Sentences for a person; nothing is wrong. */
   readonly warnings: readonly string[];
 }
@@ -23,7 +22,7 @@ export function parseClusterFile(path: string, text: string): ClusterFile {
     throw new UsageError(`${path} defines no cluster: see manifests/samples/cluster.yaml`);
   }
   const warnings = manifest.warnings.map((it) => `${it.object}: ${it.field} ${it.message}`);
-  return { clusters: manifest.clusters, warnings };
+  return { clusters: manifest.clusters, accountObjects: manifest.accountObjects, warnings };
 }
 
 function describeProblems(path: string, manifest: Manifest): string {

@@ -3,10 +3,18 @@ import { LOCAL_STORE } from '../local-store.ts';
 import { isRecord } from '../record.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { API_VERSION, MYSQL_CLUSTER_KIND, type MysqlCluster } from '../v1/mysql-cluster.ts';
+import { MYSQL_DATABASE_KIND, type MysqlDatabase } from '../v1/mysql-database.ts';
+import { MYSQL_USER_KIND, type MysqlUser } from '../v1/mysql-user.ts';
 import { asWritten } from './as-written.ts';
 import { checkLocal, warnOfIgnored } from './local.ts';
 import { validateMysqlCluster } from './mysql-cluster.ts';
-import type { FieldWarning } from './rule.ts';
+import { validateMysqlDatabase } from './mysql-database.ts';
+import { validateMysqlUser } from './mysql-user.ts';
+import type { FieldWarning, ObjectValidation } from './rule.ts';
+
+const LOCAL_KINDS: readonly string[] = [MYSQL_CLUSTER_KIND, MYSQL_DATABASE_KIND, MYSQL_USER_KIND];
+
+type AccountObject = MysqlDatabase | MysqlUser;
 
 /** Which object of the manifest a finding is about. */
 export interface ManifestPlace {
@@ -19,16 +27,18 @@ export interface ManifestPlace {
 export interface Manifest {
   /** The good ones; nothing is filled in. */
   readonly clusters: readonly MysqlCluster[];
+  readonly accountObjects: readonly AccountObject[];
   readonly problems: readonly (FieldProblem & ManifestPlace)[];
   readonly warnings: readonly (FieldWarning & ManifestPlace)[];
 }
 
 /**
- * The documents of a YAML file for clusters on this machine → clusters and all findings. Empty
- * documents are passed over.
+ * Validates the clusters, databases and users in a YAML file for this machine. Empty documents are
+ * skipped.
  */
 export function parseManifest(documents: readonly unknown[]): Manifest {
   const clusters: MysqlCluster[] = [];
+  const accountObjects: AccountObject[] = [];
   const problems: (FieldProblem & ManifestPlace)[] = [];
   const warnings: (FieldWarning & ManifestPlace)[] = [];
   const seen = new Set<string>();
@@ -38,20 +48,32 @@ export function parseManifest(documents: readonly unknown[]): Manifest {
       problems.push(...foreign.map((item) => ({ ...item, ...place })));
       continue;
     }
-    const result = validateMysqlCluster(withLocalStore(asWritten(value)));
+    const result = validate(asWritten(value));
     problems.push(...result.problems.map((item) => ({ ...item, ...place })));
     warnings.push(...result.warnings.map((item) => ({ ...item, ...place })));
-    if (result.cluster === null) continue;
-    warnings.push(...warnOfIgnored(result.cluster).map((item) => ({ ...item, ...place })));
-    const unable = checkLocal(result.cluster);
-    problems.push(...unable.map((item) => ({ ...item, ...place })));
-    if (unable.length > 0) continue;
-    const key = `${result.cluster.metadata.namespace ?? ''}/${result.cluster.metadata.name}`;
-    if (seen.has(key)) problems.push({ ...duplicate(result.cluster.metadata.name), ...place });
-    else clusters.push(result.cluster);
+    if (result.value === null) continue;
+    const { kind, metadata } = result.value;
+    const key = `${kind}/${metadata.namespace ?? ''}/${metadata.name}`;
+    if (seen.has(key)) problems.push({ ...duplicate(metadata.name), ...place });
+    else if (result.value.kind === MYSQL_CLUSTER_KIND) clusters.push(result.value);
+    else accountObjects.push(result.value);
     seen.add(key);
   }
-  return { clusters, problems, warnings };
+  return { clusters, accountObjects, problems, warnings };
+}
+
+function validate(value: unknown): ObjectValidation<MysqlCluster | AccountObject> {
+  const kind = isRecord(value) ? value['kind'] : undefined;
+  if (kind === MYSQL_USER_KIND) return validateMysqlUser(value);
+  if (kind === MYSQL_DATABASE_KIND) return validateMysqlDatabase(value);
+  const { cluster, problems, warnings } = validateMysqlCluster(withLocalStore(value));
+  if (cluster === null) return { value: null, problems, warnings };
+  const unable = checkLocal(cluster);
+  return {
+    value: unable.length > 0 ? null : cluster,
+    problems: unable,
+    warnings: [...warnings, ...warnOfIgnored(cluster)],
+  };
 }
 
 /** Locally, `spec.backup` needs no store. */
@@ -92,14 +114,14 @@ function checkKind(value: unknown): readonly FieldProblem[] {
       },
     ];
   }
-  if (apiVersion === API_VERSION && typeof kind === 'string' && kind !== MYSQL_CLUSTER_KIND) {
+  if (apiVersion === API_VERSION && typeof kind === 'string' && !LOCAL_KINDS.includes(kind)) {
     return [
       {
         field: 'kind',
         reason: 'FieldValueNotSupported',
         message: KINDS.some((it) => it.kind === kind)
           ? `is applied through the Kubernetes API: put the ${kind} in a separate file and apply it with kubectl`
-          : `must be ${MYSQL_CLUSTER_KIND}, not ${JSON.stringify(kind)}`,
+          : `must be one of ${LOCAL_KINDS.join(', ')}, not ${JSON.stringify(kind)}`,
       },
     ];
   }

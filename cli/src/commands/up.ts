@@ -22,7 +22,7 @@ interface Options extends DataOption {
 export function upCommand(context: Context): Command {
   return new Command('up')
     .description('Start or resume clusters on this machine')
-    .option('-f, --file <file>', 'YAML file with the clusters', SAMPLE)
+    .option('-f, --file <file>', 'YAML file with clusters, databases and users', SAMPLE)
     .option('-d, --detach', 'run in the background and return when every cluster is Ready')
     .addOption(
       durationOption(
@@ -41,7 +41,7 @@ export function upCommand(context: Context): Command {
 }
 
 async function up(context: Context, options: Options): Promise<number> {
-  const { clusters, warnings } = await clustersToStart(options.file, context.env);
+  const { clusters, accountObjects, warnings } = await clustersToStart(options.file, context.env);
   for (const warning of warnings) context.terminal.err(`warning: ${warning}\n`);
   const layout = layoutOf(context, options);
   const { timeout: timeoutMs } = options;
@@ -55,7 +55,15 @@ async function up(context: Context, options: Options): Promise<number> {
   if (options.detach !== true) {
     const command = 'radondb up';
     const kube = options.kube === true;
-    return await runForeground(context, { layout, clusters, command, kube, timeoutMs, reporter });
+    return await runForeground(context, {
+      layout,
+      clusters,
+      accountObjects,
+      command,
+      kube,
+      timeoutMs,
+      reporter,
+    });
   }
   const file = resolve(options.file);
   const timeout = `${timeoutMs}ms`;
@@ -73,10 +81,11 @@ async function up(context: Context, options: Options): Promise<number> {
 /** The process that stays. What goes wrong is told to the command that waits, and stands in the log. */
 async function asDaemon(context: Context, options: Options): Promise<number> {
   try {
-    const { clusters } = await clustersToStart(options.file, context.env);
+    const { clusters, accountObjects } = await clustersToStart(options.file, context.env);
     return await runForeground(context, {
       layout: layoutOf(context, options),
       clusters,
+      accountObjects,
       command: 'radondb up --detach',
       kube: options.kube === true,
       timeoutMs: options.timeout,

@@ -1,4 +1,4 @@
-import type { MysqlCluster } from '@radondb/api';
+import type { Manifest, MysqlCluster } from '@radondb/api';
 import { type Box, type BoxLayout, commandName, reasonsNotReady, startBox } from '@radondb/box';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
@@ -14,6 +14,7 @@ const SHOW_EVERY_MS = 250;
 export interface RunOptions {
   readonly layout: BoxLayout;
   readonly clusters: readonly MysqlCluster[];
+  readonly accountObjects: Manifest['accountObjects'];
   /** How this process was started, for those who find the data folder held. */
   readonly command: string;
   /** Whether a real etcd and kube-apiserver are used. */
@@ -67,6 +68,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     box = await startBox({
       dataFolder: layout.root,
       clusters,
+      accountObjects: options.accountObjects,
       env: context.env,
       command: options.command,
       kube: options.kube,
