@@ -57,7 +57,8 @@ function memberError(member: string, error: unknown, timeoutMs: number): MemberE
     const { code, status, explanation, details } = error;
     if (code === 'BAD_ANSWER')
       return new MemberError(`${member} answers with HTTP status ${status}`, code, error);
-    const more = details.length === 0 ? '' : ` (${details.join('; ')})`;
+    const unsaid = details.filter((it) => !explanation.includes(it));
+    const more = unsaid.length === 0 ? '' : ` (${unsaid.join('; ')})`;
     return new MemberError(`${member}: ${explanation}${more}`, code, undefined, details);
   }
   const { reason = '', cause = error } = error instanceof PeerUnreachableError ? error : {};

@@ -169,7 +169,9 @@ suite('the client of the agents', () => {
   test("hands on an agent's refusal in its own words", async (t) => {
     const target = await anAgent(t, (_request, response) => {
       response.writeHead(409);
-      response.end('{"code":"REFUSED","message":"a clone runs","details":["wait for it"]}');
+      response.end(
+        '{"code":"REFUSED","message":"a clone runs","details":["a clone runs","wait for it"]}',
+      );
     });
     const client = createMemberClient();
     t.after(() => client.close());

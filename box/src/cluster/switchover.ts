@@ -53,7 +53,8 @@ function rank(peer: PeerEndpoint, preferred: string | null): number {
 
 function refusal(error: unknown): unknown {
   if (error instanceof PeerRefusedError) {
-    const details = error.details.length === 0 ? '' : ` (${error.details.join('; ')})`;
+    const unsaid = error.details.filter((it) => !error.message.includes(it));
+    const details = unsaid.length === 0 ? '' : ` (${unsaid.join('; ')})`;
     return new BoxFailedError(`${error.message}${details}`, { cause: error });
   }
   if (error instanceof PeerUnreachableError) {
