@@ -25,6 +25,7 @@ import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 import type { Verifier } from './verify/verifier.ts';
+import { hotTablesHandler } from './warming/survey.ts';
 
 export interface HandlerParts {
   readonly context: MemberContext;
@@ -62,6 +63,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       const use = { what: 'read events', deadlineMs: 2_000, signal };
       return { events: server.state === 'up' ? await server.sql.write(use, readKnownStates) : [] };
     },
+    hotTables: hotTablesHandler(context),
     backupDonor: (request, { signal }) => offerDonor(context, request, signal),
     backupCheck: (request) => checkBackup(context, request),
     setMembers: (request) => setMembers(context, request),

@@ -52,3 +52,4 @@ export {
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';
 export * from './agent-protocol/volume.ts';
+export * from './agent-protocol/warming.ts';

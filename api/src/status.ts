@@ -1,3 +1,4 @@
+import { isWarmingUp } from './agent-protocol/warming.ts';
 import type { MemberReport } from './agent-protocol.ts';
 import { isReaderName } from './names.ts';
 import type { FieldProblem } from './schema/field-problem.ts';
@@ -127,7 +128,7 @@ function memberStatus(options: {
       fenced: false,
     };
   }
-  const { mysql } = report;
+  const { mysql, warmth } = report;
   return {
     name,
     role,
@@ -137,6 +138,8 @@ function memberStatus(options: {
     ...(mysql === null || mysql.lagMs === null || role === 'primary' ? {} : { lagMs: mysql.lagMs }),
     ...(report.errant === null ? {} : { errant: report.errant }),
     fenced: report.fenced,
+    ...(warmth?.percent !== undefined && { warmPercent: Math.floor(warmth.percent / 10) * 10 }),
+    ...(isWarmingUp(warmth) && { warming: true }),
     ...(local ? { local: localOf(report) } : {}),
   };
 }

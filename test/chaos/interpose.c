@@ -19,7 +19,7 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { DISK_WORKS = 0, DISK_STALLS = 1, DISK_FAILS = 2, DISK_FULL = 3, DISK_SLOW = 4 };
+enum { DISK_WORKS = 0, DISK_STALLS = 1, DISK_FAILS = 2, DISK_FULL = 3, DISK_SLOW = 4, DISK_READS_SLOWLY = 5 };
 
 struct control {
   volatile int64_t disk;
@@ -45,6 +45,7 @@ static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static ssize_t (*real_write)(int, const void *, size_t);
 static ssize_t (*real_writev)(int, const struct iovec *, int);
+static ssize_t (*real_pread)(int, void *, size_t, off64_t);
 static ssize_t (*real_pwrite)(int, const void *, size_t, off64_t);
 static ssize_t (*real_pwritev)(int, const struct iovec *, int, off64_t);
 static int (*real_fallocate)(int, int, off64_t, off64_t);
@@ -154,6 +155,24 @@ int fallocate64(int fd, int mode, off64_t offset, off64_t size) {
 
 int posix_fallocate64(int fd, off64_t offset, off64_t size) {
   return is_full_for(fd, offset + size) ? ENOSPC : real_posix_fallocate(fd, offset, size);
+}
+
+/* The reads of all threads take turns, one every slow_us, as on a volume with limited IOPS. */
+ssize_t pread64(int fd, void *bytes, size_t size, off64_t offset) {
+  static int64_t next_us;
+  if (real_pread == NULL) real_pread = dlsym(RTLD_NEXT, "pread64");
+  if (control->disk == DISK_READS_SLOWLY) {
+    struct timespec now;
+    real_clock_gettime(CLOCK_MONOTONIC, &now);
+    const int64_t now_us = now.tv_sec * 1000000 + now.tv_nsec / 1000;
+    int64_t seen, turn_us;
+    do {
+      seen = __atomic_load_n(&next_us, __ATOMIC_RELAXED);
+      turn_us = seen > now_us ? seen : now_us;
+    } while (!__sync_bool_compare_and_swap(&next_us, seen, turn_us + control->slow_us));
+    if (turn_us > now_us) usleep(turn_us - now_us);
+  }
+  return real_pread(fd, bytes, size, offset);
 }
 
 ssize_t pwrite64(int fd, const void *bytes, size_t size, off64_t offset) {

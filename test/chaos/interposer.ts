@@ -5,7 +5,7 @@ import { compile } from './compile.ts';
 import type { MachineTrouble } from './ports.ts';
 
 /** As `interpose.c` numbers them. */
-const DISK = { works: 0n, stalls: 1n, fails: 2n, full: 3n, slow: 4n } as const;
+const DISK = { works: 0n, stalls: 1n, fails: 2n, full: 3n, slow: 4n, readsSlowly: 5n } as const;
 const CRASHED_AT_BYTE = 32;
 const NS_A_MS = 1_000_000;
 const US_A_MS = 1_000;

@@ -36,8 +36,8 @@ export type FaultSignal = 'SIGKILL' | 'SIGTERM' | 'SIGSTOP' | 'SIGCONT';
 /** What a process is told by its machine; the real disk and clock stay as they are. */
 export interface MachineTrouble {
   /** Of fsync and fdatasync; `full`: of whatever makes a file longer. */
-  readonly disk: 'works' | 'stalls' | 'slow' | 'fails' | 'full';
-  /** How much longer a slow one takes each time; whole. */
+  readonly disk: 'works' | 'stalls' | 'slow' | 'fails' | 'full' | 'readsSlowly';
+  /** How much longer a slow one takes each time, or the time between two reads; whole. */
   readonly slowMs?: number;
   /** How far the wall clock is ahead. */
   readonly clockMs: number;

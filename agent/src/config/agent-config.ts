@@ -100,6 +100,8 @@ export interface AgentConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
+  /** `spec.ha.warmReplicas`. It changes while the agent runs. */
+  readonly warmReplicas?: boolean | undefined;
   /** Absent: the cluster has no `spec.backup`. The mounts are named by RADONDB_STORE_*_DIR. */
   readonly backup?: BackupConfig;
   /** `spec.sites`. It changes while the agent runs, so read it each time. */

@@ -12,7 +12,7 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { rankOf } from '@radondb/api/agent-protocol';
+import { coldnessOf, rankOf } from '@radondb/api/agent-protocol';
 import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isElected, type MemberContext, servingEpoch } from './context.ts';
@@ -100,7 +100,11 @@ export async function planSwitchover(
   const rank = (report: MemberReport | null): number =>
     lagOf(report) > ROLE_LAG_MS ? LAGGING_RANK : rankOf(config.election, report?.member ?? '');
   const byLag = [...fit].sort(
-    (a, b) => lacksRows(a) - lacksRows(b) || rank(a) - rank(b) || lagOf(a) - lagOf(b),
+    (a, b) =>
+      lacksRows(a) - lacksRows(b) ||
+      rank(a) - rank(b) ||
+      coldnessOf(a?.warmth) - coldnessOf(b?.warmth) ||
+      lagOf(a) - lagOf(b),
   );
   const to = request.to ?? byLag[0]?.member ?? others[0] ?? '';
   await prepareWhileOpen(context, to, Math.min(PREPARE_DEADLINE_MS, request.timeoutMs / 2));

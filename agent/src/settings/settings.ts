@@ -89,6 +89,7 @@ export class Settings {
       ...(election && { election }),
       ...(autoscale && { autoscale }),
       ...(deps.cluster.requireTls && { requireTls: true }),
+      ...(deps.cluster.warmReplicas && { warmReplicas: true }),
     };
   }
 
@@ -210,6 +211,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     failover: { enumerable: true, get: () => settings.ha.failover },
     maxLagMs: { enumerable: true, get: () => settings.ha.maxLagMs },
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
+    warmReplicas: { enumerable: true, get: () => settings.ha.warmReplicas },
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
     requireTls: { enumerable: true, get: () => settings.ha.requireTls },
     logs: { enumerable: true, get: () => settings.ha.logs },

@@ -11,6 +11,7 @@ import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
 import { unclaimedAccounts } from './unclaimed-accounts.ts';
 import { volumeUsage } from './volume-usage.ts';
+import { warmPool } from './warm-pool.ts';
 
 /** Every member runs these, each in the role that it names. */
 export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
@@ -28,4 +29,5 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   binlogRetention,
   measureLoad,
   volumeUsage,
+  warmPool,
 ];

@@ -1,7 +1,13 @@
 /** What a feature implements to run in the background. See docs/development/extending-the-agent.md. */
 
 import type { Finding, GtidSet, MemberHealth } from '@radondb/api';
-import type { ArchiveReport, InitSqlReport, Load, VolumeReport } from '@radondb/api/agent-protocol';
+import type {
+  ArchiveReport,
+  InitSqlReport,
+  Load,
+  VolumeReport,
+  WarmthReport,
+} from '@radondb/api/agent-protocol';
 import type { Sessions } from '@radondb/mysql/client';
 import type { Named } from '@radondb/mysql/sql';
 import type { Clock, Logger, Role, Task } from '@radondb/runtime';
@@ -47,6 +53,7 @@ export interface TaskReport {
   readonly initSql?: InitSqlReport;
   readonly load?: Load;
   readonly volume?: VolumeReport;
+  readonly warmth?: WarmthReport;
 }
 
 /** Valid for one run. When the run ends, its connections, findings and gauges are removed. */

@@ -19,6 +19,8 @@ export interface HaSettings {
   readonly maxLagMs: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number };
+  /** Absent: replicas do not warm their buffer pools. */
+  readonly warmReplicas?: boolean;
   /** Absent: the default log settings. */
   readonly logs?: LogSettings;
   /** Absent: clients may connect without TLS. */
@@ -51,6 +53,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
         failover: Type.Object({ enabled: flag, delayMs: count }),
         maxLagMs: count,
         requireTls: Type.Optional(flag),
+        warmReplicas: Type.Optional(flag),
         logs: Type.Optional(logSettingsSchema),
         binlogRetention: Type.Optional(binlogRetentionSchema),
         election: Type.Optional(electionSettingsSchema),

@@ -41,6 +41,7 @@ import {
 } from './switchover.ts';
 import { parseUpgradeCheckAnswer, parseUpgradeCheckRequest } from './upgrade.ts';
 import { parseVerifyRequest } from './verify.ts';
+import { parseHotTablesAnswer } from './warming.ts';
 
 const MEMBERS = ['member'] as const;
 const OPERATORS = ['operator'] as const;
@@ -113,6 +114,14 @@ export const AGENT_ENDPOINTS = {
     callers: MEMBERS,
     answer: parseEventsAnswer,
     idempotent: true,
+  },
+  /** The tables in this member's buffer pool. Replicas ask the primary, to warm their own. */
+  hotTables: {
+    method: 'GET',
+    path: '/v1/hot-tables',
+    callers: MEMBERS,
+    answer: parseHotTablesAnswer,
+    timeoutMs: 25_000,
   },
   /** A voter that is about to be removed stops acknowledging. */
   silence: {

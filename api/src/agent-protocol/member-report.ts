@@ -25,6 +25,7 @@ import { type SiteSettings, siteSettingsSchema } from './site-settings.ts';
 import { type SiteReport, siteReportSchema } from './sites.ts';
 import { type VerifyReport, verifyReportSchema } from './verify.ts';
 import { type VolumeReport, volumeReportSchema } from './volume.ts';
+import { type WarmthReport, warmthReportSchema } from './warming.ts';
 
 /**
  * What a member is doing. `closed`: mysqld runs, clients are shut out, waiting for the cluster log;
@@ -221,6 +222,8 @@ export interface MemberReport {
   readonly initSql?: InitSqlReport;
   /** Absent: the agent has just started, or is too old to measure its volume. */
   readonly volume?: VolumeReport;
+  /** Only from promotable replicas that warm their buffer pools. */
+  readonly warmth?: WarmthReport;
   /** The certificates and the mode in use. Absent: the agent cannot reload certificates. */
   readonly tls?: { readonly revision: string; readonly required: boolean };
   /** See `capabilities.ts`. Absent: the base capabilities only. */
@@ -370,6 +373,7 @@ const memberReportSchema = Type.Object({
   verify: Type.Optional(verifyReportSchema),
   initSql: Type.Optional(initSqlReportSchema),
   volume: Type.Optional(volumeReportSchema),
+  warmth: Type.Optional(warmthReportSchema),
   tls: Type.Optional(Type.Object({ revision: text, required: flag })),
   capabilities: Type.Optional(Type.Array(text)),
   restore: Type.Optional(orNull(restoreReportSchema)),

@@ -65,6 +65,7 @@ export interface CompleteMysqlClusterSpec {
     readonly durability: 'standard' | 'strict';
     /** Its defaults depend on the cluster's age; see versions.ts. */
     readonly flowControl?: { readonly enabled?: boolean; readonly maxCatchUp?: string };
+    readonly warmReplicas?: boolean;
     readonly maxLag: string;
     readonly quorumLossPolicy: 'block' | 'degrade';
     readonly quorumLossTimeout: string;
@@ -199,6 +200,7 @@ function completeSpec(spec: MysqlClusterSpec): CompleteMysqlClusterSpec {
       failover: { ...ha.failover, ...spec.ha?.failover },
       durability: spec.ha?.durability ?? ha.durability,
       ...(spec.ha?.flowControl && { flowControl: spec.ha.flowControl }),
+      ...(spec.ha?.warmReplicas !== undefined && { warmReplicas: spec.ha.warmReplicas }),
       maxLag: spec.ha?.maxLag ?? ha.maxLag,
       quorumLossPolicy: spec.ha?.quorumLossPolicy ?? ha.quorumLossPolicy,
       quorumLossTimeout: spec.ha?.quorumLossTimeout ?? ha.quorumLossTimeout,

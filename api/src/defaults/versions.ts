@@ -13,6 +13,8 @@ export interface VersionedDefaults {
   readonly config: Config;
   /** Whether flow control is on when the spec does not say. */
   readonly flowControl: boolean;
+  /** The default of `spec.ha.warmReplicas`. */
+  readonly warmReplicas: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
   readonly openNetworkPolicy: boolean;
   /** Whether pods stay out of meshes, avoid each other's nodes and follow their limits. */
@@ -24,6 +26,7 @@ export interface VersionedDefaults {
 const FIRST: VersionedDefaults = {
   config: {},
   flowControl: false,
+  warmReplicas: false,
   openNetworkPolicy: true,
   platformDefaults: false,
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
@@ -38,12 +41,15 @@ const SECOND: VersionedDefaults = {
       'ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO',
   },
   flowControl: true,
+  warmReplicas: false,
   openNetworkPolicy: false,
   platformDefaults: true,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 
-const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND];
+const THIRD: VersionedDefaults = { ...SECOND, warmReplicas: true };
+
+const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD];
 
 /** The version of a cluster that has none recorded. */
 export const FIRST_DEFAULTS_VERSION = 1;

@@ -120,6 +120,12 @@ const haSchema = Type.Object(
     quorumLossPolicy: Type.Optional(quorumLossPolicySchema),
     quorumLossTimeout: Type.Optional(quorumLossTimeoutSchema),
     replaceLostMembers: Type.Optional(replaceLostMembersSchema),
+    warmReplicas: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default: true, except for clusters created before this field existed.',
+      }),
+    ),
     durability: Type.Optional(
       Type.Enum(['standard', 'strict'], {
         type: 'string',

@@ -46,6 +46,14 @@ const memberSchema = Type.Object(
     ),
     fenced: Type.Boolean({ description: 'Whether client connections are blocked.' }),
     version: Type.Optional(text('Version of mysqld.')),
+    warmPercent: Type.Optional(
+      count(
+        "Share of the primary's cached pages that this replica has in its buffer pool, rounded down to a multiple of 10. Omitted when it is not measured.",
+      ),
+    ),
+    warming: Type.Optional(
+      Type.Boolean({ description: 'Set while a planned switchover would wait for this replica.' }),
+    ),
     local: Type.Optional(localSchema),
   },
   { description: 'Status of one member.' },
@@ -144,7 +152,16 @@ const operationSchema = Type.Object(
       ),
     ),
     podUid: Type.Optional(text('Member restart: the pod that is being replaced.')),
-    acceptedAt: Type.Optional(text('Rebuild: when the member accepted the request (RFC 3339).')),
+    acceptedAt: Type.Optional(
+      text(
+        'Rebuild: when the member accepted the request. Switchover: when the wait for a warm replica ended (RFC 3339).',
+      ),
+    ),
+    waitsUntil: Type.Optional(
+      text(
+        'Switchover: the end of the wait for a warm replica (RFC 3339). Set only while it waits.',
+      ),
+    ),
     writesShutMs: Type.Optional(count('Switchover: write outage in milliseconds.')),
     startedAt: text('When the operation started (RFC 3339).'),
     finishedAt: Type.Optional(

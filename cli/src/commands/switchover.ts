@@ -28,7 +28,7 @@ export function switchoverCommand(context: Context): Command {
       .addOption(
         durationOption(
           '--timeout <duration>',
-          'cancel the switchover if it takes longer than this',
+          'wait this long for a warm buffer pool, then cancel the switchover if it takes longer than this',
           10_000,
         ),
       ),
@@ -44,7 +44,7 @@ async function byController(context: Context, name: string, options: Options): P
   const { to = null, timeout: timeoutMs } = options;
   return await withAccess(context, options, async (access) => {
     const request = { operation: 'switchover', id: newRequestId(), to, timeoutMs } as const;
-    const waitMs = timeoutMs + GRACE_MS;
+    const waitMs = 2 * timeoutMs + GRACE_MS;
     return (await operate(access, context.terminal, { name, request, waitMs })).message;
   });
 }
@@ -61,10 +61,11 @@ async function byAgent(context: Context, name: string, options: Options): Promis
   return `${from} → ${to}, epoch ${epoch}, writes were paused for ${Math.round(writesShutMs)} ms`;
 }
 
-/** The agents know nothing of preferred members, a pause, an invalid spec or other operations. */
+/** The agents know nothing of preferred members, a pause, an invalid spec or other operations, and do not wait for a warm replica. */
 function needsController(cluster: MysqlCluster): boolean {
   const { spec, status } = cluster;
   if (spec.primary !== undefined || spec.paused === true) return true;
   if (conditionOf(cluster, 'ConfigApplied')?.reason === 'NotReconciled') return true;
+  if (status?.members?.some(({ warming }) => warming === true)) return true;
   return status?.operations?.some(({ state }) => state === 'Running') === true;
 }

@@ -1,8 +1,9 @@
 import type { MysqlCluster } from '@radondb/api';
+import { WARM_PERCENT } from '@radondb/api/agent-protocol';
 import { REPLICAS_KEEPING_UP } from '@radondb/api/status';
 import type { Terminal } from '../terminal.ts';
 
-/** The line of `status` that says how long a failover would take now. */
+/** The line of `status` that says how long a failover would take now, and which replicas are cold. */
 export function failoverEstimateOf(
   { status }: MysqlCluster,
   terminal: Terminal,
@@ -12,6 +13,10 @@ export function failoverEstimateOf(
   const parts = [
     ...(estimate === undefined ? [] : [`estimated failover time: ${rangeText(estimate)}`]),
     ...(isThrottled === true ? ['flow control is throttling writes'] : []),
+    ...(status?.members ?? []).flatMap(({ name, warmPercent = 100, warming }) => {
+      if (warmPercent >= WARM_PERCENT) return [];
+      return `buffer pool of ${name}: ${warmPercent}% warm${warming === true ? ', warming' : ''}`;
+    }),
   ];
   if (parts.length === 0) return [];
   return [terminal.paint(isThrottled === true ? 'yellow' : 'dim', parts.join('; '))];

@@ -51,6 +51,20 @@ suite('versioned defaults', () => {
     assert.deepEqual(configOf(world).mysql.config, config);
   });
 
+  test('only a new cluster warms its replicas, and changing that restarts nothing', async () => {
+    for (const [make, byDefault] of [
+      [aRunningCluster, true],
+      [anEarlierCluster, undefined],
+    ] as const) {
+      const world = await make();
+      assert.equal(configOf(world).warmReplicas, byDefault);
+      world.spec({ ha: { warmReplicas: !byDefault } });
+      await converge(world);
+      assert.equal(configOf(world).warmReplicas, byDefault ? undefined : true);
+      assert.deepEqual(restarts(world), []);
+    }
+  });
+
   for (const [kind, make] of [
     ['a new', aRunningCluster],
     ['an earlier', anEarlierCluster],

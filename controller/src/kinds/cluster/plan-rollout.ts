@@ -9,6 +9,7 @@ import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts } from './pod-facts.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { nextReaderStep, nextRolloutStep, type RolloutStep } from './rollout.ts';
+import { coldTargets, describeWarming, WARM_LIMIT_MS } from './warm-target.ts';
 
 /** Readers first: what does not start shows where no write depends on it. Then voters, whatever readers do. */
 export function planRollout(options: {
@@ -32,6 +33,9 @@ export function planRollout(options: {
   const voter = nextRolloutStep({
     ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
   });
+  const cold = coldTargets(view, { to: null, election: model.election, limitMs: WARM_LIMIT_MS });
+  if (voter.kind === 'switchover' && cold.length > 0)
+    return { kind: 'wait', why: describeWarming(view, cold) };
   return voter.kind === 'done' ? reader : voter;
 }
 

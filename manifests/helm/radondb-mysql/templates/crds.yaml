@@ -675,6 +675,9 @@ spec:
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) >= duration('10s')"
                               message: must be at least 10s, so that a node that registers again is not mistaken for a lost one
                               reason: FieldValueInvalid
+                    warmReplicas:
+                      type: boolean
+                      description: "Whether promotable replicas keep the tables that the primary has cached in their buffer pools. Default: true, except for clusters created before this field existed."
                     durability:
                       enum:
                         - standard
@@ -4650,6 +4653,12 @@ spec:
                       version:
                         type: string
                         description: Version of mysqld.
+                      warmPercent:
+                        type: integer
+                        description: Share of the primary's cached pages that this replica has in its buffer pool, rounded down to a multiple of 10. Omitted when it is not measured.
+                      warming:
+                        type: boolean
+                        description: Set while a planned switchover would wait for this replica.
                       local:
                         type: object
                         required:
@@ -5553,7 +5562,10 @@ spec:
                         description: "Member restart: the pod that is being replaced."
                       acceptedAt:
                         type: string
-                        description: "Rebuild: when the member accepted the request (RFC 3339)."
+                        description: "Rebuild: when the member accepted the request. Switchover: when the wait for a warm replica ended (RFC 3339)."
+                      waitsUntil:
+                        type: string
+                        description: "Switchover: the end of the wait for a warm replica (RFC 3339). Set only while it waits."
                       writesShutMs:
                         type: integer
                         description: "Switchover: write outage in milliseconds."

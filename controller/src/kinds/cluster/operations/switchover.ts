@@ -6,9 +6,10 @@
 import { MemberError } from '@radondb/agent-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
 import { storedStatus } from '../status/part.ts';
+import { coldTargets, describeWarming } from '../warm-target.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
-import { ended } from './record.ts';
+import { ended, saying } from './record.ts';
 
 type Request = RequestOf<'switchover'>;
 
@@ -20,18 +21,57 @@ export const switchover: Operation<Request> = {
   action: 'Switchover',
   conflictsWith: mayChangePrimary,
   validate: ({ to }, input) => commonRefusal(to, input) ?? refusal(to, input),
-  start: (_request, { view: { log } }) => ({
-    message: `Switching over from ${log?.primary}.`,
-    from: log?.primary ?? '',
-    epoch: log?.epoch ?? 0,
-  }),
+  start,
   poll,
   call: {
     changesPrimary: true,
-    recipient: ({ from = '' }, isNew) => (isNew ? from : null),
+    recipient,
     send,
   },
 };
+
+function start({ to, timeoutMs }: Request, input: OperationsInput): ReturnType<Operation['start']> {
+  const { log } = input.view;
+  const began = { from: log?.primary ?? '', epoch: log?.epoch ?? 0 };
+  const waitsUntil = new Date(input.nowMs + timeoutMs).toISOString();
+  const waiting = whyWaiting(to, waitsUntil, input);
+  return waiting === null
+    ? { ...began, message: `Switching over from ${began.from}.` }
+    : { ...began, message: waiting, waitsUntil };
+}
+
+/** Null if the target is warm, or if the wait is over. */
+function whyWaiting(to: string | null, until: string, input: OperationsInput): string | null {
+  const cold = coldTargets(input.view, { to, election: storedStatus(input).placement });
+  if (cold.length === 0 || input.nowMs >= Date.parse(until)) return null;
+  return `Waiting until ${until} at the latest: ${describeWarming(input.view, cold)}.`;
+}
+
+/** The primary is called once: by the reconcile that starts the operation or ends its wait. */
+function recipient(record: OperationStatus, isNew: boolean, input: OperationsInput): string | null {
+  const hasWaited = storedStatus(input).operations?.some(
+    (it) => it.operation === record.operation && it.id === record.id && it.waitsUntil !== undefined,
+  );
+  return record.waitsUntil === undefined && (isNew || hasWaited) ? (record.from ?? '') : null;
+}
+
+function pollWait(
+  waiting: OperationStatus,
+  request: Request | null,
+  input: OperationsInput,
+): OperationStatus {
+  const { waitsUntil = '', ...record } = waiting;
+  if (request === null)
+    return ended(record, 'Refused', 'The request was withdrawn before it started.', input);
+  const refused =
+    input.view.log?.primary === record.from
+      ? switchover.validate(request, input)
+      : `${record.from} stopped being the primary while the switchover waited: check the status, ${again}.`;
+  if (refused !== null) return ended(record, 'Refused', refused, input);
+  const why = whyWaiting(request.to, waitsUntil, input);
+  if (why !== null) return saying(waiting, why);
+  return { ...record, ...start({ ...request, timeoutMs: 0 }, input), acceptedAt: input.now };
+}
 
 function refusal(member: string | null, input: OperationsInput): string | null {
   const { view, voters } = input;
@@ -77,6 +117,7 @@ function poll(
   request: Request | null,
   input: OperationsInput,
 ): OperationStatus {
+  if (record.waitsUntil !== undefined) return pollWait(record, request, input);
   const { view, nowMs } = input;
   const { log, open } = view;
   const epoch = record.epoch ?? 0;
@@ -92,7 +133,7 @@ function poll(
     return switchedOver(record, { to: log.primary, epoch: log.epoch, shutMs }, input.now);
   }
   const untilMs =
-    Date.parse(record.startedAt) +
+    Date.parse(record.acceptedAt ?? record.startedAt) +
     (request?.timeoutMs ?? LONGEST_SWITCHOVER_MS) +
     SWITCHOVER_GRACE_MS;
   if (nowMs < untilMs) return record;

@@ -102,6 +102,7 @@ export function modelOf(options: {
     requireTls: spec.tls?.mode === 'required',
     maxLagMs: parseDurationMs(spec.ha.maxLag),
     flowControl: flowControlOf(spec.ha, kept.defaultsVersion),
+    warmReplicas: spec.ha.warmReplicas ?? versionedDefaults(kept.defaultsVersion).warmReplicas,
     binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),
     routing: spec.routing,
     networkPolicy: spec.networkPolicy,

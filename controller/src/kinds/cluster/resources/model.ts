@@ -67,6 +67,7 @@ export interface ClusterModel {
   readonly requireTls?: boolean;
   /** Null: writes are never throttled. */
   readonly flowControl: { readonly maxCatchUpMs: number } | null;
+  readonly warmReplicas: boolean;
   /** Null: binlogs are never purged. */
   readonly binlogRetention: BinlogRetention | null;
   readonly election?: ElectionSettings | undefined;

@@ -8,6 +8,7 @@ import { isCatchingUp } from '../catching-up.ts';
 import type { FeaturePlan } from '../feature.ts';
 import { isRequested } from '../maintenance/gate.ts';
 import { storedStatus } from '../status/part.ts';
+import { coldTargets, WARM_LIMIT_MS } from '../warm-target.ts';
 import type { PlacementContext } from './context.ts';
 import { decidePlacement, type Placement } from './decide.ts';
 import { describePlacement } from './describe.ts';
@@ -99,7 +100,8 @@ function movesOf(context: PlacementContext, placement: Placement | null): Placem
     placement?.is === 'switch-back' && (gate.isOverridden || observation.nowMs >= placement.dueMs);
   if (!isDue) return { pending: [] };
   const to = placement.candidate.member;
-  const mayStart = gate.isOpen && rollout.kind === 'done';
+  const isWarm = coldTargets(view, { to, limitMs: WARM_LIMIT_MS }).length === 0;
+  const mayStart = gate.isOpen && rollout.kind === 'done' && isWarm;
   return {
     actions: mayStart ? move(to, `${to} is preferred and healthy`) : [],
     pending: [`switchover to ${to}`],

@@ -1,0 +1,64 @@
+import { Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { amount, flag, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+/** A table or partition with pages in the primary's buffer pool. All sizes are in leaf pages. */
+export interface HotTable {
+  readonly schema: string;
+  /** As in `mysql.innodb_index_stats`: a partition is `TABLE#p#PARTITION`. */
+  readonly name: string;
+  readonly cachedPages: number;
+  /** InnoDB does not count the cached pages of a partition, so they are estimated. */
+  readonly isPartition: boolean;
+  /** The indexes that are worth reading, and their total size. */
+  readonly indexes: readonly string[];
+  readonly pages: number;
+}
+
+/** `GET /v1/hot-tables`. */
+export interface HotTablesAnswer {
+  readonly tables: readonly HotTable[];
+}
+
+/** How much of the primary's cached data a replica has in its buffer pool. */
+export interface WarmthReport {
+  /** Absent before the first measurement, and while the primary has no table cached. */
+  readonly percent?: number;
+  /** How long the replica has had tables left to read. Absent: it has none. */
+  readonly warmingForMs?: number;
+}
+
+/** From this percentage on, a replica or one of its tables counts as warm. */
+export const WARM_PERCENT = 90;
+
+/** Whether waiting would make the replica a better primary. False for one that does not warm. */
+export function isWarmingUp(warmth: WarmthReport | undefined): boolean {
+  return warmth?.warmingForMs !== undefined && (warmth.percent ?? 0) < WARM_PERCENT;
+}
+
+/** A sort key: 0 for a replica that is warm or does not report, and up to 9 for a cold one. */
+export function coldnessOf(warmth: WarmthReport | undefined): number {
+  const percent = warmth?.percent ?? (isWarmingUp(warmth) ? 0 : WARM_PERCENT);
+  return Math.ceil(Math.max(0, WARM_PERCENT - percent) / 10);
+}
+
+export const warmthReportSchema = Type.Object({
+  percent: Type.Optional(amount),
+  warmingForMs: Type.Optional(amount),
+});
+
+const hotTableSchema = Type.Object({
+  schema: text,
+  name: text,
+  cachedPages: amount,
+  isPartition: flag,
+  indexes: Type.Array(text),
+  pages: amount,
+});
+
+/** @throws ProtocolError listing everything that is wrong. */
+export const parseHotTablesAnswer: (value: unknown) => HotTablesAnswer = makeParser(
+  Type.Object({ tables: Type.Array(hotTableSchema) }),
+  refusing('HotTablesAnswer'),
+);
