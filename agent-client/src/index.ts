@@ -4,5 +4,4 @@ export * from './peer-client.ts';
 export * from './peer-errors.ts';
 export * from './peer-request.ts';
 export * from './peer-route.ts';
-export * from './prepare-parsers.ts';
 export * from './tls-files.ts';

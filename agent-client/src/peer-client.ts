@@ -2,17 +2,11 @@
 import { Agent } from 'node:https';
 import type { LookupFunction } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  AGENT_ENDPOINTS,
-  type AgentCall,
-  type AgentClient,
-  createAgentClient,
-} from '@radondb/api/agent-protocol';
+import { type AgentCall, type AgentClient, createAgentClient } from '@radondb/api/agent-protocol';
 import type { EventLog } from '@radondb/runtime';
 import { closeIdleSockets } from '@radondb/runtime/http';
 import { type PeerEndpoint, sendToPeer } from './peer-request.ts';
 import { followRoute, type RouteFollowOptions } from './peer-route.ts';
-import { prepareParsers } from './prepare-parsers.ts';
 import { tlsForPeer } from './tls-client.ts';
 import { openTlsFiles, type TlsFiles, type TlsSource } from './tls-files.ts';
 
@@ -46,7 +40,6 @@ export interface PeerClientOptions {
 
 /** @throws what `TlsFiles` throws: the files are read at once. */
 export function createPeerClient(options: PeerClientOptions): PeerClient {
-  prepareParsers(AGENT_ENDPOINTS.promise.answer);
   const pool = new PeerConnections(options);
   return {
     ...pool.calls,

@@ -5,7 +5,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { boxLayout, clusterLayout } from '@radondb/box';
 import { findMysqld, findOnPath } from '@radondb/tools';
@@ -30,9 +29,9 @@ async function succeed(file: string, args: string[]): Promise<string> {
 }
 
 /** The numbers have no unique key, so a repeated statement would show. */
-async function* endlessDump(): AsyncGenerator<string> {
+function* endlessDump(): Generator<string> {
   yield 'CREATE TABLE endless (id SERIAL PRIMARY KEY, n INT);\n';
-  for (let n = 1; ; n += 1) yield await sleep(10, `INSERT INTO endless (n) VALUES (${n});\n`);
+  for (let n = 1; ; n += 1) yield `INSERT INTO endless (n) VALUES (${n});\n`;
 }
 
 /** @returns the version of the server that it ran on */
@@ -84,9 +83,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
   const before = await demo.status();
   const { mysqldPid } = (await demo.member(before.primary)).local;
   const writer = await steadyWriter(login);
-  // Saturating the processors that the agents share would cause a failover before the planned one.
-  const load = ['--threads=8', '--rate=100', '--time=120'];
-  const sysbench = spawn('sysbench', [...workload, ...load, 'run']);
+  const sysbench = spawn('sysbench', [...workload, '--threads=8', '--time=120', 'run']);
   const sysbenchEnded = finish(sysbench, '');
   const importArgs = ['import', 'demo', '-', '--database', 'store', '--data', demo.data];
   const importer = spawn(process.execPath, [...CLI, ...importArgs]);
@@ -103,7 +100,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
     };
     await writes('writes before the failure', 50);
     await demo.eventually('load from sysbench', async () => {
-      return Number(await query('SELECT COUNT(*) FROM sbtest1')) >= 300;
+      return Number(await query('SELECT COUNT(*) FROM sbtest1')) >= 2000;
     });
     await demo.eventually('rows from the running import', async () => {
       return (await query('SELECT n FROM endless LIMIT 1').catch(() => [])).length > 0;

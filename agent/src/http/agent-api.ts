@@ -3,7 +3,7 @@
  * it with `listenHttps`: every request without a client certificate is refused.
  */
 
-import { type Caller, callerOf, prepareParsers } from '@radondb/agent-client';
+import { type Caller, callerOf } from '@radondb/agent-client';
 import type { ApiError } from '@radondb/api';
 import {
   AGENT_ENDPOINTS,
@@ -51,8 +51,6 @@ export function createAgentApi(
   handlers: AgentHandlers,
   { routes, log }: { readonly routes: RouteSource; readonly log?: EventLog },
 ): Express {
-  const { promise, health, switchover, applied } = AGENT_ENDPOINTS;
-  prepareParsers(promise.request, health.request, switchover.request, applied.request);
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');

@@ -1,5 +1,6 @@
 import { Ajv } from 'ajv';
 import type { Static, TSchema } from 'typebox';
+import { Check } from 'typebox/schema';
 import { describeErrors, type FieldProblem } from './field-problem.ts';
 
 /** Each error is compared with the others: whoever sends thousands of mistakes is told of the first. */
@@ -28,14 +29,17 @@ export function makeChecker(schema: TSchema): Checker {
   };
 }
 
-/** A parse function: the value itself with its type, or the error that `refuse` makes. */
+/**
+ * A parse function: the value itself with its type, or the error that `refuse` makes. It interprets
+ * the schema, because compiling that of a member report would stall an agent for 250 ms.
+ */
 export function makeParser<Schema extends TSchema>(
   schema: Schema,
   refuse: (problems: readonly FieldProblem[]) => Error,
 ): (value: unknown) => Static<Schema> {
   const check = makeChecker(schema);
   return (value) => {
-    const problems = check(value);
+    const problems = Check(schema, value) ? [] : check(value);
     if (problems.length > 0) throw refuse(problems);
     return value as Static<Schema>;
   };
