@@ -217,6 +217,12 @@ export interface ProxiedSessions {
   readonly events: number;
 }
 
+export interface RelayPosition {
+  /** The name of a relay log file, without a directory. */
+  readonly file: string;
+  readonly offset: number;
+}
+
 export interface ServerContent {
   readonly superReadOnly: boolean;
   readonly executed: GtidSet;
@@ -238,6 +244,8 @@ export interface MysqldSql {
   stopReceiver(deadlineMs: number): Promise<boolean>;
   /** executed ∪ retrieved etc. in one reading; the caller has stopped the receiver. */
   content(): Promise<ServerContent>;
+  /** Everything before this place is applied. Null without replication. */
+  applierPosition(): Promise<RelayPosition | null>;
   /**
    * Points the receiver at a source with SOURCE_AUTO_POSITION=1 and starts it, acknowledging or not. Stops only the receiver and keeps the applier
    * running, so that the relay log stays (fact 3, I5). Unchanged sources are left alone except for a stopped receiver. The receiver is restarted when `acknowledge` changes.

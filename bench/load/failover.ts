@@ -65,7 +65,7 @@ async function watch(product: Product, seconds: number, signal: AbortSignal) {
 }
 
 /** @param held null to kill only mysqld; otherwise collects the processes that were stopped */
-async function kill(product: Product, writer: CheckedWriter, held: number[] | null) {
+export async function kill(product: Product, writer: CheckedWriter, held: number[] | null) {
   const before = await product.status();
   const { mysqldPid, agentPid } = before.members.find(({ name }) => name === before.primary).local;
   const known = new Set(product.pids());

@@ -8,6 +8,8 @@ export interface BacklogSample {
   readonly applied: number;
   /** The number of transactions that were received and are not in `gtid_executed`. */
   readonly waiting: number;
+  /** The expected times to apply the long transactions among them, in the order of the log. */
+  readonly longMs?: readonly number[];
 }
 
 export interface BacklogHistory {
@@ -29,6 +31,8 @@ const SUSTAINED_MS = 3_000;
  * The estimate is therefore limited to a multiple of the time for which it has been behind.
  */
 const MAX_GROWTH = 3;
+/** Transactions per second, for those that queue behind a long one while nothing commits. */
+const ASSUMED_RATE = 1_000;
 
 /** Adds a sample. Pass null as the history after a restart of mysqld. */
 export function withSample(history: BacklogHistory | null, sample: BacklogSample): BacklogHistory {
@@ -50,7 +54,7 @@ export function withSample(history: BacklogHistory | null, sample: BacklogSample
 /** The backlog at the latest sample. */
 export function backlogOf(history: BacklogHistory): Backlog {
   const { samples, keptUpAtMs, progressedAtMs, sustainedRate } = history;
-  const { atMs, waiting } = samples.at(-1) ?? { atMs: 0, waiting: 0 };
+  const { atMs, waiting, longMs = [] } = samples.at(-1) ?? { atMs: 0, waiting: 0 };
   const recent = windowOf(samples, RECENT_MS);
   const stalledMs = atMs - progressedAtMs;
   const applyMs = sustainedRate > 0 ? (1_000 * waiting) / sustainedRate : 0;
@@ -58,10 +62,20 @@ export function backlogOf(history: BacklogHistory): Backlog {
     transactions: waiting,
     // A transaction of unknown size is expected to take as long again as it has taken so far.
     catchUpMs: Math.round(Math.min(stalledMs + applyMs, MAX_GROWTH * (atMs - keptUpAtMs))),
+    ...(longMs.length > 0 && {
+      drainMs: Math.round(
+        remainingOf(longMs, stalledMs) + (1_000 * waiting) / Math.max(sustainedRate, ASSUMED_RATE),
+      ),
+    }),
     stalledMs: Math.round(stalledMs),
     applyRate: tenths(rateOf(recent, appliedIn)),
     receiveRate: tenths(rateOf(recent, (it) => it.applied + it.waiting)),
   };
+}
+
+/** The first one has run for `stalledMs`. Near its expected end or past it, a quarter of that is assumed to remain. */
+function remainingOf([first = 0, ...later]: readonly number[], stalledMs: number): number {
+  return later.reduce((sum, ms) => sum + ms, Math.max(first - stalledMs, stalledMs / 4));
 }
 
 const appliedIn = (sample: BacklogSample): number => sample.applied;

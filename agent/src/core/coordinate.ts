@@ -4,7 +4,7 @@
  */
 
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
-import type { ElectionSettings } from '@radondb/api/agent-protocol';
+import { drainTimeMs, type ElectionSettings } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, type Promised } from './choose.ts';
 import {
@@ -252,7 +252,7 @@ function overtaken(
   if (elected?.backlog === undefined) return null;
   const sooner = soonerThan(elected, current, base);
   if (sooner === undefined) return null;
-  const seconds = Math.round(elected.backlog.catchUpMs / 1_000);
+  const seconds = Math.round(drainTimeMs(elected.backlog) / 1_000);
   return `${primary} needs about ${seconds} s to apply its relay log, and ${sooner.member} can take over sooner`;
 }
 

@@ -3,6 +3,7 @@
  * (I4), so a wrong one costs time and never a write. Pure.
  */
 import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
+import { drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Promised } from './promised.ts';
 
 /**
@@ -15,8 +16,8 @@ export const SIGNIFICANT_MS = 1_000;
 
 /** Adds the estimate from the member's health report to its promise. */
 export function withCatchUp(promise: Promised, health: MemberHealth | null): Promised {
-  const catchUpMs = health?.backlog?.catchUpMs;
-  return catchUpMs === undefined ? promise : { ...promise, catchUpMs };
+  const backlog = health?.backlog;
+  return backlog === undefined ? promise : { ...promise, catchUpMs: drainTimeMs(backlog) };
 }
 
 /** Null: it has a backlog, and no estimate for it. */
@@ -44,13 +45,13 @@ export function soonerThan(
   others: readonly MemberHealth[],
   base: string,
 ): MemberHealth | undefined {
-  const remainingMs = elected.backlog?.catchUpMs ?? 0;
+  const remainingMs = elected.backlog === undefined ? 0 : drainTimeMs(elected.backlog);
   return others.find(
     ({ backlog, candidate, mysqld, executed, retrieved }) =>
       backlog !== undefined &&
       candidate &&
       mysqld === 'up' &&
-      2 * (backlog.catchUpMs + SIGNIFICANT_MS) < remainingMs &&
+      2 * (drainTimeMs(backlog) + SIGNIFICANT_MS) < remainingMs &&
       containsGtids(
         unionGtids(parseGtidSet(executed), parseGtidSet(retrieved)),
         parseGtidSet(base),

@@ -3,6 +3,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { countGtids, subtractGtids } from '@radondb/api';
 import type { Backlog } from '@radondb/api/agent-protocol';
 import { backlogOf, withSample } from '../core/backlog.ts';
+import { mysqldLayout } from '../mysqld/layout.ts';
+import { RelayOutlook } from '../mysqld/relay-outlook.ts';
 import { isSuspended, type MemberContext, servingEpoch } from './context.ts';
 
 const INTERVAL_MS = { behind: 250, idle: 500 };
@@ -12,10 +14,11 @@ const VALID_MS = 5_000;
 /** Also runs between epochs and during a promotion, when the estimate matters most. */
 export async function sampleBacklog(context: MemberContext, signal: AbortSignal): Promise<void> {
   const { memory, log } = context;
+  const outlook = new RelayOutlook(mysqldLayout(context.config.directory).data);
   while (!signal.aborted) {
     if (isMeasured(context)) {
       // The pulse decides whether an unanswered query means a hang.
-      await sample(context).catch((error: unknown) =>
+      await sample(context, outlook).catch((error: unknown) =>
         log.debug({ error: String(error) }, 'cannot measure the backlog'),
       );
     } else memory.replica.backlog = null;
@@ -40,16 +43,21 @@ function isMeasured(context: MemberContext): boolean {
   return isVoter && servingEpoch(context) === null;
 }
 
-async function sample({ server, memory, clock }: MemberContext): Promise<void> {
+async function sample(
+  { server, memory, clock }: MemberContext,
+  outlook: RelayOutlook,
+): Promise<void> {
   const { generation } = server;
   const { executed, retrieved } = await server.sql.content();
+  const atMs = clock.monotonicMs();
+  const waiting = countGtids(subtractGtids(retrieved, executed));
+  const position = waiting === 0 ? null : await server.sql.applierPosition();
+  if (position === null) outlook.forget();
+  // mysqld may purge a relay log while it is read.
+  const longMs = position === null ? [] : await outlook.look(position, executed).catch(() => []);
   const history = withSample(
     memory.replica.backlog?.generation === generation ? memory.replica.backlog.history : null,
-    {
-      atMs: clock.monotonicMs(),
-      applied: countGtids(executed),
-      waiting: countGtids(subtractGtids(retrieved, executed)),
-    },
+    { atMs, applied: countGtids(executed), waiting, longMs },
   );
   memory.replica.backlog = { generation, history };
 }

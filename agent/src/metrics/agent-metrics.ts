@@ -4,7 +4,7 @@
  * left out: they keep a garbage collection observer and a second event loop histogram running.
  */
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
-import { DISCONNECTION_CAUSES, type Disconnection } from '@radondb/api/agent-protocol';
+import { DISCONNECTION_CAUSES, type Disconnection, drainTimeMs } from '@radondb/api/agent-protocol';
 import type { TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, Registry } from 'prom-client';
 import type { ProxyCounters } from '../proxy/proxy.ts';
@@ -91,7 +91,7 @@ class ReportedMetrics implements AgentMetrics {
 
   #flowControl({ backlog, throttleDelayMs = 0 }: MemberReport): void {
     this.#gauge('backlog', backlog?.transactions ?? null);
-    this.#gauge('catchUp', backlog === undefined ? null : backlog.catchUpMs / 1_000);
+    this.#gauge('catchUp', backlog === undefined ? null : drainTimeMs(backlog) / 1_000);
     this.#gauge('throttleDelay', throttleDelayMs / 1_000);
   }
 

@@ -5,6 +5,7 @@ import type {
   MysqldSql,
   MysqlObservation,
   ProxiedSessions,
+  RelayPosition,
   ReplicaAccount,
   ReplicationSource,
   ServerContent,
@@ -115,6 +116,15 @@ export class MysqldSqlAdapter implements MysqldSql {
 
   async aim(source: ReplicationSource, onDrop: OnDrop): Promise<void> {
     await this.#replication.aim(source, onDrop);
+  }
+
+  async applierPosition(): Promise<RelayPosition | null> {
+    const use = { what: 'read the position of the applier', deadlineMs: STATEMENT_MS };
+    const [row] = await this.#sessions.use(use, (it) =>
+      it.rows("SHOW REPLICA STATUS FOR CHANNEL ''"),
+    );
+    if (row === undefined) return null;
+    return { file: String(row['Relay_Log_File']), offset: Number(row['Relay_Log_Pos']) };
   }
 
   async content(): Promise<ServerContent> {

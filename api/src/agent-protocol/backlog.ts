@@ -6,6 +6,8 @@ export interface Backlog {
   readonly transactions: number;
   /** The estimated time to apply them. */
   readonly catchUpMs: number;
+  /** A better estimate while long statements or large transactions are known to be among them. */
+  readonly drainMs?: number;
   /** How long transactions have been waiting without any of them being committed. */
   readonly stalledMs: number;
   /** Transactions per second, over about the last second. */
@@ -16,7 +18,13 @@ export interface Backlog {
 export const backlogSchema = Type.Object({
   transactions: count,
   catchUpMs: amount,
+  drainMs: Type.Optional(amount),
   stalledMs: amount,
   applyRate: amount,
   receiveRate: amount,
 });
+
+/** How long the member would need before it could be promoted. */
+export function drainTimeMs({ drainMs, catchUpMs }: Backlog): number {
+  return drainMs ?? catchUpMs;
+}

@@ -4,10 +4,10 @@ import { VarlenReader } from './varlen.ts';
 
 type GtidEvent = Pick<BinlogEvent, 'type' | 'body'>;
 
-const TIMESTAMP_AT = 42;
-const TIMESTAMP_BYTES = 7;
+export const TIMESTAMP_AT = 42;
+export const TIMESTAMP_BYTES = 7;
 /** In the last byte of the immediate timestamp: a different original timestamp follows. */
-const HAS_ORIGINAL = 0x80;
+export const HAS_ORIGINAL = 0x80;
 /** Field ids of a tagged GTID event. */
 const FIELD = { UUID: 1n, TAG: 3n, IMMEDIATE: 6n, ORIGINAL: 7n } as const;
 

@@ -8,6 +8,7 @@ export * from './event-reader.ts';
 export { EVENT_TYPE } from './event-types.ts';
 export * from './file-head.ts';
 export * from './log-index.ts';
+export * from './long-transactions.ts';
 export { xaInPayload } from './payload.ts';
 export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';

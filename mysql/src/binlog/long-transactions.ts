@@ -1,0 +1,78 @@
+/** Finds the transactions of a relay log that will take long to apply, from their first events. */
+import type { Gtid } from '@radondb/api/gtid';
+import { commitUsOf, HAS_ORIGINAL, TIMESTAMP_AT, TIMESTAMP_BYTES } from './commit-time.ts';
+import { EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
+import { decodeGtid } from './gtid-events.ts';
+
+export interface LongTransaction {
+  readonly gtid: Gtid;
+  /** The expected time to apply it. */
+  readonly costMs: number;
+}
+
+const LONG_MS = 500;
+/** A GTID event and the fixed part of the event after it are shorter. */
+const HEAD_BYTES = 128;
+const EXEC_TIME_AT = 4;
+/** Rows are applied at a rate between these, in bytes per millisecond. */
+const RATE = { slowest: 1_000, fastest: 200_000 };
+
+/**
+ * @param bytes begin at an event
+ * @returns `next` is where to continue. It lies beyond `bytes` if a transaction does, and is null
+ * if the bytes are no events.
+ */
+export function findLongTransactions(bytes: Buffer): {
+  readonly found: readonly LongTransaction[];
+  readonly next: number | null;
+} {
+  const found: LongTransaction[] = [];
+  let at = 0;
+  while (at + HEAD_BYTES <= bytes.length) {
+    const { type, size } = readHeader(bytes, at);
+    const isGtid = type === EVENT_TYPE.GTID;
+    if (size < HEADER_BYTES || (isGtid && size > HEAD_BYTES - 2 * HEADER_BYTES))
+      return { found, next: null };
+    if (!isGtid) {
+      at += size;
+      continue;
+    }
+    const head = bytes.subarray(at, at + HEAD_BYTES);
+    const body = head.subarray(HEADER_BYTES);
+    const length = lengthOf(body);
+    const costMs = costOf(body, head.subarray(size), length);
+    if (costMs >= LONG_MS && isNumbered(body)) found.push({ gtid: decodeGtid(body), costMs });
+    at += Math.max(size, length);
+  }
+  return { found, next: at };
+}
+
+function isNumbered(body: Buffer): boolean {
+  const number = Number(body.readBigInt64LE(17));
+  return Number.isSafeInteger(number) && number >= 1;
+}
+
+/** Whether the source had itself replicated the transaction. */
+function isRelayed(body: Buffer): boolean {
+  return (body.readUInt8(TIMESTAMP_AT + TIMESTAMP_BYTES - 1) & HAS_ORIGINAL) !== 0;
+}
+
+/** `transaction_length`, a packed integer after the timestamps. */
+function lengthOf(body: Buffer): number {
+  const at = TIMESTAMP_AT + TIMESTAMP_BYTES * (isRelayed(body) ? 2 : 1);
+  const first = body.readUInt8(at);
+  return first < 251 ? first : body.readUIntLE(at + 1, { 252: 2, 253: 3 }[first] ?? 6);
+}
+
+/** A replica needs about as long as the primary did. The log has whole seconds only. */
+function costOf(body: Buffer, second: Buffer, length: number): number {
+  const { type, timestamp, size } = readHeader(second);
+  const isStatement = type === EVENT_TYPE.QUERY && length - size < HEAD_BYTES;
+  // In a relayed statement, exec_time includes the replication lag.
+  if (isStatement)
+    return isRelayed(body) ? 0 : 1_000 * second.readUInt32LE(HEADER_BYTES + EXEC_TIME_AT);
+  if (length < LONG_MS * RATE.slowest) return 0;
+  // The client may have been idle for most of the transaction, so its size bounds the time.
+  const tookMs = commitUsOf({ type: EVENT_TYPE.GTID, body }) / 1_000 - (timestamp + 0.5) * 1_000;
+  return Math.round(Math.min(length / RATE.slowest, Math.max(length / RATE.fastest, tookMs)));
+}
