@@ -172,3 +172,15 @@ suite('one step of flow control', () => {
     assert.equal(step([behind], MAX_DELAY_MS).delayMs, MAX_DELAY_MS);
   });
 });
+
+test('a long statement counts with the time that remains, and does not throttle writes', () => {
+  const after = (ms) => {
+    let history = withSample(null, { atMs: 0, applied: 5, waiting: 0 });
+    for (let atMs = 250; atMs <= ms; atMs += 250)
+      history = withSample(history, { atMs, applied: 5, waiting: 1, longMs: [24_000] });
+    return backlogOf(history);
+  };
+  assert.deepEqual([after(250).drainMs, after(10_250).drainMs], [24_001, 14_001]);
+  assert.equal(after(40_250).drainMs, 10_001, 'it is overdue');
+  assert.ok(after(250).catchUpMs < 1_000);
+});
