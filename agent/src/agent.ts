@@ -292,16 +292,17 @@ export class Agent {
     if (!identity) return [];
     const { lease, memory } = this.#context;
     const routing = { cluster, routes: this.#routes, member: config.member, identity, log };
+    // Without a lease, it may be this member that is cut off.
+    const isServing = (): boolean =>
+      holdsNow(memory.primary.serving, this.#context) === cluster.state.epoch && lease.valid;
     const silent = (): readonly string[] => {
-      const { epoch, config } = cluster.state;
-      // Without a lease, it may be this member that is cut off.
-      if (holdsNow(memory.primary.serving, this.#context) !== epoch || !lease.valid) return [];
-      const names = this.#peerWatch.silent().map(({ name }) => name);
-      return names.filter((name) => config.voters.includes(name));
+      const names = isServing() ? this.#peerWatch.silent().map(({ name }) => name) : [];
+      return names.filter((name) => cluster.state.config.voters.includes(name));
     };
+    const deposed = (): string | null => (isServing() ? this.#peerWatch.deposed() : null);
     return agentTasks(false, {
       'pod-roles': (signal) => keepPodRoles({ ...routing, holdsLease: () => lease.valid, signal }),
-      'silent-pods': (signal) => keepSilentPodsOut({ silent, identity, log, signal }),
+      'silent-pods': (signal) => keepSilentPodsOut({ silent, deposed, identity, log, signal }),
     });
   }
 

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { MemberHealth } from '@radondb/api';
 import { aborted, type Clock, type Logger } from '@radondb/runtime';
 import type { AgentConfig, PeerConfig } from '../config/agent-config.ts';
+import { COORDINATION_TIMES } from '../core/coordinate.ts';
 import type { AddressBook } from './address-book.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';
@@ -41,6 +42,16 @@ export class PeerWatch {
     return this.others().filter(
       ({ name }) => nowMs - (health.of(name)?.heardAtMs ?? this.#startedAtMs) >= SILENT_AFTER_MS,
     );
+  }
+
+  /** The former primary, if it has been silent since before the last failover. */
+  deposed(): string | null {
+    const { clock, health, cluster } = this.#parts;
+    const from = cluster.state.failovers.at(-1)?.from ?? '';
+    const told = health.of(from);
+    if (told === null) return null;
+    const limitMs = Math.max(COORDINATION_TIMES.silenceMs, cluster.phaseForMs);
+    return clock.monotonicMs() - told.heardAtMs >= limitMs ? from : null;
   }
 
   /** Records a peer's health report, and the addresses of the connection that it came over. */
