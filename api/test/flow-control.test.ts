@@ -38,6 +38,13 @@ test('the estimated failover time spans the replicas and includes the failover d
   assert.deepEqual(delayed.estimatedFailover, { fastestMs: 5_800, slowestMs: 17_300 });
 });
 
+test('a long statement counts in full, unless the primary can restart sooner', () => {
+  const { backlog, mysql } = behind(400);
+  const altering = { mysql, backlog: { ...backlog, drainMs: 24_000 } };
+  const { estimatedFailover } = statusWith([altering, altering], { primary: { startMs: 1_500 } });
+  assert.deepEqual(estimatedFailover, { fastestMs: 3_300, slowestMs: 24_300 });
+});
+
 test('there is no estimate when it is unknown or no failover is possible', () => {
   const stopped = behind(0, { sqlRunning: false });
   for (const replicas of [

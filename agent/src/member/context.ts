@@ -196,6 +196,7 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
     await file.update({ stoppedAndSynced: false, hadData: true });
   const emptied = await readEmptiedTables(mysqldLayout(context.config.directory).data);
   memory.mysqld.hasEmptiedTables = emptied.length > 0;
+  const beganAtMs = context.clock.monotonicMs();
   await server.start(signal, {
     onLoss: async () => {
       const amnesiaSinceEpoch = Math.max(file.record.promise, file.record.amnesiaSinceEpoch ?? 0);
@@ -203,6 +204,7 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
     },
     onUnsound: async (unsound) => await file.update({ unsound }),
   });
+  memory.mysqld.startMs = Math.round(context.clock.monotonicMs() - beganAtMs);
   await dropSourceChannel(context);
   await noteSyncing(context, wasOnDisk);
   memory.mysqld.forgetStartFailure();

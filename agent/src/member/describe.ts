@@ -174,9 +174,7 @@ export function describeMember(
     },
     rebuild: rebuildReport(context),
     ...silentBefore(context),
-    ...(context.disconnections.recent.length > 0 && {
-      disconnections: context.disconnections.recent,
-    }),
+    ...historyReport(context),
     ...(memory.leaving ? { leaving: true } : {}),
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { commitsHang: true } : {}),
@@ -187,6 +185,15 @@ export function describeMember(
     capabilities: CAPABILITIES,
     rssBytes: extras.rssBytes,
     eventLoopDelayP99Ms: extras.eventLoopDelayP99Ms,
+  };
+}
+
+function historyReport(context: MemberContext): Pick<MemberReport, 'disconnections' | 'startMs'> {
+  const { recent } = context.disconnections;
+  const { startMs } = context.memory.mysqld;
+  return {
+    ...(recent.length > 0 && { disconnections: recent }),
+    ...(startMs !== null && { startMs }),
   };
 }
 

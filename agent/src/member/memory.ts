@@ -145,6 +145,8 @@ class MysqldMemory {
   isStopping = false;
   /** How often the agent has paused mysqld. A liveness check that overlaps a pause does not count. */
   pauses = 0;
+  /** How long the last start took. */
+  startMs: number | null = null;
   startFailure: string | null = null;
   /** Since when this replica's mysqld has failed to start, or a clone was last tried for that. */
   notStartedSinceMs: number | null = null;

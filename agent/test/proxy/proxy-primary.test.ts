@@ -128,6 +128,25 @@ for (const [how, next] of [
   });
 }
 
+test('every session that the proxy closes is logged with its reason', async (t) => {
+  const logged: object[] = [];
+  const log = { ...SILENT, warn: (fields: object) => void logged.push(fields) };
+  const { port, routes } = await aProxy(t, { log });
+  const server = await aPrimary(t, 'demo-0');
+  routes.set(aRoute({ epoch: 3, primary: server.target }));
+  const clients = [aClient(port), aClient(port), aClient(port)];
+  for (const client of clients) await client.heard('hello');
+  [...server.sockets][0]?.resetAndDestroy();
+  await Promise.race(clients.map(({ ended }) => ended));
+  await until('the first is logged', () => logged.length === 1);
+  routes.set(aRoute({ epoch: 4, open: false }));
+  await until('the others are logged', () => logged.length === 2);
+  assert.deepEqual(logged, [
+    { reason: 'ServerConnectionLost', sessions: 1 },
+    { reason: 'ServerUnavailable', sessions: 2 },
+  ]);
+});
+
 test('a change of the replicas leaves connections to the primary alone', async (t) => {
   const { proxy, port, routes } = await aProxy(t);
   const server = await aPrimary(t, 'demo-0');

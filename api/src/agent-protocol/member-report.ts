@@ -196,6 +196,8 @@ export interface MemberReport {
   readonly commitsHang?: boolean;
   /** Only from voters that are not the open primary, and not from agents that do not measure it. */
   readonly backlog?: Backlog;
+  /** How long the last start of mysqld took. */
+  readonly startMs?: number;
   /** What flow control adds to each group commit. Absent while it is not active. */
   readonly throttleDelayMs?: number;
   /** Only from replicas of a cluster whose readers are scaled by load. */
@@ -360,6 +362,7 @@ const memberReportSchema = Type.Object({
   leaving: Type.Optional(Type.Boolean()),
   commitsHang: Type.Optional(flag),
   backlog: Type.Optional(backlogSchema),
+  startMs: Type.Optional(count),
   throttleDelayMs: Type.Optional(amount),
   load: Type.Optional(loadSchema),
   draining: Type.Optional(flag),

@@ -1,4 +1,5 @@
 /** What the status says about the replicas' backlog: throttling, and the time of a failover. */
+import { drainTimeMs } from '../agent-protocol/backlog.ts';
 import { applyDefaults } from '../defaults/mysql-cluster.ts';
 import { parseDurationMs } from '../duration.ts';
 import type { MysqlCluster, MysqlClusterStatus } from '../v1/mysql-cluster.ts';
@@ -11,6 +12,8 @@ export const REPLICAS_KEEPING_UP = 'ReplicasKeepingUp';
 
 /** An allowance for the election and the promotion after a crash of mysqld. */
 const ELECTION_MS = 300;
+/** What a crash adds to the start of a former primary: recovery, and its replicas reconnecting. */
+const RECOVERY_MS = 1_500;
 
 /** The message has no figures, so that the status is not rewritten whenever the delay changes. */
 export function throttling(view: ClusterView): readonly ConditionDraft[] {
@@ -46,8 +49,11 @@ export function estimatedFailover(
   );
   if (applying.length === 0) return undefined;
   const delayMs = new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0;
-  const timesMs = applying.map(({ backlog }) => {
-    return Math.round((delayMs + ELECTION_MS + (backlog?.catchUpMs ?? 0)) / 100) * 100;
-  });
-  return { fastestMs: Math.min(...timesMs), slowestMs: Math.max(...timesMs) };
+  const outageMs = (ms: number): number => Math.round((delayMs + ELECTION_MS + ms) / 100) * 100;
+  const drainsMs = applying.map(({ backlog }) => (backlog ? drainTimeMs(backlog) : 0));
+  const startMs = view.members.get(log.primary ?? '')?.startMs ?? Number.POSITIVE_INFINITY;
+  return {
+    fastestMs: outageMs(Math.min(...drainsMs, startMs + RECOVERY_MS)),
+    slowestMs: outageMs(Math.max(...drainsMs)),
+  };
 }

@@ -105,7 +105,9 @@ const lastFailoverSchema = Type.Object(
 
 const estimatedFailoverSchema = Type.Object(
   {
-    fastestMs: count('Milliseconds, if the replica with the smallest backlog is promoted.'),
+    fastestMs: count(
+      'Milliseconds, if the replica with the smallest backlog is promoted, or the primary is restarted because that is faster.',
+    ),
     slowestMs: count('Milliseconds, if only the slowest replica has the newest transaction.'),
   },
   {

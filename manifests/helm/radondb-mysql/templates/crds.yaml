@@ -4718,7 +4718,7 @@ spec:
                   properties:
                     fastestMs:
                       type: integer
-                      description: Milliseconds, if the replica with the smallest backlog is promoted.
+                      description: Milliseconds, if the replica with the smallest backlog is promoted, or the primary is restarted because that is faster.
                     slowestMs:
                       type: integer
                       description: Milliseconds, if only the slowest replica has the newest transaction.
