@@ -168,6 +168,22 @@ describe('accounts and schemas, from kubectl to MySQL', { skip }, () => {
     assert.equal(await canLogIn('theirs', 'theirs'), true);
   });
 
+  it('a generated password reaches its Secret with the rights of the controller, without drift', async () => {
+    const metadata = { name: 'web', namespace: NAMESPACE };
+    const spec = { clusterRef: { name: 'demo' } };
+    const object = { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec };
+    const password = async () =>
+      atob(await inShop('get', 'secret/web-mysql', '-o', 'jsonpath={.data.password}'));
+    await run(['apply', '-f', '-'], JSON.stringify(object));
+    await inShop('wait', 'myu/web', '--for=jsonpath={.status.binding.name}=web-mysql');
+    const before = await password();
+    await inShop('annotate', 'myu/web', 'radondb.com/rotate-credentials=1');
+    await until('the new password', async () => (await password()) !== before);
+    assert.equal(await canLogIn('web', await password()), true);
+    assert.equal(await canLogIn('web', before), true);
+    assert.equal(await run(['diff', '-f', '-'], JSON.stringify(object)), '');
+  });
+
   it('deleted: accounts are dropped, the schema with what is in it is kept', async () => {
     await inShop('delete', '-f', SAMPLE, '--timeout=60s');
     const users = await rows("SELECT User FROM mysql.user WHERE User IN ('orders', 'reports_ro')");

@@ -8,8 +8,8 @@ const clusterRef = { namespace: 'shop', name: 'demo' };
 const NAME = { namespace: 'shop', name: 'web' };
 
 for (const [resource, oldAdvice] of [
-  [MYSQL_USERS, 'choose another name, or drop that account'],
-  [MYSQL_DATABASES, 'choose another name, or drop it'],
+  [MYSQL_USERS, 'created by the operator: choose another name, or drop that account'],
+  [MYSQL_DATABASES, 'made by the operator: choose another name, or drop it'],
 ]) {
   const reconcile = async (world, key = 'shop/web') =>
     (await (resource === MYSQL_USERS ? world.reconcileUser(key) : world.reconcileDatabase(key)))
@@ -44,7 +44,7 @@ for (const [resource, oldAdvice] of [
 
   test(`a ${resource.kind} says that an agent is too old to adopt`, async () => {
     await using world = await World.open();
-    const message = `web exists and was not created by the operator: ${oldAdvice}`;
+    const message = `web exists and was not ${oldAdvice}`;
     const problems = [{ code: 'CONFLICT', field: '', message }];
     world.answer = () => ({ ...DONE, done: false, problems });
     for (const [adopt, expected] of [

@@ -65,7 +65,8 @@ export function isUnknownToAgent(outcome: Outcome): boolean {
 }
 
 /** How released agents, which do not know `adopt`, report what it would take over. */
-const OLD_UNMANAGED = /(?<=was not created by the operator: )choose another name, or drop [a-z ]+$/;
+const OLD_UNMANAGED =
+  /(?<=was not (?:created|made) by the operator: )choose another name, or drop [a-z ]+$/;
 
 /** Replaces an old agent's advice to drop an account or schema with what adoption needs. */
 export function withAdoptionAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
