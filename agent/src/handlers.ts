@@ -1,13 +1,11 @@
 /** What the agent does for each endpoint of its API. */
 
 import type {
-  AccountsAnswer,
-  AccountsRequest,
   SwitchoverAnswer,
   SwitchoverRequest,
 } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol';
-import { Accounts, checkPassword, NotPrimaryError } from '@radondb/mysql/accounts';
+import { Accounts, checkPassword, NotPrimaryError, readMarkedAccounts } from '@radondb/mysql/accounts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
@@ -77,7 +75,15 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     },
     verify: async (request) => parts.verifier.request(request),
     fence: ({ fenced }) => member.fence(fenced),
-    accounts: (request, { signal }) => applyAccounts(context, accounts, request, signal),
+    accounts: async (request, { signal }) => {
+      requireOpenPrimary(context);
+      return await accounts.apply(request, signal);
+    },
+    markedAccounts: async (_request, { signal }) => {
+      requireOpenPrimary(context);
+      const use = { what: 'list the accounts', deadlineMs: 5_000, signal };
+      return await server.sql.write(use, readMarkedAccounts);
+    },
     checkPassword: (request, { signal }) =>
       server.sql.write({ what: 'compare a password', deadlineMs: 5_000, signal }, (session) =>
         checkPassword(session, request),
@@ -127,16 +133,10 @@ async function switchover(
 }
 
 /** @throws NotPrimaryError unless this member is open for clients now */
-async function applyAccounts(
-  context: MemberContext,
-  accounts: Accounts,
-  request: AccountsRequest,
-  signal: AbortSignal,
-): Promise<AccountsAnswer> {
+function requireOpenPrimary(context: MemberContext): void {
   const { cluster, config } = context;
   const primary = currentPrimaryship(cluster.state)?.primary ?? null;
   const isOpen = cluster.state.phase === 'open' && servingEpoch(context) !== null;
   if (primary !== config.member || !isOpen)
     throw new NotPrimaryError(primary === config.member ? null : primary);
-  return await accounts.apply(request, signal);
 }

@@ -32,6 +32,7 @@ export * from './agent-protocol/logins.ts';
 export * from './agent-protocol/member-report.ts';
 export * from './agent-protocol/members.ts';
 export * from './agent-protocol/migration.ts';
+export * from './agent-protocol/marked-accounts.ts';
 export * from './agent-protocol/password-check.ts';
 export { ProtocolError } from './agent-protocol/protocol-error.ts';
 export * from './agent-protocol/rebuild.ts';

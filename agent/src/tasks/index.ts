@@ -9,7 +9,7 @@ import { primaryKeys } from './primary-keys.ts';
 import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
-import { unclaimedAccounts } from './unclaimed-accounts.ts';
+import { withdrawnSessions } from './withdrawn-sessions.ts';
 import { volumeUsage } from './volume-usage.ts';
 import { warmPool } from './warm-pool.ts';
 
@@ -19,7 +19,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   initSql,
   primaryKeys,
   emptiedTables,
-  unclaimedAccounts,
+  withdrawnSessions(),
   shipErrorLog,
   shipQueryLogs,
   rotateQueryLogs(),

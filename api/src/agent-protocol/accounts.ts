@@ -1,6 +1,7 @@
 import { type TSchema, Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { type MarkedAccount, sweepNoteSchema } from './marked-accounts.ts';
 import { amountOrNull, count, flag, text, textOrNull } from './parts.ts';
 import { ProtocolError, refusing } from './protocol-error.ts';
 
@@ -76,6 +77,17 @@ export interface LockAccountRequest {
   readonly retain: boolean;
 }
 
+/** Changes one account, provided that `owner` and `retained` are still as they were listed. */
+export interface RestrictAccountRequest
+  extends Pick<MarkedAccount, 'user' | 'host' | 'owner' | 'retained' | 'note'> {
+  readonly kind: 'restrictAccount';
+  readonly timeoutMs: number;
+  /** Null leaves the lock as it is. */
+  readonly locked: boolean | null;
+  /** The schemas on which it loses every privilege; `*` stands for global privileges. */
+  readonly revoke: readonly string[];
+}
+
 /** Makes a schema; a charset or collation that is null is left as it is. */
 export interface EnsureSchemaRequest {
   readonly kind: 'ensureSchema';
@@ -101,6 +113,7 @@ export type AccountsRequest =
   | EnsureAccountRequest
   | ReleaseAccountRequest
   | LockAccountRequest
+  | RestrictAccountRequest
   | EnsureSchemaRequest
   | ReleaseSchemaRequest;
 
@@ -173,6 +186,18 @@ const releaseAccountSchema = Type.Object({
   policy,
 });
 
+const restrictAccountSchema = Type.Object({
+  kind: Type.Literal('restrictAccount'),
+  owner,
+  timeoutMs,
+  user: text,
+  host: text,
+  retained: flag,
+  locked: Type.Union([flag, Type.Null()]),
+  revoke: Type.Array(text),
+  note: sweepNoteSchema,
+});
+
 const ensureSchemaSchema = Type.Object({
   kind: Type.Literal('ensureSchema'),
   owner,
@@ -231,6 +256,7 @@ const requestParsers: Readonly<
   ),
   ensureSchema: requestParser(ensureSchemaSchema),
   releaseSchema: requestParser(releaseSchemaSchema),
+  restrictAccount: requestParser(restrictAccountSchema),
 };
 
 /** @throws ProtocolError listing everything that is wrong; it repeats no value. */

@@ -16,6 +16,7 @@ export const CAPABILITIES = [
   'load-v1',
   'verify-v1',
   'upgrade-v1',
+  'account-sweep-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

@@ -18,6 +18,7 @@ import { parseEventsAnswer } from './events.ts';
 import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
+import { parseMarkedAccounts } from './marked-accounts.ts';
 import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
 import { parseMigrationSettings } from './migration.ts';
@@ -139,6 +140,14 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseAccountsRequest,
     answer: parseAccountsAnswer,
+  },
+  /** Only on the open primary. */
+  markedAccounts: {
+    method: 'GET',
+    path: '/v1/accounts/marked',
+    callers: OPERATORS,
+    answer: parseMarkedAccounts,
+    idempotent: true,
   },
   checkPassword: {
     method: 'POST',

@@ -15,6 +15,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'Autoscaling',
   'DataConsistent',
   'StandbyCurrent',
+  'AccountsChecked',
 ]);
 const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
   'Stalled',

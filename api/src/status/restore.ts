@@ -27,7 +27,7 @@ export function describeRestored(restored: Restored | undefined): string {
   if (events.length > 0) sentences.push(`Scheduled events may now run: ${events.join(', ')}.`);
   if (accounts !== undefined)
     sentences.push(
-      `These accounts keep their restored passwords unless a MysqlUser takes them over: ${accounts.join(', ')}.`,
+      `These accounts keep their restored passwords unless a MysqlUser takes them over: ${accounts.join(', ')}. An account whose MysqlUser no longer exists is locked until then.`,
     );
   if (lockedAccounts !== undefined)
     sentences.push(

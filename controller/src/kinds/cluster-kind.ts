@@ -8,6 +8,9 @@ import {
   type Resource,
 } from '@radondb/kube';
 import * as resources from '@radondb/kube/resources';
+import { BY_CLUSTER, BY_NAMESPACE, clusterKeys as declaredIn } from './accounts/sources.ts';
+import { SWEEP_EVENT_REASONS } from './accounts/sweep/describe.ts';
+import { AccountSweeps } from './accounts/sweep/sweeps.ts';
 import { ClusterBackups } from './backup/cluster-backups.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';
 import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
@@ -32,7 +35,7 @@ export const mysqlClusterKind: Kind = {
   resource: resources.MYSQL_CLUSTERS,
   cache: { keeping: 'as-text' },
   children: CHILDREN,
-  eventReasons: Object.values(EVENT_REASONS),
+  eventReasons: [...Object.values(EVENT_REASONS), ...Object.values(SWEEP_EVENT_REASONS)],
   triggers: (caches) => [
     keysFrom({
       source: caches.of(resources.MYSQL_CLUSTERS),
@@ -44,6 +47,9 @@ export const mysqlClusterKind: Kind = {
       keysOf: (restore) => [clusterKeyOf(restore)],
       isDependent: true,
     }),
+    ...[resources.MYSQL_USERS, resources.MYSQL_DATABASES].map((declared) =>
+      keysFrom({ source: caches.of(declared), keysOf: declaredIn, isDependent: true }),
+    ),
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
@@ -60,6 +66,11 @@ export const mysqlClusterKind: Kind = {
       backups: new ClusterBackups({
         ...context,
         backups: caches.of(resources.BACKUPS).store,
+      }),
+      accounts: new AccountSweeps({
+        ...context,
+        within: (resource, name) => caches.of(resource).store.byIndex(BY_NAMESPACE, name),
+        usersIn: (key) => caches.of(resources.MYSQL_USERS).store.byIndex(BY_CLUSTER, key),
       }),
       restoresOf: ({ metadata }) =>
         caches

@@ -24,6 +24,7 @@ import {
 } from './errors.ts';
 import { planKillProcedures } from './kill-procedures.ts';
 import { lookAtLock } from './lock.ts';
+import { lookAtRestriction } from './marked.ts';
 import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';
@@ -145,6 +146,8 @@ export class Accounts {
       }
       case 'lockAccount':
         return { plan: await lookAtLock(session, request), oldPasswordUntilMs: null };
+      case 'restrictAccount':
+        return { plan: await lookAtRestriction(session, request), oldPasswordUntilMs: null };
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);
         return { plan: planSchema(request, observed), oldPasswordUntilMs: null };

@@ -39,6 +39,9 @@ export function requestProblems(
     case 'releaseAccount':
     case 'releaseSchema':
       return own;
+    // Its owner is only compared with the stored one, whose UID can be empty.
+    case 'restrictAccount':
+      return [];
   }
 }
 

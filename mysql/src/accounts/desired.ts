@@ -38,6 +38,7 @@ export function inServersCase(request: AccountsRequest, isLower: boolean): Accou
     case 'ensureSchema':
       return { ...request, schema: request.schema.toLowerCase() };
     case 'lockAccount':
+    case 'restrictAccount':
     case 'releaseAccount':
     case 'releaseSchema':
       return request;

@@ -61,6 +61,7 @@ export function nameOf(row: Row): AccountName {
 function markOf(mark: Row): AccountMark | null {
   if (typeof mark['owner'] !== 'string') return null;
   const text = (value: unknown) => (typeof value === 'string' ? value : null);
+  const { cluster, keep, suspendedUid } = record(mark['sweep']);
   return {
     owner: mark['owner'],
     uid: text(mark['uid']) ?? '',
@@ -68,6 +69,9 @@ function markOf(mark: Row): AccountMark | null {
     fingerprint: text(mark['fingerprint']),
     stored: text(mark['stored']),
     rotatedAtMs: typeof mark['rotatedAtMs'] === 'number' ? mark['rotatedAtMs'] : null,
+    ...('sweep' in mark && {
+      sweep: { cluster: text(cluster), keep: keep === true, suspendedUid: text(suspendedUid) },
+    }),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Accounts and schemas as data: what is wanted, what is there, and the statements between the two. */
 import type { AccountLimits, AccountOwner, AccountProblem, AccountTls } from '@radondb/api';
+import type { SweepNote } from '@radondb/api/agent-protocol';
 
 /** `'user'@'host'`; the host in lower case, as MySQL keeps it. */
 export interface AccountName {
@@ -47,6 +48,7 @@ export interface AccountMark {
   readonly stored: string | null;
   /** Unix milliseconds of the last rotation. */
   readonly rotatedAtMs: number | null;
+  readonly sweep?: SweepNote;
 }
 
 export interface ObservedAccount {

@@ -19,7 +19,8 @@ import { stalledReason } from './rivals.ts';
 import { accountKey, clusterOf, secretKeys } from './user/observe.ts';
 
 /** Names of the indices that DECLARED_INDICES makes. */
-const BY_CLUSTER = 'cluster';
+export const BY_CLUSTER = 'cluster';
+export const BY_NAMESPACE = 'namespace';
 const BY_SECRET = 'secret';
 const BY_ACCOUNT = 'account';
 const BY_SCHEMA = 'schema';
@@ -28,12 +29,14 @@ const BY_SCHEMA = 'schema';
 export const USER_INDICES: Readonly<Record<string, (object: KubeObject) => readonly string[]>> = {
   [BY_CLUSTER]: clusterKeys,
   [BY_SECRET]: secretKeys,
+  [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? 'default'],
   [BY_ACCOUNT]: (object) => listOf(accountKey(object)),
 };
 
 export const DATABASE_INDICES: Readonly<Record<string, (object: KubeObject) => readonly string[]>> =
   {
     [BY_CLUSTER]: clusterKeys,
+  [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? 'default'],
     [BY_SCHEMA]: (object) => listOf(schemaKey(object)),
   };
 
@@ -165,7 +168,7 @@ function whatMatters(cluster: KubeObject): unknown {
   };
 }
 
-function clusterKeys(object: KubeObject): readonly string[] {
+export function clusterKeys(object: KubeObject): readonly string[] {
   const cluster = clusterOf(object);
   return cluster === null ? [] : [keyOf(cluster)];
 }

@@ -17,6 +17,7 @@ import { EVENT_REASONS, type EventReason } from './actions.ts';
 import { type ApplyDeps, applyActions } from './apply.ts';
 import { DisconnectionEvents } from './disconnection-events.ts';
 import { HandOverPauses } from './hand-over-pauses.ts';
+import type { Observation } from './observation.ts';
 import { type ObserveDeps, observe } from './observe.ts';
 import { pauseAmong, planMysqlCluster } from './plan.ts';
 
@@ -24,6 +25,7 @@ import { pauseAmong, planMysqlCluster } from './plan.ts';
 export const STATUS_MANAGER = 'radondb-controller-status';
 /** How often what changes all the time (GTIDs, lag) is written. Milliseconds. */
 const VOLATILE_EVERY_MS = 30_000;
+const SOON_MS = 1_000;
 
 export interface MysqlClusterDeps extends ObserveDeps {
   readonly client: ApplyDeps['client'] & Pick<KubeReader, 'list'>;
@@ -32,6 +34,11 @@ export interface MysqlClusterDeps extends ObserveDeps {
   readonly backups?: {
     withCondition(key: string, status: MysqlClusterStatus): MysqlClusterStatus;
     maintain(cluster: KubeObject, status: MysqlClusterStatus, signal: AbortSignal): Promise<void>;
+  };
+  readonly accounts?: {
+    withConditions(observation: Observation, status: MysqlClusterStatus): MysqlClusterStatus;
+    run(observation: Observation, status: MysqlClusterStatus, signal: AbortSignal): Promise<boolean>;
+    forget(key: string): void;
   };
   /** How many there are; default 1. */
   readonly clusters?: () => number;
@@ -49,13 +56,15 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       writtenAt.delete(key);
       handOvers.forget(key);
       disconnections.forget(key);
+      deps.accounts?.forget(key);
       return { outcome: 'gone' };
     }
     // Its objects go with it: they are owned by it. Nothing is left to do, so nothing of ours can hang.
     if (cluster.metadata.deletionTimestamp !== undefined) return { outcome: 'being deleted' };
     const observation = await observe(deps, cluster, signal);
     const plan = planMysqlCluster(observation);
-    const status = deps.backups?.withCondition(key, plan.status) ?? plan.status;
+    const planned = deps.backups?.withCondition(key, plan.status) ?? plan.status;
+    const status = deps.accounts?.withConditions(observation, planned) ?? planned;
     const record = (event: Omit<Parameters<typeof deps.events.record>[0], 'regarding'>): void => {
       if (event.reason === EVENT_REASONS.switchoverFailed) handOvers.failed(key, deps.now());
       if (event.reason === EVENT_REASONS.switchover) handOvers.forget(key);
@@ -78,6 +87,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       }
     }
     await deps.backups?.maintain(cluster, status, signal);
+    if (await deps.accounts?.run(observation, status, signal))
+      return { outcome: plan.outcome, requeueAfterMs: Math.min(plan.requeueAfterMs, SOON_MS) };
     const random = (deps.random ?? Math.random)();
     const requeueAfterMs = pauseAmong(deps.clusters?.() ?? 1, plan.requeueAfterMs, random);
     return { outcome: plan.outcome, requeueAfterMs };

@@ -1,0 +1,37 @@
+/** Ends the sessions of MysqlUsers that were locked or dropped, or have lost a schema, on this member. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  type Access,
+  endSessions,
+  isWithdrawn,
+  listSessions,
+  readAccess,
+} from '@radondb/mysql/accounts';
+import type { BackgroundTask } from './task.ts';
+
+const INTERVAL_MS = 2_000;
+const QUERY_MS = 30_000;
+
+/** What it has seen outlives a run, because a replica's sessions outlive a failover. */
+export function withdrawnSessions(): BackgroundTask {
+  let before: Access = new Map();
+  return {
+    name: 'withdrawn-sessions',
+    runsOn: 'any-role',
+    async run(signal, { sql, log }) {
+      const use = { what: 'end the sessions of withdrawn accounts', deadlineMs: QUERY_MS, signal };
+      for (; ; await sleep(INTERVAL_MS, undefined, { signal })) {
+        await sql.use(use, async (session) => {
+          const now = await readAccess(session, before.keys());
+          const sessions = now.size === 0 ? [] : await listSessions(session);
+          const ended = sessions.filter((it) => isWithdrawn(it, before, now));
+          await endSessions(session, ended);
+          for (const [user, { length }] of Map.groupBy(ended, (it) => it.user))
+            log.info({ user, sessions: length }, 'ended the sessions of a withdrawn account');
+          const connected = new Set(sessions.map(({ user }) => user));
+          before = new Map([...now].filter(([user, has]) => has !== null || connected.has(user)));
+        });
+      }
+    },
+  };
+}
