@@ -165,6 +165,8 @@ export class Agent {
     this.#taskHost = new TaskHost({
       verifier: this.#verifier,
       config,
+      credentials,
+      server: parts.server.sql,
       clock,
       log,
       view,

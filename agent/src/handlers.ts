@@ -1,11 +1,13 @@
 /** What the agent does for each endpoint of its API. */
 
-import type {
-  SwitchoverAnswer,
-  SwitchoverRequest,
-} from '@radondb/api';
+import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol';
-import { Accounts, checkPassword, NotPrimaryError, readMarkedAccounts } from '@radondb/mysql/accounts';
+import {
+  Accounts,
+  checkPassword,
+  NotPrimaryError,
+  readMarkedAccounts,
+} from '@radondb/mysql/accounts';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';

@@ -4,6 +4,7 @@ import type { Connection } from 'mysql2/promise';
 import {
   findRealMysqld,
   type MysqldSandbox,
+  NEVER,
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
@@ -71,6 +72,27 @@ describe('the account of applications', { skip }, () => {
     assert.notEqual(after_, before_);
     await assert.rejects(primary.client(application.user, application.password), { errno: 1045 });
     await primary.client(application.user, changed.password);
+  });
+
+  it('of a released agent stops expiring, and keeps its own password until a rotation', async () => {
+    const { sql } = primary.server;
+    const account = { ...sandbox.credentials.application, user: 'released' };
+    const use = { what: 'test', deadlineMs: 20_000, signal: NEVER };
+    await sql.ensureApplicationAccount(account);
+    await sql.write(use, async (session) => {
+      await session.execute('SET GLOBAL password_history=5, password_require_current=ON');
+      const asReleased = `PASSWORD EXPIRE DEFAULT PASSWORD HISTORY DEFAULT ATTRIBUTE '{"radondb":{"stored":null}}'`;
+      await session.execute(`ALTER USER released ${asReleased}`);
+      for (const password of [account.password, 'its own'])
+        await session.execute(`ALTER USER released IDENTIFIED BY '${password}'`);
+    });
+    await sql.ensureApplicationAccount(account);
+    await primary.client('released', account.password);
+    const [rows] = await (await primary.client('released', 'its own')).query('SHOW CREATE USER CURRENT_USER()');
+    assert.match(JSON.stringify(rows), /PASSWORD EXPIRE NEVER/);
+    await sql.ensureApplicationAccount({ ...account, password: 'rotated' });
+    for (const password of [account.password, 'its own'])
+      await assert.rejects(primary.client('released', password), { errno: ACCESS_DENIED });
   });
 
   it('is told from accounts that could pass the fence', async () => {

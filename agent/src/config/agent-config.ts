@@ -95,6 +95,8 @@ export interface AgentConfig {
   };
   /** JSON file, mode 0600: `{agent, replication, application: {user, password, database}}`; passwords never stand on a command line. */
   readonly credentialsFile: string;
+  /** Only in a pod: where the application's Secret is mounted. */
+  readonly applicationFolder?: string;
   readonly failover: { readonly enabled: boolean; readonly delayMs: number };
   /** A replica that is further behind is not read from. @default no bound */
   readonly maxLagMs?: number;
@@ -134,7 +136,8 @@ export interface AgentCredentials {
   readonly replication: { readonly user: string; readonly password: string };
   /** Only in a pod with the mysqld_exporter sidecar. */
   readonly exporter?: { readonly user: string; readonly password: string };
-  readonly application: {
+  /** Replaced when its Secret changes, so read it for each use. */
+  application: {
     readonly user: string;
     readonly password: string;
     readonly database: string | null;

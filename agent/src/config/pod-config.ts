@@ -75,6 +75,7 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
       setpriv: null,
     },
     credentialsFile: place.internalFolder,
+    applicationFolder: place.credentialsFolder,
     failover: cluster.failover,
     ...(cluster.maxLagMs === undefined ? {} : { maxLagMs: cluster.maxLagMs }),
     ...(cluster.flowControl && { flowControl: cluster.flowControl }),

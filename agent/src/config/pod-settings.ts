@@ -137,19 +137,27 @@ export async function readCredentials(
   env: NodeJS.ProcessEnv,
 ): Promise<AgentCredentials> {
   const file = (folder: string, name: string): Promise<string> => readText(join(folder, name));
-  const [agent, replication, user, password, database] = await Promise.all([
+  const [agent, replication, application] = await Promise.all([
     file(place.internalFolder, 'agent'),
     file(place.internalFolder, 'replication'),
-    file(place.credentialsFolder, 'username'),
-    file(place.credentialsFolder, 'password'),
-    file(place.credentialsFolder, 'database'),
+    readApplication(place.credentialsFolder),
   ]);
   return {
     agent: { user: ACCOUNTS.agent, password: agent },
     replication: { user: ACCOUNTS.replication, password: replication },
     ...(env['RADONDB_EXPORTER'] === 'true' && { exporter: exporterAccount(agent) }),
-    application: { user, password, database: database === '' ? null : database },
+    application,
   };
+}
+
+export async function readApplication(folder: string): Promise<AgentCredentials['application']> {
+  const file = (name: string): Promise<string> => readText(join(folder, name));
+  const [user, password, database] = await Promise.all([
+    file('username'),
+    file('password'),
+    file('database'),
+  ]);
+  return { user, password, database: database === '' ? null : database };
 }
 
 async function readText(path: string): Promise<string> {

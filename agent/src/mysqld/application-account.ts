@@ -1,4 +1,10 @@
-import { fingerprintOf, isPasswordOf } from '@radondb/mysql/accounts';
+import { recordOf } from '@radondb/api';
+import {
+  fingerprintOf,
+  isPasswordOf,
+  NO_PASSWORD_POLICY,
+  requireAcknowledgers,
+} from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
 
@@ -7,11 +13,23 @@ const GRANTS_VERSION = 1;
 const PRIVILEGES =
   'SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, INDEX, ALTER, CREATE TEMPORARY TABLES, LOCK TABLES, EXECUTE, ' +
   'CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, EVENT, TRIGGER';
+const NO_PASSWORD = 'none';
+const DIGEST = `IF(authentication_string = '', '${NO_PASSWORD}', SHA2(authentication_string, 256)) AS digest`;
 
 export interface ApplicationAccount {
   readonly user: string;
   readonly password: string;
   readonly database: string | null;
+}
+
+export interface ApplicationState {
+  /** The salted hash of the password that was applied last. */
+  readonly fingerprint: string;
+  readonly grants: number;
+  readonly database: string | null;
+  /** The digest of what the server stored for that password. Released agents record none. */
+  readonly stored: string | null;
+  readonly isChangedWithSql: boolean;
 }
 
 /**
@@ -23,68 +41,87 @@ export async function ensureApplicationAccount(
   session: Session,
   account: ApplicationAccount,
 ): Promise<void> {
-  const before = await readApplied(session, account.user);
-  const isSame =
-    before !== null &&
-    before.grants === GRANTS_VERSION &&
-    before.database === account.database &&
-    (await isPasswordOf(account.password, before.password));
-  if (isSame) return;
+  const { user, password, database } = account;
+  const before = await readApplicationState(session, user);
+  const isDeclared = before !== null && (await isPasswordOf(password, before.fingerprint));
+  const isPasswordSet = isDeclared && before.stored !== null && !before.isChangedWithSql;
+  if (isPasswordSet && before.grants === GRANTS_VERSION && before.database === database) return;
+  await requireAcknowledgers(session);
   await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
-  const name = quoteAccount(account.user, '%');
-  const applied = {
-    password: await fingerprintOf(account.password),
-    grants: GRANTS_VERSION,
-    database: account.database,
-  };
-  if (account.database !== null)
-    await session.execute(`CREATE DATABASE IF NOT EXISTS ${quoteName(account.database)}`);
-  await session.execute(
-    `CREATE USER IF NOT EXISTS ${name} IDENTIFIED BY ${quote(account.password)}`,
-  );
-  if (before !== null || (await hasForeignPassword(session, account.user))) {
+  const name = quoteAccount(user, '%');
+  const identified = `${name} IDENTIFIED BY ${quote(password)}`;
+  if (database !== null && before?.database !== database)
+    await session.execute(`CREATE DATABASE IF NOT EXISTS ${quoteName(database)}`);
+  if (before === null)
+    await session.execute(`CREATE USER IF NOT EXISTS ${identified} ${NO_PASSWORD_POLICY}`);
+  if (before === null ? await hasForeignPassword(session, user) : !isPasswordSet) {
+    // Under a released agent, the application may have set a password of its own, and still use it.
+    const retains =
+      isDeclared && before.stored === null && (await readStored(session, user)) !== NO_PASSWORD;
     await session.execute(
-      `ALTER USER ${name} IDENTIFIED BY ${quote(account.password)} ACCOUNT UNLOCK`,
+      `ALTER USER ${identified} ${retains ? 'RETAIN CURRENT PASSWORD' : ''} ${NO_PASSWORD_POLICY} ACCOUNT UNLOCK ${attribute({ stored: null })}`,
     );
+    if (!isDeclared) await session.execute(`ALTER USER ${name} DISCARD OLD PASSWORD`);
   }
+  // Only when necessary, because the GRANT lifts the restrictions until they are set again.
+  if (before?.grants !== GRANTS_VERSION) await grant(session, name);
+  const applied = {
+    password: await fingerprintOf(password),
+    stored: await readStored(session, user),
+    grants: GRANTS_VERSION,
+    database,
+  };
+  // Last: until it stands there, the next call does everything again.
+  await session.execute(`ALTER USER ${name} ${attribute(applied)}`);
+}
+
+/** Null: the account does not exist, or the agent has not finished creating it. */
+export async function readApplicationState(
+  session: Session,
+  user: string,
+): Promise<ApplicationState | null> {
+  const [row] = await session.rows(
+    `SELECT CAST(User_attributes->'$.metadata.radondb' AS CHAR) AS applied, ${DIGEST} ${fromAccount(user)}`,
+  );
+  const { password, grants, database, stored } = recordOf(
+    JSON.parse(String(row?.['applied'] ?? null)),
+  );
+  if (typeof password !== 'string') return null;
+  return {
+    fingerprint: password,
+    grants: Number(grants),
+    database: typeof database === 'string' ? database : null,
+    stored: typeof stored === 'string' ? stored : null,
+    isChangedWithSql: typeof stored === 'string' && stored !== row?.['digest'],
+  };
+}
+
+async function readStored(session: Session, user: string): Promise<string> {
+  const [row] = await session.rows(`SELECT ${DIGEST} ${fromAccount(user)}`);
+  return String(row?.['digest']);
+}
+
+async function grant(session: Session, name: string): Promise<void> {
   await session.execute(`GRANT ${PRIVILEGES} ON *.* TO ${name}`);
   await session.execute(`REVOKE ${PRIVILEGES} ON ${quoteName('mysql')}.* FROM ${name}`);
   await session.execute(`REVOKE ${PRIVILEGES} ON ${quoteName('radondb')}.* FROM ${name}`);
   await session.execute(
     `REVOKE ${withoutReading(PRIVILEGES)} ON ${quoteName('sys')}.* FROM ${name}`,
   );
-  // Last: until it stands there, the next call does everything again.
-  await session.execute(
-    `ALTER USER ${name} ATTRIBUTE ${quote(JSON.stringify({ radondb: applied }))}`,
-  );
 }
 
-interface Applied {
-  readonly password: string;
-  readonly grants: number;
-  readonly database: string | null;
+function attribute(applied: object): string {
+  return `ATTRIBUTE ${quote(JSON.stringify({ radondb: applied }))}`;
 }
 
-async function readApplied(session: Session, user: string): Promise<Applied | null> {
-  const rows = await session.rows(
-    `SELECT ATTRIBUTE->>'$.radondb.password' AS password, ATTRIBUTE->>'$.radondb.grants' AS grants_version,
-      ATTRIBUTE->>'$.radondb.database' AS db FROM information_schema.user_attributes WHERE USER = ${quote(user)} AND HOST = '%'`,
-  );
-  const row = rows[0];
-  if (row === undefined || row['password'] === null) return null;
-  const database: unknown = row['db'];
-  return {
-    password: String(row['password']),
-    grants: Number(row['grants_version']),
-    // JSON's null comes out of ->> as the word.
-    database: typeof database === 'string' && database !== 'null' ? database : null,
-  };
+function fromAccount(user: string): string {
+  return `FROM mysql.user WHERE User = ${quote(user)} AND Host = '%'`;
 }
 
 /** An account of that name that was not made here may have any password. */
 async function hasForeignPassword(session: Session, user: string): Promise<boolean> {
   const rows = await session.rows(
-    `SELECT 1 FROM mysql.user WHERE USER = ${quote(user)} AND HOST = '%' AND password_last_changed < NOW() - INTERVAL 1 SECOND`,
+    `SELECT 1 ${fromAccount(user)} AND password_last_changed < NOW() - INTERVAL 1 SECOND`,
   );
   return rows.length > 0;
 }

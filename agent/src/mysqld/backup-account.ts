@@ -1,5 +1,6 @@
 /** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
 import { createHash, createHmac } from 'node:crypto';
+import { NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_backup';
@@ -27,11 +28,13 @@ export async function ensureBackupAccount(
   if (correct.length === 0) {
     const account = quoteAccount(USER, '%');
     const identified = `IDENTIFIED BY ${quote(password)}`;
-    await session.execute(`CREATE USER IF NOT EXISTS ${account} ${identified} ACCOUNT LOCK`);
+    await session.execute(
+      `CREATE USER IF NOT EXISTS ${account} ${identified} ${NO_PASSWORD_POLICY} ACCOUNT LOCK`,
+    );
     await session.execute(`GRANT BACKUP_ADMIN ON *.* TO ${account}`);
     await session.execute(
-      `ALTER USER ${account} ${identified} REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0
-       PASSWORD REUSE INTERVAL 0 DAY ACCOUNT UNLOCK ATTRIBUTE ${quote(JSON.stringify({ fingerprint }))}`,
+      `ALTER USER ${account} ${identified} REQUIRE SSL ${NO_PASSWORD_POLICY}
+       ACCOUNT UNLOCK ATTRIBUTE ${quote(JSON.stringify({ fingerprint }))}`,
     );
   }
   return { user: USER, password };

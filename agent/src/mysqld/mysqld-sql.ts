@@ -1,6 +1,7 @@
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { only, quote, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
+import { Turn } from '@radondb/runtime';
 import type {
   MysqldSql,
   MysqlObservation,
@@ -54,6 +55,7 @@ export class MysqldSqlAdapter implements MysqldSql {
   readonly #fence: Fence;
   readonly #ownUsers: readonly string[];
   readonly #replicationUser: string;
+  readonly #applicationTurn = new Turn();
   #hasAdmitted = true;
   #nudges = 0;
 
@@ -325,11 +327,9 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async ensureApplicationAccount(account: ApplicationAccount): Promise<void> {
-    await this.#sessions.use(
-      { what: 'update the application account', deadlineMs: ACCOUNT_MS, keep: false },
-      async (session) => {
-        await ensureApplicationAccount(session, account);
-      },
+    const use = { what: 'update the application account', deadlineMs: ACCOUNT_MS, keep: false };
+    await this.#applicationTurn.take(() =>
+      this.#sessions.use(use, (session) => ensureApplicationAccount(session, account)),
     );
   }
 

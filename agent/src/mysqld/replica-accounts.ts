@@ -1,5 +1,6 @@
 /** One replication account a member, so that a single one can be locked out: whoever left and cannot be told (docs/design/failover.md, "Membership"), or was replaced and still runs (X14). */
 import { FIRST_READER_ID, MOST_READERS, MOST_VOTERS } from '@radondb/api';
+import { NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { ReplicaAccount } from '../ports.ts';
 import { UnsafeServerError } from './errors.ts';
@@ -26,7 +27,7 @@ export function accountStatements(
   return [
     ...of.map(
       ({ user, password }) =>
-        `CREATE USER ${quoteAccount(user, '%')} IDENTIFIED BY ${quote(password)} PASSWORD EXPIRE NEVER`,
+        `CREATE USER ${quoteAccount(user, '%')} IDENTIFIED BY ${quote(password)} ${NO_PASSWORD_POLICY}`,
     ),
     // CONNECTION_ADMIN: a replica must get through offline_mode (fact 6). BACKUP_ADMIN: it is a clone's donor account.
     `GRANT REPLICATION SLAVE ON *.* TO ${all}`,
@@ -70,7 +71,7 @@ export async function admitReplicas(
   const out = strangers.filter(({ isLocked }) => !isLocked);
   for (const { user, password } of replaced)
     await session.execute(
-      `ALTER USER ${quoteAccount(user, '%')} IDENTIFIED BY ${quote(password)} ACCOUNT LOCK`,
+      `ALTER USER ${quoteAccount(user, '%')} IDENTIFIED BY ${quote(password)} ${NO_PASSWORD_POLICY} ACCOUNT LOCK`,
     );
   if (out.length > 0) await session.execute(`ALTER USER ${accounts(out)} ACCOUNT LOCK`);
   if (back.length > 0) await session.execute(`ALTER USER ${accounts(back)} ACCOUNT UNLOCK`);

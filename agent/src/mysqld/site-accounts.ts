@@ -1,5 +1,5 @@
 /** The accounts that a second site needs. None of these statements is written to the binlog. */
-import type { WriteSession } from '@radondb/mysql/accounts';
+import { NO_PASSWORD_POLICY, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError, OWN_DEFAULTS, quote, quoteAccount } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from './init-sql.ts';
@@ -17,7 +17,7 @@ export async function ensureLinkAccount(
   { user, password }: { readonly user: string; readonly password: string },
 ): Promise<void> {
   const name = quoteAccount(user, '%');
-  const identified = `${name} IDENTIFIED BY ${quote(password)} PASSWORD EXPIRE NEVER`;
+  const identified = `${name} IDENTIFIED BY ${quote(password)} ${NO_PASSWORD_POLICY}`;
   await session.execute('SET SESSION sql_log_bin=0');
   await session.execute(`CREATE USER IF NOT EXISTS ${identified}`);
   await session.execute(`ALTER USER ${identified}`);
@@ -30,7 +30,7 @@ export async function ensureLinkAccount(
 /** An init file that gives the clone of another cluster this cluster's internal passwords. */
 export function adoptionFileContent({ agent, replication }: AgentCredentials): string {
   const replicas = [replication.user, ...replicaAccounts(replication.user)];
-  const identified = `IDENTIFIED BY ${quote(agent.password)}`;
+  const identified = `IDENTIFIED BY ${quote(agent.password)} ${NO_PASSWORD_POLICY}`;
   const statements = [
     OWN_DEFAULTS,
     'SET SESSION sql_log_bin=0',

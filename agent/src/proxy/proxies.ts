@@ -20,10 +20,10 @@ export async function startProxies(
   routes: RouteTable,
 ): Promise<Proxies> {
   const { config, credentials, log, disconnections } = parts;
-  const { user, password } = credentials.application;
   // The passwords of all other accounts are known by their hashes only.
   const accounts: KnownAccounts = {
-    passwordOf: async (name) => (name === user ? password : null),
+    passwordOf: async (name) =>
+      name === credentials.application.user ? credentials.application.password : null,
     authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
   };
   const { primaryProxy, replicasProxy } = config.listen;

@@ -5,7 +5,7 @@ import type { BackupManifest } from '@radondb/api/backup';
 import { wholeNumber } from '@radondb/api/my-cnf';
 import type { Restored } from '@radondb/api/v1';
 import { RestoreError } from '@radondb/backup/restore';
-import { CLAIMS_TABLE } from '@radondb/mysql/accounts';
+import { CLAIMS_TABLE, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from '../mysqld/init-sql.ts';
@@ -45,7 +45,7 @@ export async function resetInternalAccounts(
   const statements = [
     ...AGENT_HOSTS.map((host) => quoteAccount(agent.user, host)).flatMap((account) => [
       `CREATE USER IF NOT EXISTS ${account}`,
-      `ALTER USER ${account} IDENTIFIED BY ${quote(agent.password)} PASSWORD EXPIRE NEVER ACCOUNT UNLOCK`,
+      `ALTER USER ${account} IDENTIFIED BY ${quote(agent.password)} ${NO_PASSWORD_POLICY} ACCOUNT UNLOCK`,
       `GRANT ALL PRIVILEGES ON *.* TO ${account} WITH GRANT OPTION`,
     ]),
     `DROP USER IF EXISTS ${replicas.map((user) => quoteAccount(user, '%')).join(', ')}`,

@@ -1,3 +1,4 @@
+import { applicationPassword, reloadApplicationSecret } from './application-password.ts';
 import { archive } from './archive.ts';
 import { archiveFill } from './archive-fill.ts';
 import { binlogRetention } from './binlog-retention.ts';
@@ -9,9 +10,9 @@ import { primaryKeys } from './primary-keys.ts';
 import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
-import { withdrawnSessions } from './withdrawn-sessions.ts';
 import { volumeUsage } from './volume-usage.ts';
 import { warmPool } from './warm-pool.ts';
+import { withdrawnSessions } from './withdrawn-sessions.ts';
 
 /** Every member runs these, each in the role that it names. */
 export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
@@ -20,6 +21,8 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   primaryKeys,
   emptiedTables,
   withdrawnSessions(),
+  reloadApplicationSecret,
+  applicationPassword,
   shipErrorLog,
   shipQueryLogs,
   rotateQueryLogs(),

@@ -6,7 +6,10 @@ import { Counter, Gauge, type Registry } from 'prom-client';
 import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task.ts';
 
 export interface TaskHostParts
-  extends Pick<TaskContext, 'config' | 'clock' | 'log' | 'view' | 'peers' | 'verifier'> {
+  extends Pick<
+    TaskContext,
+    'config' | 'credentials' | 'server' | 'clock' | 'log' | 'view' | 'peers' | 'verifier'
+  > {
   readonly mysqld: SessionTarget;
   readonly registry: Registry;
 }
@@ -63,6 +66,8 @@ export class TaskHost {
         view,
         peers,
         verifier: this.#parts.verifier,
+        credentials: this.#parts.credentials,
+        server: this.#parts.server,
         sql,
         setFindings: (findings) => void this.#findings.set(task.name, findings),
         setReport: (fields) => void this.#reports.set(task.name, fields),

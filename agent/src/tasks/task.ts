@@ -12,7 +12,7 @@ import type { Sessions } from '@radondb/mysql/client';
 import type { Named } from '@radondb/mysql/sql';
 import type { Clock, Logger, Role, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
-import type { AgentConfig } from '../config/agent-config.ts';
+import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import type { MysqlObservation, Peers } from '../ports.ts';
 import type { HeardSite } from '../site-ports.ts';
@@ -60,6 +60,10 @@ export interface TaskReport {
 export interface TaskContext {
   /** Settings that change without a restart are current each time that they are read. */
   readonly config: AgentConfig;
+  readonly credentials: Pick<AgentCredentials, 'application'>;
+  readonly server: {
+    ensureApplicationAccount(account: AgentCredentials['application']): Promise<void>;
+  };
   readonly clock: Clock;
   readonly log: Logger;
   readonly view: MemberView;

@@ -26,8 +26,8 @@ export function withdrawnSessions(): BackgroundTask {
           const sessions = now.size === 0 ? [] : await listSessions(session);
           const ended = sessions.filter((it) => isWithdrawn(it, before, now));
           await endSessions(session, ended);
-          for (const [user, { length }] of Map.groupBy(ended, (it) => it.user))
-            log.info({ user, sessions: length }, 'ended the sessions of a withdrawn account');
+          for (const user of new Set(ended.map((it) => it.user)))
+            log.info({ user }, 'ended the sessions of a withdrawn account');
           const connected = new Set(sessions.map(({ user }) => user));
           before = new Map([...now].filter(([user, has]) => has !== null || connected.has(user)));
         });

@@ -17,6 +17,7 @@ export const CAPABILITIES = [
   'verify-v1',
   'upgrade-v1',
   'account-sweep-v1',
+  'application-secret-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

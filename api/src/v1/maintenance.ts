@@ -43,7 +43,9 @@ export const maintenanceStatusSchema = Type.Object(
       }),
     ),
     pendingSince: text('Since when changes have been pending (RFC 3339).'),
-    credentialsRevision: text('Identifies the application password that all members use.'),
+    credentialsRevision: text(
+      'Changes when a new application password requires a restart, as it does with older agents.',
+    ),
   },
   { description: 'Set with spec.maintenance.' },
 );

@@ -108,7 +108,7 @@ suite('a MysqlCluster is reconciled', () => {
     await converge(world);
     const after = password();
     assert.notEqual(after, before);
-    assert.equal(restarts(world).length, 4, 'members read it when they start');
+    assert.equal(restarts(world).length, 4, 'older agents read it when they start');
     await converge(world);
     assert.equal(password(), after);
     const told = JSON.stringify(world.events);

@@ -41,13 +41,12 @@ export async function endSessions(
 
 /** @param known user names of an earlier result, which count as locked if they have been dropped */
 export async function readAccess(session: WriteSession, known: Iterable<string>): Promise<Access> {
-  const marked = Map.groupBy(await listMarked(session), ({ user }) => user);
   const access = new Map<string, ReadonlySet<string> | null>();
-  for (const [user, accounts] of marked) {
-    const open = accounts.filter(({ locked }) => !locked);
-    access.set(user, open.length === 0 ? null : new Set(open.flatMap(({ schemas }) => schemas)));
+  for (const user of known) access.set(user, null);
+  for (const { user, locked, schemas } of await listMarked(session)) {
+    const ofOtherHosts = access.get(user) ?? null;
+    access.set(user, locked ? ofOtherHosts : new Set([...(ofOtherHosts ?? []), ...schemas]));
   }
-  for (const user of known) if (!marked.has(user)) access.set(user, null);
   if (![...access.values()].includes(null)) return access;
   // A session does not show its account, and another host of the user can have a migrated one.
   for (const { name, locked } of await listAccounts(session))

@@ -1,8 +1,8 @@
 export * from './accounts.ts';
 export * from './check-password.ts';
 export * from './desired-grants.ts';
-export * from './errors.ts';
 export * from './end-sessions.ts';
+export * from './errors.ts';
 export * from './grant-set.ts';
 export * from './marked.ts';
 export * from './migrated-owner.ts';
@@ -12,4 +12,5 @@ export * from './password.ts';
 export type { SchemaClaim } from './plan-schema.ts';
 export * from './render.ts';
 export * from './restored.ts';
+export { requireAcknowledgers } from './statement-run.ts';
 export * from './types.ts';

@@ -18,7 +18,10 @@ export async function lookAtLock(
   // A user name has only one owner.
   if (locks.length === 0) {
     const sessions = await listSessions(session);
-    await endSessions(session, sessions.filter(({ user }) => own.some(({ name }) => name.user === user)));
+    await endSessions(
+      session,
+      sessions.filter(({ user }) => own.some(({ name }) => name.user === user)),
+    );
   }
   const marks = retain ? planRelease(owner, 'retain', own).statements : [];
   return { statements: [...locks, ...marks], problems: [] };

@@ -37,11 +37,15 @@ export async function readMarkedAccounts(session: WriteSession): Promise<MarkedA
 export async function listMarked(session: WriteSession): Promise<readonly MarkedAccount[]> {
   const rows = await session.rows(ACCOUNTS);
   if (rows.length === 0) return [];
-  const grants = Map.groupBy(await session.rows(SCHEMAS), (row) => describeAccount(nameOf(row)));
+  const granted = new Map<string, Set<string>>();
+  for (const row of await session.rows(SCHEMAS)) {
+    const key = describeAccount(nameOf(row));
+    granted.set(key, (granted.get(key) ?? new Set<string>()).add(String(row['Db'])));
+  }
   return rows.flatMap((row) => {
     const { name, mark, locked } = parseListed(row);
     if (mark === null || isMigratedFor({ name: mark.owner }, mark.owner)) return [];
-    const schemas = new Set(grants.get(describeAccount(name))?.map((it) => String(it['Db'])));
+    const schemas = new Set(granted.get(describeAccount(name)));
     if (Number(row['is_global']) === 1) schemas.add('*');
     const owner = { name: mark.owner, uid: mark.uid };
     const { retained, sweep: note = NO_NOTE } = mark;

@@ -12,6 +12,9 @@ import type { AccountName, MarkChange, Scope, Statement } from './types.ts';
 
 /** Where the agent notes whose a schema is: MySQL's schemas have no attributes. */
 export const CLAIMS_TABLE = 'radondb.schema_owner';
+/** Exempts an account from the global policies, which would lock it out or refuse to repair its password. */
+export const NO_PASSWORD_POLICY =
+  'PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY';
 const MASK = '<secret>';
 
 /** `masked`: for people and logs; it cannot be executed. */
@@ -22,7 +25,7 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
         `CREATE USER ${account(statement.account)} ${identified(statement.password, secrets)}`,
         tlsClause(statement.tls),
         limitsClause(statement.limits),
-        'PASSWORD EXPIRE NEVER ACCOUNT LOCK',
+        `${NO_PASSWORD_POLICY} ACCOUNT LOCK`,
         markClause(statement.mark, secrets),
       ]);
     case 'alterUser':
@@ -33,7 +36,7 @@ export function renderStatement(statement: Statement, secrets: 'shown' | 'masked
           : `${identified(statement.password.secret, secrets)}${statement.password.retainCurrent ? ' RETAIN CURRENT PASSWORD' : ''}`,
         statement.tls === undefined ? null : tlsClause(statement.tls),
         statement.limits === undefined ? null : limitsClause(statement.limits),
-        statement.password === undefined ? null : 'PASSWORD EXPIRE NEVER',
+        statement.password === undefined ? null : NO_PASSWORD_POLICY,
         statement.locked === undefined ? null : `ACCOUNT ${statement.locked ? 'LOCK' : 'UNLOCK'}`,
         statement.mark === undefined ? null : markClause(statement.mark, secrets),
       ]);

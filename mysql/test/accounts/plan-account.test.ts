@@ -134,7 +134,7 @@ describe('the plan for an account', () => {
     const grants = [global('SELECT'), restriction('mysql', 'SELECT'), grant('shop', 'INSERT')];
     assert.deepEqual(plan(aDesired({ grants })), [
       "CREATE USER 'app'@'%' IDENTIFIED WITH caching_sha2_password BY '<secret>' REQUIRE NONE WITH MAX_QUERIES_PER_HOUR 0 " +
-        'MAX_UPDATES_PER_HOUR 0 MAX_CONNECTIONS_PER_HOUR 0 MAX_USER_CONNECTIONS 0 PASSWORD EXPIRE NEVER ACCOUNT LOCK ATTRIBUTE ' +
+        'MAX_UPDATES_PER_HOUR 0 MAX_CONNECTIONS_PER_HOUR 0 MAX_USER_CONNECTIONS 0 PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY ACCOUNT LOCK ATTRIBUTE ' +
         '\'{\\"radondb\\":{\\"owner\\":\\"shop/app\\",\\"uid\\":\\"uid-1\\",\\"fingerprint\\":\\"<secret>\\"}}\'',
       "GRANT SELECT ON *.* TO 'app'@'%'",
       "REVOKE SELECT ON `mysql`.* FROM 'app'@'%'",

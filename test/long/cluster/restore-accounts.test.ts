@@ -26,18 +26,27 @@ describe('the accounts of a copy', { skip: 'reason' in found ? found.reason : fa
     await origin.database('orders');
     await origin.user('web', OLD, { hosts: ['%', '10.0.0.0/8'] });
     await declaredObjects(demo, { namespace: 'team' }).user('guest', OLD);
+    await origin.user('leaver', OLD);
     await demo.sql('CREATE TABLE last (id INT PRIMARY KEY)');
-    await findArchived(demo, 'TABLE last');
-    printed = await demo.ok('restore', 'demo', '--into', 'copy', '--replicas', '1');
+    await origin.deleteUser('leaver');
+    const { gtid } = await findArchived(demo, 'TABLE last');
+    const into = ['--into', 'copy', '--replicas', '1'];
+    printed = await demo.ok('restore', 'demo', ...into, '--before-gtid', gtid);
     own = declaredObjects(demo, { cluster: 'copy' });
     tenant = declaredObjects(demo, { cluster: 'copy', namespace: 'team' });
   });
   after(() => demo?.close());
 
   it('are reported while they have no object', async () => {
-    assert.match(printed, /takes them over: 'guest'@'%', 'web'@'%', 'web'@'10.0.0.0\/8'\./);
+    assert.match(printed, /takes them over: 'guest'@'%', 'leaver'@'%', 'web'@'%', 'web'@'10.0.0.0\/8'\./);
     await demo.eventually('the condition', unclaimed);
     assert.match(await unclaimed(), /'guest'@'%' \(team\/guest\), 'web'@'%' \(default\/web\)/);
+  });
+
+  it('are locked if their MysqlUser was deleted, until there is a new one', async () => {
+    await demo.eventually('the lock', async () => (await own.login('leaver', OLD)) === '3118');
+    await own.user('back', NEW, { user: 'leaver' });
+    assert.equal(await own.login('leaver', NEW), 'ok');
   });
 
   it('cannot be taken over from another namespace', async () => {

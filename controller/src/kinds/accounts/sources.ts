@@ -36,7 +36,7 @@ export const USER_INDICES: Readonly<Record<string, (object: KubeObject) => reado
 export const DATABASE_INDICES: Readonly<Record<string, (object: KubeObject) => readonly string[]>> =
   {
     [BY_CLUSTER]: clusterKeys,
-  [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? 'default'],
+    [BY_NAMESPACE]: ({ metadata }) => [metadata.namespace ?? 'default'],
     [BY_SCHEMA]: (object) => listOf(schemaKey(object)),
   };
 

@@ -3,6 +3,7 @@ import { createHmac } from 'node:crypto';
 import {
   authoritySecretName,
   type CompleteMysqlCluster,
+  configMapName,
   credentialsSecretName,
   internalSecretName,
   tlsSecretName,
@@ -11,6 +12,7 @@ import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { contentDigest } from '../../content-digest.ts';
 import { type Action, EVENT_REASONS } from './actions.ts';
 import type { Observation } from './observation.ts';
+import { CREDENTIALS_ANNOTATION } from './resources/config-map.ts';
 import { covers } from './resources/covers.ts';
 import { NOT_PRUNED, ownerReference } from './resources/metadata.ts';
 import type { ClusterModel } from './resources/model.ts';
@@ -20,6 +22,8 @@ export interface SecretsPlan {
   readonly actions: readonly Action[];
   /** Digests of what pods read once; null while a Secret is missing: pods could not start. */
   readonly digests: ClusterModel['secrets'] | null;
+  /** The digest of the credentials no longer follows their Secret. */
+  readonly isPinned: boolean;
 }
 
 /** @param tlsRevision from `planTls` */
@@ -44,10 +48,32 @@ export function planSecrets(
   else if (rotation !== '' && rotation !== rotationOf(observation, name)) {
     actions.push({ do: 'rotate-credentials', owner, rotation });
   }
+  const digests = actions.length > 0 ? null : digestsOf(internal, credentials, tlsRevision);
+  const pinned = pinnedRevision(observation, digests?.credentials ?? null);
   return {
-    actions: [...actions, ...told(actions), ...ownership(observation, owner)],
-    digests: actions.length > 0 ? null : digestsOf(internal, credentials, tlsRevision),
+    actions: [...actions, ...told(observation, actions), ...ownership(observation, owner)],
+    digests: digests && { ...digests, credentials: pinned ?? digests.credentials },
+    isPinned: pinned !== null,
   };
+}
+
+/**
+ * The revision of existing pods includes a digest of the credentials. It stays as it is once the
+ * agents reload them, so that neither a new password nor a new operator restarts a member.
+ */
+function pinnedRevision(observation: Observation, current: string | null): string | null {
+  if (hasOldAgent(observation)) return null;
+  const { cluster, objects, reports } = observation;
+  const map = objects.get(objectKey('ConfigMap', configMapName(cluster.metadata.name)));
+  const hasReport = [...reports.values()].some((report) => report !== null);
+  return map?.metadata.annotations?.[CREDENTIALS_ANNOTATION] ?? (hasReport ? current : null);
+}
+
+/** It reads the application's Secret only when it starts. */
+function hasOldAgent({ reports }: Observation): boolean {
+  return [...reports.values()].some(
+    (report) => report !== null && !report.capabilities?.includes('application-secret-v1'),
+  );
 }
 
 /** Secrets that the data depends on stay as long as its volumes do, also where Argo CD prunes. */
@@ -85,7 +111,7 @@ function rotationOf({ objects }: Observation, name: string): string {
 }
 
 /** Events without anything secret in them. */
-function told(actions: readonly Action[]): readonly Action[] {
+function told(observation: Observation, actions: readonly Action[]): readonly Action[] {
   const event = (reason: keyof typeof EVENT_REASONS, action: string, note: string): Action => ({
     do: 'event',
     event: { type: 'Normal', reason: EVENT_REASONS[reason], action, note },
@@ -102,7 +128,9 @@ function told(actions: readonly Action[]): readonly Action[] {
       ];
     }
     if (action.do === 'rotate-credentials') {
-      const note = 'The new password takes effect after a rolling restart';
+      const note = hasOldAgent(observation)
+        ? 'The new password takes effect after a rolling restart'
+        : 'The new password takes effect without a restart, when the Secret reaches the primary';
       return [event('credentialsRotated', 'Rotate', note)];
     }
     return [];

@@ -197,6 +197,7 @@ function planWork(
   const declared = modelOf({ cluster, kept, secrets: digests, operator: observation.operator });
   const model = {
     ...declared,
+    pinsCredentials: secrets.isPinned,
     storage: { ...declared.storage, size: fit.claimSize },
     election: electionSettings(observation, roles, namesOf(kept).voters),
     autoscale: autoscaleSettings(observation, cluster),

@@ -37,7 +37,11 @@ export interface MysqlClusterDeps extends ObserveDeps {
   };
   readonly accounts?: {
     withConditions(observation: Observation, status: MysqlClusterStatus): MysqlClusterStatus;
-    run(observation: Observation, status: MysqlClusterStatus, signal: AbortSignal): Promise<boolean>;
+    run(
+      observation: Observation,
+      status: MysqlClusterStatus,
+      signal: AbortSignal,
+    ): Promise<boolean>;
     forget(key: string): void;
   };
   /** How many there are; default 1. */

@@ -49,7 +49,11 @@ export function eventsOf({ account, lock, revoke }: Decision): readonly SweepEve
 export function conditionsOf(decisions: readonly Decision[]): readonly ConditionDraft[] {
   const named = (report: Decision['report']): string =>
     nameList(decisions.filter((it) => it.report === report).map((it) => describe(it.account)));
-  const [locked, unclaimed, unenforced] = [named('locked'), named('unclaimed'), named('unenforced')];
+  const [locked, unclaimed, unenforced] = [
+    named('locked'),
+    named('unclaimed'),
+    named('unenforced'),
+  ];
   const conditions: ConditionDraft[] = [];
   const ofLocked =
     locked === ''
@@ -59,7 +63,12 @@ export function conditionsOf(decisions: readonly Decision[]): readonly Condition
     const message = `These accounts have access that spec.accounts does not allow, and keep it because they come from another site, an earlier MysqlCluster or release A: ${unenforced}. Allow that access, or create a MysqlUser for each. ${ofLocked}`;
     conditions.push(notChecked(R.notEnforced, message.trimEnd()));
   } else if (locked !== '')
-    conditions.push({ type: T.checked, status: 'True', reason: R.accountsLocked, message: ofLocked });
+    conditions.push({
+      type: T.checked,
+      status: 'True',
+      reason: R.accountsLocked,
+      message: ofLocked,
+    });
   if (unclaimed !== '') {
     const message = `These accounts have no MysqlUser, and can still log in: ${unclaimed}. Create the MysqlUser that is shown for each. To drop an account, then delete its MysqlUser.`;
     conditions.push({ type: T.unclaimed, status: 'True', reason: R.userMissing, message });

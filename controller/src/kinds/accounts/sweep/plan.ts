@@ -38,7 +38,7 @@ export interface Decision {
 
 export function planSweep(observation: SweepObservation): readonly Decision[] {
   const uids = new Set(observation.accounts.map(({ owner }) => owner.uid));
-  return observation.accounts.map((account) => decide(account, observation, uids));
+  return observation.accounts.map((account) => decide(standingOf(account, observation, uids), observation));
 }
 
 export function isChange({ account, lock, revoke, note }: Decision): boolean {
@@ -49,74 +49,114 @@ export function namespaceOf(owner: string): string {
   return owner.split('/', 1)[0] ?? '';
 }
 
-/** @param uids of the objects that have an account */
-function decide(
-  account: MarkedAccount,
-  observation: SweepObservation,
-  uids: ReadonlySet<string>,
-): Decision {
-  const { owner, locked, retained, note } = account;
-  const { metadata, spec } = observation.cluster as KubeObject & Partial<MysqlCluster>;
-  const namespace = namespaceOf(owner.name);
-  const { labels, users = null } = observation.namespaces.get(namespace) ?? {};
-  const unchanged: Decision = { account, lock: null, revoke: [], note, report: null };
-  const object = users?.find((it) => it.metadata.uid === owner.uid);
-  const home = { namespace: metadata.namespace ?? 'default' };
-  const isAllowed = isNamespaceAllowed(spec?.accounts?.namespaces, home, { namespace, labels });
-  const isSuspended = locked && note.suspendedUid === owner.uid;
+/** How an account stands in this cluster. */
+interface Standing {
+  readonly account: MarkedAccount;
+  /** Its MysqlUser. */
+  readonly object: KubeObject | undefined;
+  /** A MysqlUser is about to take it over, as after `kubectl replace --force`. */
+  readonly hasHeir: boolean;
+  /** Its MysqlUser can be elsewhere: at the other site, or with the cluster that had this data. */
+  readonly isInherited: boolean;
+  /** It has lost its MysqlUser, as opposed to never having had one here. */
+  readonly isDeserted: boolean;
+  readonly isAllowed: boolean;
+  /** It was locked because its namespace was not allowed. */
+  readonly isSuspended: boolean;
+}
 
+/** @param uids of the objects that have an account */
+function standingOf(
+  account: MarkedAccount,
+  { cluster, namespaces }: SweepObservation,
+  uids: ReadonlySet<string>,
+): Standing {
+  const { owner, locked, note } = account;
+  const { spec } = cluster as Partial<MysqlCluster>;
+  const namespace = namespaceOf(owner.name);
+  const { labels, users } = namespaces.get(namespace) ?? {};
+  const home = { namespace: cluster.metadata.namespace ?? 'default' };
+  const object = users?.find((it) => it.metadata.uid === owner.uid);
+  const namesakes = object === undefined ? (users ?? []).filter((it) => declares(it, account)) : [];
+  const isOurs = note.cluster === cluster.metadata.uid;
+  const isRestored = owner.uid === '';
+  const isOfOthers = spec?.sites !== undefined || (note.cluster !== null && !isRestored);
+  // In a copy, an account whose MysqlUser still exists for the original has not been withdrawn.
+  const hasOriginal = namesakes.some((it) => !refersTo(it, cluster));
+  return {
+    account,
+    object,
+    hasHeir: namesakes.some((it) => refersTo(it, cluster) && !uids.has(it.metadata.uid)),
+    isInherited: object === undefined && !isOurs && isOfOthers,
+    isDeserted: isOurs || (isRestored && !isOfOthers && !hasOriginal),
+    isAllowed: isNamespaceAllowed(spec?.accounts?.namespaces, home, { namespace, labels }),
+    isSuspended: locked && note.suspendedUid === owner.uid,
+  };
+}
+
+function decide(standing: Standing, observation: SweepObservation): Decision {
+  const { account, object, hasHeir, isInherited, isAllowed } = standing;
+  const { owner, locked, retained, note } = account;
+  const unchanged: Decision = { account, lock: null, revoke: [], note, report: null };
   // The reconciler of a MysqlUser enforces the rules itself, unless something stalls it.
   const isManaged = object !== undefined && !retained && !isStalled(object);
-  if (isManaged && (!isAllowed || object.metadata.deletionTimestamp !== undefined)) return unchanged;
+  if (isManaged && !isAllowed) return unchanged;
   const foreign = isManaged ? [] : foreignSchemas(account, object, observation);
-  const isOurs = note.cluster === metadata.uid;
-  // The objects of the other site, or of the MysqlCluster that had this data before, are elsewhere.
-  const isInherited =
-    object === undefined &&
-    !isOurs &&
-    (spec?.sites !== undefined || (note.cluster !== null && owner.uid !== ''));
   const hasTooMuch = (!isAllowed && !locked) || foreign.length > 0;
-  if (users === null || (isInherited && (!isAllowed || hasTooMuch)))
+  const isUnreadable = observation.namespaces.get(namespaceOf(owner.name))?.users == null;
+  if (isUnreadable || (isInherited && (hasTooMuch || !isAllowed)))
     return { ...unchanged, report: hasTooMuch ? 'unenforced' : null };
 
+  // An account with grants of the first release gets no cluster in its note, and so keeps them.
   const oldGrants = retainedGrantsOf(object);
   const mayBeOld = observation.isOfFirstRelease && note.cluster === null && oldGrants === undefined;
   const isExempt = mayBeOld && foreign.length > 0;
-  const revoke = isExempt ? [] : foreign;
-  const namesakes = users.filter((it) => declares(it, account));
-  // An object that is about to take the account over, as after `kubectl replace --force`.
-  const hasHeir = namesakes.some(
-    (it) => refersTo(it, observation.cluster) && !uids.has(it.metadata.uid),
-  );
-  // Only this cluster's note, or a restore, shows that a missing object was not left out on purpose.
-  const isMissed = isOurs || (owner.uid === '' && !isInherited);
-  const isCopyOfLive = !isOurs && namesakes.some((it) => !refersTo(it, observation.cluster));
-  const keep =
-    object === undefined
-      ? note.keep || (retained && !locked) || (!hasHeir && !retained && (!isMissed || isCopyOfLive))
-      : recordOf(object['spec'])['reclaimPolicy'] === 'Retain';
-  const isWanted = object !== undefined || keep || hasHeir;
-  // Without a note, grants of the first release also stay after their object has been deleted.
-  const waits = isExempt || (oldGrants?.length ?? 0) > 0 || (object === undefined && hasHeir);
-  const cluster = waits ? note.cluster : metadata.uid;
-  const decided = { ...unchanged, revoke, note: { cluster, keep, suspendedUid: null } };
+  const isUndecided = isExempt || (oldGrants?.length ?? 0) > 0 || hasHeir;
+  const cluster = isUndecided ? note.cluster : observation.cluster.metadata.uid;
+  const keep = isKept(standing);
+  const { lock, suspendedUid, report } = decideLock(standing, keep);
+  return {
+    ...{ account, lock },
+    revoke: isExempt ? [] : foreign,
+    note: { cluster, keep, suspendedUid },
+    report: isExempt ? 'unenforced' : report,
+  };
+}
 
+/** Whether the account is meant to stay open without a MysqlUser. */
+function isKept({ account, object, hasHeir, isDeserted }: Standing): boolean {
+  if (object !== undefined) return recordOf(object['spec'])['reclaimPolicy'] === 'Retain';
+  if (account.note.keep) return true;
+  // A definer that could not be dropped is retained too, but locked.
+  return account.retained ? !account.locked : !hasHeir && !isDeserted;
+}
+
+function decideLock(
+  { account, object, hasHeir, isAllowed, isSuspended }: Standing,
+  keep: boolean,
+): Pick<Decision, 'lock' | 'report'> & Pick<SweepNote, 'suspendedUid'> {
+  const { owner, locked, retained } = account;
+  const namespace = namespaceOf(owner.name);
+  const lockBecause = (why: string): Decision['lock'] => (locked ? null : { locked: true, why });
+  const isOpenOrSuspended = isSuspended || !locked;
+  const hasObject = object !== undefined || hasHeir;
   if (!isAllowed) {
-    const suspendedUid = isSuspended || !locked ? owner.uid : null;
-    const why = `spec.accounts does not allow namespace ${namespace}`;
-    const lock = locked ? null : { locked: true, why };
-    const report = object === undefined && suspendedUid !== null ? 'locked' : null;
-    return { ...decided, lock, note: { ...decided.note, suspendedUid }, report };
+    return {
+      lock: lockBecause(`spec.accounts does not allow namespace ${namespace}`),
+      suspendedUid: isOpenOrSuspended ? owner.uid : null,
+      report: isOpenOrSuspended && !hasObject ? 'locked' : null,
+    };
   }
-  if (!isWanted) {
-    const lock = locked ? null : { locked: true, why: 'its MysqlUser does not exist' };
-    return { ...decided, lock, report: retained ? null : 'locked' };
+  if (!hasObject && !keep) {
+    const lock = lockBecause('its MysqlUser does not exist');
+    return { lock, suspendedUid: null, report: retained ? null : 'locked' };
   }
   const why = `spec.accounts allows namespace ${namespace} again`;
-  const lock = isSuspended ? { locked: false, why } : null;
-  if (isExempt) return { ...decided, lock, report: 'unenforced' };
-  const isUnclaimed = object === undefined && !hasHeir && !retained && (isSuspended || !locked);
-  return { ...decided, lock, report: isUnclaimed ? 'unclaimed' : null };
+  return {
+    lock: isSuspended ? { locked: false, why } : null,
+    suspendedUid: null,
+    report: !hasObject && !retained && isOpenOrSuspended ? 'unclaimed' : null,
+  };
 }
 
 /** The schemas that the account has privileges on, although its namespace may not grant them. */

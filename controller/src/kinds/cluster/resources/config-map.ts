@@ -17,12 +17,17 @@ import { objectOf } from './metadata.ts';
 import type { ClusterModel, ContainerResources, DesiredObject } from './model.ts';
 import { plannedMemory } from './platform-defaults.ts';
 
+export const CREDENTIALS_ANNOTATION = 'radondb.com/credentials-revision';
+
 /** What the agents read when they start; see `ClusterConfig`. */
 export function configMap(model: ClusterModel): DesiredObject {
   return objectOf({
     resource: CONFIG_MAPS,
     model,
     name: configMapName(model.name),
+    ...(model.pinsCredentials && {
+      annotations: { [CREDENTIALS_ANNOTATION]: model.secrets.credentials ?? '' },
+    }),
     fields: {
       data: {
         [CLUSTER_CONFIG_FILE]: `${JSON.stringify(clusterConfig(model), null, 2)}\n`,

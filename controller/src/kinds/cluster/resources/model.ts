@@ -92,6 +92,8 @@ export interface ClusterModel {
   readonly operator: OperatorModel;
   /** Digests of what pods read once, when they start: another one means a restart. Null: not made yet. */
   readonly secrets: { readonly tls: string | null; readonly credentials: string | null };
+  /** The ConfigMap records the digest of the credentials, which no longer follows their Secret. */
+  readonly pinsCredentials?: boolean;
 }
 
 export interface OperatorModel {
