@@ -125,6 +125,10 @@ export class SyntheticNodes {
       capabilities: CAPABILITIES,
       load: { cpu: 1, activeSessions: 2, connections: 50 },
     });
+    const answers = new Map<string | undefined, string>([
+      ['/v1/status', report],
+      ['/v1/accounts/marked', JSON.stringify({ accounts: [], claims: [], isLowerCase: false })],
+    ]);
     const server = createServer(
       {
         ...{ cert: pem(`${name}.crt`), key: pem(`${name}.key`), ca: pem('ca.crt') },
@@ -132,9 +136,9 @@ export class SyntheticNodes {
       },
       (request, response) => {
         const caller = (request.socket as TLSSocket).getPeerCertificate().subject.CN;
-        const isKnown = caller === 'operator/controller' && request.url === '/v1/status';
+        const answer = caller === 'operator/controller' ? answers.get(request.url) : undefined;
         request.resume();
-        response.writeHead(isKnown ? 200 : 403).end(report);
+        response.writeHead(answer === undefined ? 403 : 200).end(answer);
       },
     );
     // Longer than the controller's: it decides which connections are kept.

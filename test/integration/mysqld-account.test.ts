@@ -88,7 +88,9 @@ describe('the account of applications', { skip }, () => {
     });
     await sql.ensureApplicationAccount(account);
     await primary.client('released', account.password);
-    const [rows] = await (await primary.client('released', 'its own')).query('SHOW CREATE USER CURRENT_USER()');
+    const [rows] = await (await primary.client('released', 'its own')).query(
+      'SHOW CREATE USER CURRENT_USER()',
+    );
     assert.match(JSON.stringify(rows), /PASSWORD EXPIRE NEVER/);
     await sql.ensureApplicationAccount({ ...account, password: 'rotated' });
     for (const password of [account.password, 'its own'])

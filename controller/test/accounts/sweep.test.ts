@@ -62,12 +62,19 @@ function aCluster(account = {}, spec = {}) {
   async function sweep(change = {}) {
     Object.assign(world, change);
     const map = structuredClone(running.get(CONFIG_MAPS, 'demo-config'));
-    const config = { ...JSON.parse(map.data['cluster.json']), defaultsVersion: world.defaultsVersion };
+    const config = {
+      ...JSON.parse(map.data['cluster.json']),
+      defaultsVersion: world.defaultsVersion,
+    };
     map.data['cluster.json'] = JSON.stringify(config);
     const { capabilities } = world;
     const observation = {
       ...seen,
-      cluster: { ...seen.cluster, metadata: { name, namespace, uid, generation: 1 }, spec: world.spec },
+      cluster: {
+        ...seen.cluster,
+        metadata: { name, namespace, uid, generation: 1 },
+        spec: world.spec,
+      },
       objects: new Map([...seen.objects, ['ConfigMap/demo-config', map]]),
       reports: new Map([...seen.reports].map(([key, it]) => [key, { ...it, capabilities }])),
     };
@@ -210,7 +217,11 @@ describe('an account from elsewhere', () => {
 
   it('stays open at a promoted site that has neither its object nor its namespace', async () => {
     const sites = { self: 'west', active: 'west' };
-    for (const world of [aCluster({ note }), aCluster({}, { sites }), aCluster(restored, { sites })]) {
+    for (const world of [
+      aCluster({ note }),
+      aCluster({}, { sites }),
+      aCluster(restored, { sites }),
+    ]) {
       assert.equal(await world.sweep({ spec: { ...world.spec, accounts: {} } }), 'open orders');
       assert.deepEqual(world.conditions, UNENFORCED);
       assert.equal(await world.sweep({ spec: { ...world.spec, accounts: SHARED } }), 'open orders');

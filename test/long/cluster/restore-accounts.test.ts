@@ -38,7 +38,10 @@ describe('the accounts of a copy', { skip: 'reason' in found ? found.reason : fa
   after(() => demo?.close());
 
   it('are reported while they have no object', async () => {
-    assert.match(printed, /takes them over: 'guest'@'%', 'leaver'@'%', 'web'@'%', 'web'@'10.0.0.0\/8'\./);
+    assert.match(
+      printed,
+      /takes them over: 'guest'@'%', 'leaver'@'%', 'web'@'%', 'web'@'10.0.0.0\/8'\./,
+    );
     await demo.eventually('the condition', unclaimed);
     assert.match(await unclaimed(), /'guest'@'%' \(team\/guest\), 'web'@'%' \(default\/web\)/);
   });

@@ -37,9 +37,17 @@ describe('the accounts of a cluster', { skip: 'reason' in found ? found.reason :
     }
   };
   const until = (expected, user, sql, options = {}) =>
-    demo.eventually(`${user} to get ${expected}`, async () => (await as(user, sql, options)) === expected);
+    demo.eventually(
+      `${user} to get ${expected}`,
+      async () => (await as(user, sql, options)) === expected,
+    );
   const ends = (session) =>
-    demo.eventually('a session to end', () => session.ping().then(() => false, () => true));
+    demo.eventually('a session to end', () =>
+      session.ping().then(
+        () => false,
+        () => true,
+      ),
+    );
   const spec = (accounts) => own.patch(MYSQL_CLUSTERS, 'demo', { spec: { accounts } });
   const condition = async (type) =>
     (await own.find(MYSQL_CLUSTERS, 'demo')).status.conditions.find((it) => it.type === type);
@@ -48,7 +56,11 @@ describe('the accounts of a cluster', { skip: 'reason' in found ? found.reason :
   before(async () => {
     demo = new DemoCluster();
     const file = join(demo.folder, 'cluster.yaml');
-    const config = { default_password_lifetime: 90, password_history: 5, password_reuse_interval: 30 };
+    const config = {
+      default_password_lifetime: 90,
+      password_history: 5,
+      password_reuse_interval: 30,
+    };
     const cluster = {
       ...{ apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } },
       spec: {
@@ -60,8 +72,14 @@ describe('the accounts of a cluster', { skip: 'reason' in found ? found.reason :
     await writeFile(file, JSON.stringify(cluster));
     await demo.ok('up', '--detach', '--timeout', '240s', '--file', file);
     [own, team] = [declaredObjects(demo), declaredObjects(demo, { namespace: 'team' })];
-    await own.create(NAMESPACES, { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } });
-    await demo.sql('CREATE DATABASE orders; CREATE TABLE orders.t (id INT PRIMARY KEY); INSERT INTO orders.t VALUES (1)');
+    await own.create(NAMESPACES, {
+      apiVersion: 'v1',
+      kind: 'Namespace',
+      metadata: { name: 'team' },
+    });
+    await demo.sql(
+      'CREATE DATABASE orders; CREATE TABLE orders.t (id INT PRIMARY KEY); INSERT INTO orders.t VALUES (1)',
+    );
     await demo.whole();
     members = (await demo.status()).members.map(({ local }) => local.mysqlAddress.split(':'));
   });
@@ -147,7 +165,10 @@ describe('the accounts of a cluster', { skip: 'reason' in found ? found.reason :
 
   it('rotate the application password without a restart', async () => {
     const old = await secret();
-    const open = [await connect('app', { password: old }), await connect('app', { password: old, member: 1 })];
+    const open = [
+      await connect('app', { password: old }),
+      await connect('app', { password: old, member: 1 }),
+    ];
     const annotations = { 'radondb.com/rotate-credentials': 'one' };
     await own.patch(MYSQL_CLUSTERS, 'demo', { metadata: { annotations } });
     await demo.eventually('a new password', async () => (await secret()) !== old);

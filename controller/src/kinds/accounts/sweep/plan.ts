@@ -38,7 +38,9 @@ export interface Decision {
 
 export function planSweep(observation: SweepObservation): readonly Decision[] {
   const uids = new Set(observation.accounts.map(({ owner }) => owner.uid));
-  return observation.accounts.map((account) => decide(standingOf(account, observation, uids), observation));
+  return observation.accounts.map((account) =>
+    decide(standingOf(account, observation, uids), observation),
+  );
 }
 
 export function isChange({ account, lock, revoke, note }: Decision): boolean {
