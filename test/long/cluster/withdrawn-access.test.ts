@@ -80,7 +80,6 @@ describe('the accounts of a cluster', { skip: 'reason' in found ? found.reason :
     await demo.sql(
       'CREATE DATABASE orders; CREATE TABLE orders.t (id INT PRIMARY KEY); INSERT INTO orders.t VALUES (1)',
     );
-    await demo.whole();
     members = (await demo.status()).members.map(({ local }) => local.mysqlAddress.split(':'));
   });
   after(async () => {
