@@ -68,9 +68,11 @@ export class AccountSweeps {
   withConditions(observation: Observation, status: MysqlClusterStatus): MysqlClusterStatus {
     const { conditions: before = [] } = storedStatus(observation);
     const types: readonly string[] = Object.values(SWEEP_CONDITIONS);
-    const found =
+    const last =
       this.#lastOf(observation)?.conditions ??
       before.filter(({ type, status: is }) => types.includes(type) && is !== 'Unknown');
+    // The active site reports on the accounts.
+    const found = status.sites?.role === 'Standby' ? [] : last;
     const old = [...observation.reports]
       .filter(([, report]) => report !== null && !report.capabilities?.includes('account-sweep-v1'))
       .map(([member]) => member);
