@@ -5261,7 +5261,7 @@ spec:
                       description: Since when changes have been pending (RFC 3339).
                     credentialsRevision:
                       type: string
-                      description: Identifies the application password that all members use.
+                      description: Changes when a new application password requires a restart, as it does with older agents.
                 verify:
                   type: object
                   required:

@@ -45,7 +45,7 @@ function aCluster(account = {}, spec = {}) {
       get: async ({ kind }) =>
         kind === 'Namespace' ? space() : { metadata: { uid, generation: world.generation } },
       async list({ kind }) {
-        if (world.refusal !== null) throw world.refusal;
+        if (world.refusal !== null) throw world.refusal as Error;
         return { items: kind === 'MysqlUser' ? world.users : [] };
       },
     },

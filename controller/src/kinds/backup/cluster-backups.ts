@@ -3,8 +3,8 @@ import { API_VERSION, type MysqlClusterStatus } from '@radondb/api';
 import { AUTOMATIC_LABEL, BACKUP_KIND, type Backup, timeInName } from '@radondb/api/v1';
 import { isAlreadyExists, isNotFound, type KubeObject, keyOf, unless } from '@radondb/kube';
 import { BACKUPS } from '@radondb/kube/resources';
+import { stamped } from '../stamped.ts';
 import { backupsOf } from '../stored-backups.ts';
-import { stamped } from './conditions.ts';
 import {
   automaticBackupReason,
   backupRecent,

@@ -2,25 +2,11 @@
 import type { Condition } from '@radondb/api';
 import type { BackupStatus } from '@radondb/api/v1';
 import { conditionsOf, type Verdict } from '../accounts/verdict.ts';
+import { stamped } from '../stamped.ts';
 import type { StoredBackup } from '../stored-backups.ts';
 import { BACKUP_CONDITIONS, BACKUP_REASONS as R } from './reasons.ts';
 
 export type ConditionDraft = Pick<Condition, 'type' | 'status' | 'reason' | 'message'>;
-
-/** Keeps the transition time of `before` while the status stays the same. */
-export function stamped(
-  draft: ConditionDraft,
-  before: readonly Condition[] | undefined,
-  generation: number | undefined,
-  nowMs: number,
-): Condition {
-  const known = before?.find(({ type, status }) => type === draft.type && status === draft.status);
-  return {
-    ...draft,
-    lastTransitionTime: known?.lastTransitionTime ?? new Date(nowMs).toISOString(),
-    ...(generation !== undefined && { observedGeneration: generation }),
-  };
-}
 
 /** @param waiting what keeps the next Job from starting */
 export function withConditions(

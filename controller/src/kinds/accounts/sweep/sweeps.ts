@@ -9,10 +9,10 @@ import { targetOf } from '@radondb/kube/clusters';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { messageOf } from '@radondb/runtime';
 import { contentDigest } from '../../../content-digest.ts';
-import { stamped } from '../../backup/conditions.ts';
 import { keptDecisions } from '../../cluster/kept.ts';
 import type { Observation } from '../../cluster/observation.ts';
 import { storedStatus } from '../../cluster/status/part.ts';
+import { stamped } from '../../stamped.ts';
 import { activeSiteOf } from '../observe-cluster.ts';
 import {
   agentTooOld,
