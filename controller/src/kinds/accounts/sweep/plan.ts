@@ -3,7 +3,7 @@
  * that exist. Access is withdrawn only where this cluster is known to be responsible for it. Pure.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { type Condition, type MysqlCluster, recordOf } from '@radondb/api';
+import { type Condition, type MysqlCluster, recordOf, userReclaimPolicy } from '@radondb/api';
 import type { MarkedAccount, MarkedAccounts, SweepNote } from '@radondb/api/agent-protocol';
 import type { Grant } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
@@ -127,7 +127,7 @@ function decide(standing: Standing, observation: SweepObservation): Decision {
 
 /** Whether the account is meant to stay open without a MysqlUser. */
 function isKept({ account, object, hasHeir, isDeserted }: Standing): boolean {
-  if (object !== undefined) return recordOf(object['spec'])['reclaimPolicy'] === 'Retain';
+  if (object !== undefined) return userReclaimPolicy(object['spec']) === 'Retain';
   if (account.note.keep) return true;
   // A definer that could not be dropped is retained too, but locked.
   return account.retained ? !account.locked : !hasHeir && !isDeserted;
