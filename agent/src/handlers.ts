@@ -43,7 +43,9 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
   const accounts = new Accounts({
     write: (options, work) => server.sql.write(options, work),
     ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
-    applicationUser: credentials.application.user,
+    get applicationUser() {
+      return credentials.application.user;
+    },
     clock,
     log,
   });
