@@ -188,9 +188,12 @@ for (const series of ['8.4', '9.7'] as const) {
       assert.equal(warmingForMs, undefined);
     });
 
-    it('skips a table that no longer exists', async () => {
-      const { pages, percent } = await warm([{ ...named('blobs'), name: 'gone', cachedPages: 99 }]);
+    it('tries again later if a table has been renamed', async () => {
+      const { pages, percent, warmingForMs } = await warm([
+        { ...named('blobs'), name: 'gone', cachedPages: 99 },
+      ]);
       assert.equal(percent, 0);
+      assert.notEqual(warmingForMs, undefined);
       assert.ok(pages < 10);
     });
   });

@@ -19,10 +19,12 @@ const ER_QUERY_TIMEOUT = 3024;
 const MAX_TIMEOUTS = 6;
 /** More than any page holds. */
 const MAX_ROWS_PER_PAGE = 4_096;
-const RESCAN_MS = 3_600_000;
-const RETRY_MS = 30_000;
+/** How long each result of a scan is valid. */
+const VALID_MS = { done: 3_600_000, timedOut: 300_000, full: 30_000, failed: 5_000 };
 /** A client counts for this long, because short connections are seen only now and then. */
 const READERS_MS = 60_000;
+
+type Result = keyof typeof VALID_MS;
 
 interface Job extends Scan {
   /** The indexes that are left, the current one first. */
@@ -30,6 +32,8 @@ interface Job extends Scan {
   cursors: readonly [IndexCursor, IndexCursor] | null;
   stepRows: number;
   timeouts: number;
+  /** An index was left unfinished that another attempt could finish. */
+  hasTimedOut?: boolean;
   rowsRead: number;
   pagesRead: number;
 }
@@ -38,15 +42,16 @@ export class Warmer {
   readonly #session: Session;
   readonly #clock: Clock;
   readonly #log: Logger;
-  readonly #scanned = new Map<string, Scanned>();
+  readonly #scanned = new Map<string, Scanned & { readonly result: Result }>();
   /** Scans whose result the next survey will show. */
-  readonly #ended = new Map<string, Scanned>();
+  readonly #ended = new Map<string, Scanned & { readonly result: Result }>();
   /** In a full pool, InnoDB keeps a page only if it is read a second time, a little later. */
   readonly #rereads: { dueMs: number; cursor: IndexCursor; rows: number }[] = [];
   #queue: Scan[] = [];
   #job: Job | null = null;
   #percent: number | undefined;
   #sinceMs: number | null = null;
+  #willRetry = false;
   #lookedAtMs = Number.NEGATIVE_INFINITY;
   #readersUntilMs = Number.NEGATIVE_INFINITY;
 
@@ -66,7 +71,7 @@ export class Warmer {
 
   report(): WarmthReport {
     const nowMs = this.#clock.monotonicMs();
-    this.#sinceMs = this.hasWork ? (this.#sinceMs ?? nowMs) : null;
+    this.#sinceMs = this.hasWork || this.#willRetry ? (this.#sinceMs ?? nowMs) : null;
     return {
       ...(this.#percent !== undefined && { percent: this.#percent }),
       ...(this.#sinceMs !== null && { warmingForMs: Math.round(nowMs - this.#sinceMs) }),
@@ -98,6 +103,7 @@ export class Warmer {
     const current = this.#job && keyOf(this.#job.table);
     const scans = planScans({ hot, local, pool, scanned, nowMs });
     this.#queue = scans.filter(({ table }) => keyOf(table) !== current).toReversed();
+    this.#willRetry = hot.some((it) => scanned.get(keyOf(it))?.result === 'failed');
     this.#percent = warmPercent(hot, local);
     return this.#clock.monotonicMs() - beganAtMs;
   }
@@ -114,9 +120,16 @@ export class Warmer {
     if (this.#job !== null) return await this.#read(this.#job);
     const scan = this.#queue.pop();
     if (scan === undefined) return 0;
-    const sources = await readSources(session, scan.table);
+    const sources = await readSources(session, scan.table).catch(errnoOf);
     const counts = { stepRows: MIN_STEP_ROWS, timeouts: 0, rowsRead: 0, pagesRead: 0 };
-    this.#job = { ...scan, ...counts, sources, cursors: null };
+    this.#job = {
+      ...scan,
+      ...counts,
+      sources: Array.isArray(sources) ? sources : [],
+      cursors: null,
+    };
+    // DDL may have renamed the table since the primary listed it.
+    if (this.#job.sources.length === 0) this.#end(this.#job, 'failed');
     return 0;
   }
 
@@ -128,7 +141,8 @@ export class Warmer {
     const isSpent =
       job.pagesRead >= job.maxPages || job.rowsRead > job.table.pages * MAX_ROWS_PER_PAGE;
     if (source === undefined || isFull || isSpent) {
-      this.#end(job, isFull ? RETRY_MS : RESCAN_MS);
+      const result = job.hasTimedOut ? 'timedOut' : 'done';
+      this.#end(job, isFull && source !== undefined ? 'full' : result);
       return 0;
     }
     job.cursors ??= [new IndexCursor(source, 'first'), new IndexCursor(source, 'second')];
@@ -148,22 +162,24 @@ export class Warmer {
       // Usually DDL has changed the table. The error's message could contain a key.
       const table = printable(keyOf(job.table));
       this.#log.debug({ table, errno: result }, 'buffer pool warming skipped a table');
-      this.#end(job, RETRY_MS);
+      this.#end(job, 'failed');
     }
     if (result === false || job.timeouts >= MAX_TIMEOUTS) {
+      job.hasTimedOut ||= hasTimedOut && source.parts.length > 0;
       job.sources.shift();
       Object.assign(job, { cursors: null, stepRows: MIN_STEP_ROWS, timeouts: 0 });
     }
     return pages;
   }
 
-  #end(job: Job, afterMs: number): void {
+  #end(job: Job, result: Result): void {
     const { table, sources, pagesRead } = job;
-    const read = sources.length === 0 ? table.pages : pagesRead;
+    const read = result === 'done' && sources.length === 0 ? table.pages : pagesRead;
     this.#ended.set(keyOf(table), {
       cachedPages: table.cachedPages,
       localPages: table.isPartition ? read : 0,
-      untilMs: this.#clock.monotonicMs() + afterMs,
+      untilMs: this.#clock.monotonicMs() + VALID_MS[result],
+      result,
       ...(pagesRead >= job.maxPages && { stoppedFrom: job.localPages }),
     });
     this.#job = null;

@@ -1,0 +1,68 @@
+/** When a replica warms its buffer pool. test/long/mysqld-warming.test.ts has a real server. */
+import assert from 'node:assert/strict';
+import { suite, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { MemberError } from '@radondb/agent-client';
+import { warmPool } from '../src/tasks/warm-pool.ts';
+
+const TABLE = { schema: 'db', name: 't', isPartition: false, indexes: ['PRIMARY'] };
+const POOL = { pages: 1_000, used: 0, spare: 900, pages_read: 0, old_ms: 1_000 };
+
+/** Runs the task until its first pause. */
+async function firstRound({ config = {}, lagMs = 0, voters = ['a', 'b'], hotTables } = {}) {
+  const [statements, reports] = [[], []];
+  const run = async (sql) => {
+    statements.push(sql);
+    return sql.includes('POOL_STATS') ? [POOL] : [];
+  };
+  const metric = { reset() {}, set() {}, inc() {} };
+  const state = {
+    phase: 'open',
+    epoch: 1,
+    config: { voters },
+    lineage: [{ epoch: 1, primary: 'a' }],
+  };
+  const stop = new AbortController();
+  const running = warmPool.run(stop.signal, {
+    config: { member: 'b', warmReplicas: true, ...config },
+    clock: { monotonicMs: () => 0 },
+    log: { debug() {} },
+    view: { cluster: () => state, observation: () => ({ connections: 0, lagMs }) },
+    peers: {
+      hotTables:
+        hotTables ?? (async () => ({ tables: [{ ...TABLE, cachedPages: 99, pages: 99 }] })),
+    },
+    sql: { use: (_options, work) => work({ rows: run, execute: run }) },
+    setReport: (report) => reports.push(report),
+    gauge: () => metric,
+    counter: () => metric,
+  });
+  await sleep(0);
+  stop.abort();
+  await assert.rejects(running, { name: 'AbortError' });
+  const scans = statements.some((sql) => sql.includes('information_schema.COLUMNS'));
+  return { scans, report: reports.at(-1) };
+}
+
+suite('buffer pool warming', () => {
+  const report = { warmth: { percent: 0, warmingForMs: 0 } };
+
+  test('starts on a cold replica, and pauses while it lags', async () => {
+    assert.deepEqual(await firstRound(), { scans: true, report });
+    assert.deepEqual(await firstRound({ lagMs: 600 }), { scans: false, report });
+  });
+
+  test('leaves readers and non-promotable members alone, and can be switched off', async () => {
+    for (const setting of [
+      { voters: ['a'] },
+      { config: { election: { preferred: [], nonPromotable: ['b'] } } },
+      { config: { warmReplicas: undefined } },
+    ])
+      assert.deepEqual(await firstRound(setting), { scans: false, report: undefined });
+  });
+
+  test('reports nothing to wait for while the primary has an earlier agent', async () => {
+    const hotTables = () => Promise.reject(new MemberError('no such endpoint', 'NOT_FOUND'));
+    assert.deepEqual(await firstRound({ hotTables }), { scans: false, report: {} });
+  });
+});
