@@ -126,6 +126,9 @@ export class Agent {
     this.#logins = logins;
     const memory = new MemberMemory();
     const context = { ...parts, lease, peers, health, disconnections, logins, memory };
+    parts.server.sql.onBlockersKilled((n) =>
+      disconnections.record('agent', 'BlockedReplication', n),
+    );
     this.#health = health;
     this.#context = context;
     cluster.attach(raft, health);
@@ -167,6 +170,7 @@ export class Agent {
       config,
       credentials,
       server: parts.server.sql,
+      disconnections,
       clock,
       log,
       view,

@@ -43,6 +43,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
   const accounts = new Accounts({
     write: (options, work) => server.sql.write(options, work),
     ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
+    onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
     get applicationUser() {
       return credentials.application.user;
     },

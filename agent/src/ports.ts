@@ -244,6 +244,8 @@ export interface MysqldSql {
   stopReceiver(deadlineMs: number): Promise<boolean>;
   /** executed ∪ retrieved etc. in one reading; the caller has stopped the receiver. */
   content(): Promise<ServerContent>;
+  /** Tells how many clients were disconnected because they blocked the applier. */
+  onBlockersKilled(listener: (sessions: number) => void): void;
   /** Everything before this place is applied. Null without replication. */
   applierPosition(): Promise<RelayPosition | null>;
   /**

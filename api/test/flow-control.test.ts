@@ -51,6 +51,7 @@ test('there is no estimate when it is unknown or no failover is possible', () =>
     [behind(0), {}],
     [behind(0), null],
     [stopped, stopped],
+    [{ ...behind(0), fencedByHand: true }, stopped],
   ])
     assert.equal(statusWith(replicas).estimatedFailover, undefined);
   const ha = { failover: { enabled: false } };

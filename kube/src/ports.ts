@@ -199,6 +199,8 @@ export interface EventToRecord<Reason extends string = string> {
   readonly action: string;
   /** For a person; cut at 1 kB. */
   readonly note: string;
+  /** Such events have a rate limit of their own, so that they crowd out no others. */
+  readonly isFrequent?: boolean;
 }
 
 export interface ObjectReference {

@@ -58,24 +58,23 @@ export function backlogOf(history: BacklogHistory): Backlog {
   const recent = windowOf(samples, RECENT_MS);
   const stalledMs = atMs - progressedAtMs;
   const applyMs = sustainedRate > 0 ? (1_000 * waiting) / sustainedRate : 0;
+  // Only the rate of a replica that was behind is its capacity.
+  const wasBehind = progressedAtMs - keptUpAtMs > SUSTAINED_MS / 2;
+  const queueMs = wasBehind ? applyMs : (1_000 * waiting) / Math.max(sustainedRate, ASSUMED_RATE);
   return {
     transactions: waiting,
     // A transaction of unknown size is expected to take as long again as it has taken so far.
     catchUpMs: Math.round(Math.min(stalledMs + applyMs, MAX_GROWTH * (atMs - keptUpAtMs))),
-    ...(longMs.length > 0 && {
-      drainMs: Math.round(
-        remainingOf(longMs, stalledMs) + (1_000 * waiting) / Math.max(sustainedRate, ASSUMED_RATE),
-      ),
-    }),
+    ...(longMs.length > 0 && { drainMs: Math.round(remainingOf(longMs, stalledMs) + queueMs) }),
     stalledMs: Math.round(stalledMs),
     applyRate: tenths(rateOf(recent, appliedIn)),
     receiveRate: tenths(rateOf(recent, (it) => it.applied + it.waiting)),
   };
 }
 
-/** The first one has run for `stalledMs`. Near its expected end or past it, a quarter of that is assumed to remain. */
+/** The first one has run for `stalledMs`. Once it is overdue, it is expected to take as long again. */
 function remainingOf([first = 0, ...later]: readonly number[], stalledMs: number): number {
-  return later.reduce((sum, ms) => sum + ms, Math.max(first - stalledMs, stalledMs / 4));
+  return later.reduce((sum, ms) => sum + ms, Math.max(Math.abs(first - stalledMs), first / 4));
 }
 
 const appliedIn = (sample: BacklogSample): number => sample.applied;

@@ -1,6 +1,6 @@
 /** I7: carries out core/pause.ts for a primary whose lease has expired. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { canBeReplaced, nextPauseStep, type PauseStep } from '../core/pause.ts';
+import { canBeReplaced, nextPauseStep, PAUSE_LIMITS, type PauseStep } from '../core/pause.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import { killServer, shutOut } from './disconnect.ts';
 
@@ -27,9 +27,11 @@ export async function pausePrimary(
   lease.askNow();
   onChange();
   const sinceMs = clock.monotonicMs();
+  const pausedBeforeMs = memory.mysqld.pausedMs;
   let isLogged = false;
   while (!signal.aborted && server.state === 'up') {
     const pausedMs = Math.round(clock.monotonicMs() - sinceMs);
+    memory.mysqld.pausedMs = pausedBeforeMs + pausedMs;
     const step = stepAfter(context, epoch, pausedMs);
     if (step === 'resume') {
       resume(context);
@@ -68,11 +70,13 @@ export async function endPause(context: MemberContext): Promise<void> {
 
 function stepAfter(context: MemberContext, epoch: number, pausedMs: number): PauseStep {
   const { cluster, file, lease, memory, config } = context;
+  const { keepMs, killMs } = config.times.pause ?? PAUSE_LIMITS;
   const { promise } = file.record;
   const { proposedVersion } = memory.primary;
   return nextPauseStep(
     { state: cluster.state, epoch, promise, leaseValid: lease.valid, pausedMs, proposedVersion },
-    config.times.pause,
+    // Killing mysqld within the failover delay would prolong the outage until its end.
+    { keepMs, killMs: Math.max(killMs, config.failover.delayMs + keepMs) },
   );
 }
 

@@ -143,8 +143,9 @@ class MysqldMemory {
   hungSinceMs: number | null = null;
   /** The agent is shutting mysqld down. */
   isStopping = false;
-  /** How often the agent has paused mysqld. A liveness check that overlaps a pause does not count. */
+  /** How often, and for how long in all, the agent has paused mysqld. */
   pauses = 0;
+  pausedMs = 0;
   /** How long the last start took. */
   startMs: number | null = null;
   startFailure: string | null = null;

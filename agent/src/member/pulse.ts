@@ -33,6 +33,8 @@ export class Pulse {
   /** Since when a replica's mysqld takes questions and answers none; monotonic milliseconds. */
   #silentSinceMs: number | null = null;
   #restarts = 0;
+  /** For how long mysqld ran without finishing the checks that a pause interrupted. */
+  readonly #waitedMs = { answer: 0, ping: 0 };
 
   constructor(context: MemberContext, onChange: () => void) {
     this.#context = context;
@@ -128,16 +130,22 @@ export class Pulse {
   async #asked(what: 'answer' | 'ping', deadlineMs: number, isRetry = false): Promise<Heard> {
     const { server, clock, log, memory } = this.#context;
     const { generation } = server;
-    const { pauses } = memory.mysqld;
+    const { pauses, pausedMs } = memory.mysqld;
     if (isSuspended(this.#context)) return null;
     const beganAtMs = clock.monotonicMs();
     try {
       await server.sql[what](deadlineMs);
+      this.#waitedMs[what] = 0;
       return server.generation === generation && server.state === 'up' ? 'done' : null;
     } catch (error) {
       if (server.generation !== generation || server.state !== 'up') return null;
-      // A pause may have used up most of the deadline, even if it has ended since.
-      if (isSuspended(this.#context) || memory.mysqld.pauses !== pauses) return null;
+      if (memory.mysqld.isStopping) return null;
+      if (memory.mysqld.pauses !== pauses) {
+        // Only the time in which mysqld ran counts. It adds up, so that frequent pauses hide no hang.
+        const tookMs = clock.monotonicMs() - beganAtMs;
+        this.#waitedMs[what] += tookMs - (memory.mysqld.pausedMs - pausedMs);
+        if (this.#waitedMs[what] < 2 * deadlineMs) return null;
+      }
       const heard = clock.monotonicMs() - beganAtMs < deadlineMs - EARLY_MS ? 'broken' : 'late';
       if (heard === 'broken' && !isRetry && servingEpoch(this.#context) === null) {
         await new Promise((resolve) => setTimeout(resolve, BROKEN_AGAIN_MS));

@@ -9,11 +9,11 @@ import { isClient } from './observe.ts';
 /** Metadata locks that conflict with a row change. SHARED is the global read lock. */
 const STRONG_LOCKS = `'SHARED', 'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE', 'EXCLUSIVE'`;
 
-/** Disconnects the clients whose locks an applier thread is waiting for, and no others. */
+/** Disconnects the clients whose locks an applier thread is waiting for, and no others. Returns their number. */
 export async function killApplierBlockers(
   session: Session,
   ownUsers: readonly string[],
-): Promise<void> {
+): Promise<number> {
   const rows = await session.rows(`WITH applier AS (
       SELECT THREAD_ID, PROCESSLIST_STATE = 'Waiting for table flush' AS awaits_flush
       FROM performance_schema.threads WHERE NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql')),
@@ -28,9 +28,11 @@ export async function killApplierBlockers(
       UNION SELECT waits.BLOCKING_THREAD_ID FROM applier
         JOIN performance_schema.data_lock_waits waits ON waits.REQUESTING_THREAD_ID = applier.THREAD_ID)
     SELECT p.ID AS id FROM blocker JOIN performance_schema.threads t USING (THREAD_ID)
-      JOIN performance_schema.processlist p ON p.ID = t.PROCESSLIST_ID WHERE ${isClient(ownUsers)}`);
+      JOIN performance_schema.processlist p ON p.ID = t.PROCESSLIST_ID WHERE ${isClient(ownUsers)}
+        AND p.COMMAND <> 'Killed'`);
   for (const row of rows) {
     // The session may have ended in the meantime.
     await session.execute(`KILL CONNECTION ${Number(row['id'])}`).catch(() => {});
   }
+  return rows.length;
 }

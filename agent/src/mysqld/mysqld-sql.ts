@@ -120,6 +120,10 @@ export class MysqldSqlAdapter implements MysqldSql {
     await this.#replication.aim(source, onDrop);
   }
 
+  onBlockersKilled(listener: (sessions: number) => void): void {
+    this.#replication.onBlockersKilled = listener;
+  }
+
   async applierPosition(): Promise<RelayPosition | null> {
     const use = { what: 'read the position of the applier', deadlineMs: STATEMENT_MS };
     const [row] = await this.#sessions.use(use, (it) =>

@@ -48,6 +48,7 @@ export class Replication {
   #last: Promise<unknown> = Promise.resolve();
   /** User and password that the receiver was started with; the server is never told them in a table or a file. */
   #startedWith: string | null = null;
+  onBlockersKilled: (sessions: number) => void = () => {};
 
   /** @param localAddress that the receiver connects from; null: the system's choice */
   constructor(sessions: Sessions, localAddress: string | null, ownUsers: readonly string[]) {
@@ -243,7 +244,7 @@ export class Replication {
           );
           if (Number(only(rows, 'wait')['late']) === 0) return true;
           if ((await readChannel(session)).applierFailed) return false;
-          await killApplierBlockers(session, this.#ownUsers);
+          this.onBlockersKilled(await killApplierBlockers(session, this.#ownUsers));
           return null;
         });
       },
@@ -323,7 +324,7 @@ export class Replication {
         const look = async (): Promise<null> => {
           await this.#use('stop the applier', async (other) => {
             await endHalves(other);
-            await killApplierBlockers(other, this.#ownUsers);
+            this.onBlockersKilled(await killApplierBlockers(other, this.#ownUsers));
           });
           return null;
         };

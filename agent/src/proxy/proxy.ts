@@ -114,6 +114,7 @@ class RoutedProxy implements TcpProxy {
   #cutOff = 0;
   #moved = 0;
   #turn = 0;
+  #isHandingOver = false;
   /** Those that are to end because this proxy does. */
   readonly #ending = new Set<Link>();
 
@@ -327,6 +328,8 @@ class RoutedProxy implements TcpProxy {
 
   /** Cutting comes first and in this turn: nobody speaks to a former primary while the next one is being joined. */
   #follow(route: Route): void {
+    const wasHandingOver = this.#isHandingOver;
+    this.#isHandingOver = route.handsOver === true;
     let cut = 0;
     for (const [link, backend] of this.#links) {
       if (stillServed(backend, route)) {
@@ -339,7 +342,7 @@ class RoutedProxy implements TcpProxy {
       cut += 1;
     }
     this.#cutOff += cut;
-    this.#disconnections.record('proxy', 'ServerUnavailable', cut);
+    this.#disconnections.record('proxy', wasHandingOver ? 'Switchover' : 'ServerUnavailable', cut);
     if (this.#isStandbyWrite()) this.#refuseWaiting();
     for (const seeker of [...this.#seekers.keys()]) seeker.routeChanged();
     this.#introductions?.forgetOthers(new Set(route.replicas.map(backendKey)));

@@ -8,7 +8,15 @@ import type { BackgroundTask, TaskContext, TaskMetric, TaskReport } from './task
 export interface TaskHostParts
   extends Pick<
     TaskContext,
-    'config' | 'credentials' | 'server' | 'clock' | 'log' | 'view' | 'peers' | 'verifier'
+    | 'config'
+    | 'credentials'
+    | 'server'
+    | 'clock'
+    | 'log'
+    | 'view'
+    | 'peers'
+    | 'verifier'
+    | 'disconnections'
   > {
   readonly mysqld: SessionTarget;
   readonly registry: Registry;
@@ -68,6 +76,7 @@ export class TaskHost {
         verifier: this.#parts.verifier,
         credentials: this.#parts.credentials,
         server: this.#parts.server,
+        disconnections: this.#parts.disconnections,
         sql,
         setFindings: (findings) => void this.#findings.set(task.name, findings),
         setReport: (fields) => void this.#reports.set(task.name, fields),

@@ -15,6 +15,7 @@ import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import type { MysqlObservation, Peers } from '../ports.ts';
+import type { Disconnections } from '../proxy/disconnections.ts';
 import type { HeardSite } from '../site-ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */
@@ -64,6 +65,7 @@ export interface TaskContext {
   readonly server: {
     ensureApplicationAccount(account: AgentCredentials['application']): Promise<void>;
   };
+  readonly disconnections: Pick<Disconnections, 'record'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly view: MemberView;

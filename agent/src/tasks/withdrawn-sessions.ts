@@ -18,7 +18,7 @@ export function withdrawnSessions(): BackgroundTask {
   return {
     name: 'withdrawn-sessions',
     runsOn: 'any-role',
-    async run(signal, { sql, log }) {
+    async run(signal, { sql, log, disconnections }) {
       const use = { what: 'end the sessions of withdrawn accounts', deadlineMs: QUERY_MS, signal };
       for (; ; await sleep(INTERVAL_MS, undefined, { signal })) {
         await sql.use(use, async (session) => {
@@ -26,6 +26,7 @@ export function withdrawnSessions(): BackgroundTask {
           const sessions = now.size === 0 ? [] : await listSessions(session);
           const ended = sessions.filter((it) => isWithdrawn(it, before, now));
           await endSessions(session, ended);
+          disconnections.record('agent', 'AccessWithdrawn', ended.length);
           for (const user of new Set(ended.map((it) => it.user)))
             log.info({ user }, 'ended the sessions of a withdrawn account');
           const connected = new Set(sessions.map(({ user }) => user));

@@ -181,6 +181,18 @@ test('a long statement counts with the time that remains, and does not throttle 
     return backlogOf(history);
   };
   assert.deepEqual([after(250).drainMs, after(10_250).drainMs], [24_001, 14_001]);
-  assert.equal(after(40_250).drainMs, 10_001, 'it is overdue');
+  assert.equal(after(40_250).drainMs, 16_001, 'it is overdue');
   assert.ok(after(250).catchUpMs < 1_000);
+});
+
+test('a long statement adds to the backlog of a slow replica', () => {
+  let history = null;
+  for (let s = 0; s <= 60; s += 1)
+    history = withSample(history, {
+      atMs: s * 1_000,
+      applied: 50 * s,
+      waiting: 50 * s + 100,
+      longMs: [1_000],
+    });
+  assert.equal(backlogOf(history).drainMs, 63_000);
 });

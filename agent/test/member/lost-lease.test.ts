@@ -61,6 +61,15 @@ suite('a primary without a lease (I7)', () => {
     assert.deepEqual(closed(harness), ['QuorumLost 3']);
   });
 
+  test('is not killed within the failover delay', async (t) => {
+    const pause = { keepMs: 150, killMs: 150 };
+    const { server, context, health } = await aPausedPrimary(t, { pause });
+    Object.assign(context.config.failover, { delayMs: 60_000 });
+    await eventually('withdrawn', () => health().serving === null);
+    await new Promise((resolve) => setTimeout(resolve, 100));
+    assert.deepEqual([server.state, server.stopped], ['up', true]);
+  });
+
   test('is killed at once when another epoch begins', async (t) => {
     const harness = await aPausedPrimary(t);
     const { raft, server, ask, rests } = harness;

@@ -132,6 +132,7 @@ suite('the pulse', () => {
     let writes = 0;
     harness.server.make('ping', async () => {
       harness.context.memory.mysqld.pauses += 1;
+      harness.context.memory.mysqld.pausedMs += 80;
       writes += 1;
       await new Promise((resolve) => setTimeout(resolve, 80));
     });
@@ -141,6 +142,15 @@ suite('the pulse', () => {
       return writes > 2;
     });
     assert.equal(wasHung, false);
+  });
+
+  test('short pauses do not hide a stalled disk', async (t) => {
+    const harness = await aPrimary(t);
+    harness.server.make('ping', async () => {
+      harness.context.memory.mysqld.pauses += 1;
+      await new Promise((resolve) => setTimeout(resolve, 80));
+    });
+    await eventually('hung', () => hangs(harness));
   });
 
   test('a primary that runs is asked again and longer before it counts as hung', async (t) => {

@@ -11,6 +11,8 @@ export const DISCONNECTION_CAUSES = Object.freeze({
   Rebuild: 'the member is being rebuilt',
   Shutdown: 'the member is shutting down',
   MysqldExited: 'mysqld exited or was restarted',
+  BlockedReplication: 'their locks blocked replication during a change of primary',
+  AccessWithdrawn: 'their account was locked, was dropped or lost privileges',
   ServerUnavailable: 'their server lost its role or stopped responding',
   ServerConnectionLost: 'the connection to their server failed',
 });
@@ -19,7 +21,7 @@ export type DisconnectionReason = keyof typeof DISCONNECTION_CAUSES;
 
 /** Whether sessions are expected to close for this reason, so that it is no warning. */
 export function isPlannedDisconnection(reason: string): boolean {
-  return ['Switchover', 'Shutdown', 'Fenced', 'Promotion'].includes(reason);
+  return ['Switchover', 'Shutdown', 'Fenced', 'Promotion', 'AccessWithdrawn'].includes(reason);
 }
 
 /** Client sessions that a member closed at about the same time, for one reason. */

@@ -45,7 +45,8 @@ export function estimatedFailover(
   const isQuorum = replicas.length > log.voters.length / 2;
   if (!isQuorum || replicas.some(({ backlog }) => backlog === undefined)) return undefined;
   const applying = replicas.filter(
-    ({ member, mysql }) => mysql?.sqlRunning === true && !refusesLogins(view, member),
+    ({ member, mysql, fencedByHand }) =>
+      mysql?.sqlRunning === true && fencedByHand !== true && !refusesLogins(view, member),
   );
   if (applying.length === 0) return undefined;
   const delayMs = new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0;

@@ -97,10 +97,15 @@ export class Kubelet {
     this.#stopping = true;
     const all = [...this.#runners.values()];
     const primaries = new Set(all.filter((it) => it.label(ROLE_LABEL) === 'primary'));
-    await Promise.all(
-      all.filter((it) => !primaries.has(it)).map((it) => it.stop(graceMs.replica, 'SIGINT')),
-    );
-    await Promise.all([...primaries].map((it) => it.stop(graceMs.primary, 'SIGINT')));
+    const replicas = all
+      .filter((it) => !primaries.has(it))
+      .map((it) => it.stop(graceMs.replica, 'SIGINT'));
+    // Not after the last one: a primary shuts down cleanly only while it has its lease.
+    if (replicas.length > 0) await Promise.race(replicas);
+    await Promise.all([
+      ...replicas,
+      ...[...primaries].map((it) => it.stop(graceMs.primary, 'SIGINT')),
+    ]);
     this.#end.abort();
   }
 

@@ -71,7 +71,8 @@ export class EventBook {
       line.lastAt = now;
       return { kind: 'counted' };
     }
-    if (!this.#takeToken(regarding.uid, now)) return { kind: 'too-many' };
+    const bucket = event.isFrequent === true ? `${regarding.uid} frequent` : regarding.uid;
+    if (!this.#takeToken(bucket, now)) return { kind: 'too-many' };
     const name = this.#newName(regarding.name);
     const told = { count: 1, toldCount: 1, toldAt: now, lastAt: now };
     const booked = { name, regarding, event };

@@ -48,6 +48,7 @@ export interface AccountsOptions {
   readonly applicationUser: string;
   readonly clock: Clock;
   readonly log: Logger;
+  readonly onSessionsEnded?: (sessions: number) => void;
 }
 
 export class Accounts {
@@ -145,7 +146,10 @@ export class Accounts {
         return { plan: await keepDefiners(session, plan, observed), oldPasswordUntilMs: null };
       }
       case 'lockAccount':
-        return { plan: await lookAtLock(session, request), oldPasswordUntilMs: null };
+        return {
+          plan: await lookAtLock(session, request, this.#options.onSessionsEnded),
+          oldPasswordUntilMs: null,
+        };
       case 'restrictAccount':
         return { plan: await lookAtRestriction(session, request), oldPasswordUntilMs: null };
       case 'ensureSchema': {

@@ -9,6 +9,7 @@ import type { Plan, Statement } from './types.ts';
 export async function lookAtLock(
   session: WriteSession,
   { owner, retain }: LockAccountRequest,
+  onEnded?: (sessions: number) => void,
 ): Promise<Plan> {
   const observed = await observeAccounts(session, { user: null, uid: owner.uid });
   const own = observed.filter(({ mark }) => mark?.uid === owner.uid);
@@ -18,10 +19,9 @@ export async function lookAtLock(
   // A user name has only one owner.
   if (locks.length === 0) {
     const sessions = await listSessions(session);
-    await endSessions(
-      session,
-      sessions.filter(({ user }) => own.some(({ name }) => name.user === user)),
-    );
+    const ended = sessions.filter(({ user }) => own.some(({ name }) => name.user === user));
+    await endSessions(session, ended);
+    onEnded?.(ended.length);
   }
   const marks = retain ? planRelease(owner, 'retain', own).statements : [];
   return { statements: [...locks, ...marks], problems: [] };

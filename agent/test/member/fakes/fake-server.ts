@@ -372,6 +372,7 @@ export class FakeServer implements MysqldServer {
       this.receiver = null;
       return true;
     },
+    onBlockersKilled: () => {},
     applierPosition: async () => null,
     content: async () => {
       await this.#sql('content');

@@ -74,7 +74,8 @@ export function createMysqlClusterReconcile(deps: MysqlClusterDeps): Reconcile {
       if (event.reason === EVENT_REASONS.switchover) handOvers.forget(key);
       deps.events.record({ regarding: cluster, ...event });
     };
-    for (const event of disconnections.take(key, observation)) record(event);
+    for (const event of disconnections.take(key, observation))
+      record({ ...event, isFrequent: true });
     const actions = handOvers.isDue(key, observation.nowMs)
       ? plan.actions
       : plan.actions.filter((action) => action.do !== 'switchover');
