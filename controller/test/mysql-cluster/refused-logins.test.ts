@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aRunningCluster, condition, restarts } from './a-running-cluster.ts';
+import { aRunningCluster, ask, condition, operations, restarts } from './a-running-cluster.ts';
 import { reporting } from './passing-time.ts';
 import { converge, reconcileOnce } from './reconcile-once.ts';
 
@@ -83,4 +83,14 @@ test('a replica that falls behind does not get settings that lock logins out', a
   world.behind.set('demo-1', 'applies');
   await turns();
   assert.deepEqual(restarts(world), ['delete Pod demo-2']);
+});
+
+test('an older primary is not asked to switch over to a member that refuses logins', async () => {
+  const world = await aRunningCluster();
+  reporting(world, ({ member }) => (member === 'demo-2' ? { logins: NO_REPLICAS } : {}));
+  ask(world, 'switchover', 'a to=demo-2');
+  await reconcileOnce(world);
+  const [{ state, message }] = operations(world);
+  assert.equal(state, 'Refused');
+  assert.match(message, /demo-2 refuses replication logins \(no cipher\)/);
 });

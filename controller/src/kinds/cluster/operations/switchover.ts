@@ -5,6 +5,7 @@
 
 import { MemberError } from '@radondb/agent-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
+import { loginsRefused, refusesLogins } from '@radondb/api/status';
 import { storedStatus } from '../status/part.ts';
 import { coldTargets, describeWarming } from '../warm-target.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
@@ -86,6 +87,9 @@ function refusal(member: string | null, input: OperationsInput): string | null {
   const nonPromotable = storedStatus(input).placement?.nonPromotable ?? [];
   if (targets.every((name) => nonPromotable.includes(name)))
     return `Cannot switch over: spec.primary.nonPromotable selects ${targets.join(', ')}.`;
+  // The primary's agent may be an earlier version, which does not check this.
+  if (targets.every((name) => refusesLogins(view, name)))
+    return `Cannot switch over: ${loginsRefused(view, targets)?.message}`;
   return null;
 }
 
