@@ -139,6 +139,7 @@ describe('settings that lock logins out', { skip }, () => {
   it('rolls out working settings, and undoes a dynamic one that locks clients out', async () => {
     await configure({ init_connect: 'SET sql_warnings = (1 || 1)', tls_version: 'TLSv1.3' });
     await statusWith('ConfigApplied', 'AllCurrent');
+    await writer.stop();
     await demo.whole();
     const versions = `SELECT DISTINCT VALUE FROM performance_schema.tls_channel_status WHERE PROPERTY = 'Current_tls_version'`;
     assert.equal(await demo.sql(versions), 'TLSv1.3');
