@@ -66,7 +66,7 @@ describe('settings that lock logins out', { skip }, () => {
     const other = await demo.member((await demo.replicas()).find((it) => it !== name));
     const healthy = await serverOf(other.local.mysqlAddress);
     for (let read = 0; read < 6; read += 1)
-      assert.equal(await serverOf(status.endpoints.replicas), healthy);
+      assert.equal(await serverOf(first.endpoints.replicas), healthy);
     assert.ok(writer.measure().written > 0);
     assert.equal(
       other.local.mysqldPid,
