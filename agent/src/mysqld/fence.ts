@@ -93,7 +93,7 @@ export class Fence {
         await session.rows(
           `SELECT @@GLOBAL.offline_mode AS offline, @@GLOBAL.event_scheduler AS scheduler,
             (SELECT COUNT(*) FROM performance_schema.processlist p WHERE ${isClient(this.#ownUsers)}
-              AND p.COMMAND NOT IN ('Quit', 'Killed', 'Connect')) AS clients`,
+              AND p.COMMAND NOT REGEXP '^(Quit|Killed|Connect)$') AS clients`,
         ),
         'shut',
       );
