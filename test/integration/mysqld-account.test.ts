@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { quote } from '@radondb/mysql/client';
 import type { Connection } from 'mysql2/promise';
 import {
   findRealMysqld,
@@ -84,7 +85,7 @@ describe('the account of applications', { skip }, () => {
       const asReleased = `PASSWORD EXPIRE DEFAULT PASSWORD HISTORY DEFAULT ATTRIBUTE '{"radondb":{"stored":null}}'`;
       await session.execute(`ALTER USER released ${asReleased}`);
       for (const password of [account.password, 'its own'])
-        await session.execute(`ALTER USER released IDENTIFIED BY '${password}'`);
+        await session.execute(`ALTER USER released IDENTIFIED BY ${quote(password)}`);
     });
     await sql.ensureApplicationAccount(account);
     await primary.client('released', account.password);

@@ -68,6 +68,8 @@ export async function lookAtRestriction(
   if (account === undefined || !isAsListed) return { statements: [], problems: [] };
   const revocations = groupByScope(account.grants)
     .filter(({ scope }) => revoke.some((schema) => schema === schemaOf(scope)))
+    // Revoked after the global GRANT OPTION, a dynamic privilege stays in MySQL's cache.
+    .toSorted((a, b) => Number(b.scope.kind === 'dynamic') - Number(a.scope.kind === 'dynamic'))
     .map(
       ({ scope, grants }): Statement => ({
         do: 'revoke',
