@@ -51,7 +51,9 @@ import { processorMs, watchStandstills } from './metrics/standstill.ts';
 import type { MysqldServer } from './ports.ts';
 import { Disconnections } from './proxy/disconnections.ts';
 import { drainAll } from './proxy/drain.ts';
+import { HostRestrictions, readAccountHosts } from './proxy/host-restrictions.ts';
 import { type Proxies, startProxies } from './proxy/proxies.ts';
+import { startRelay } from './proxy/relay.ts';
 import { RouteTable } from './proxy/route-table.ts';
 import type { Settings } from './settings/settings.ts';
 import { TlsReloader } from './settings/tls-reloader.ts';
@@ -216,7 +218,14 @@ export class Agent {
       if (leader !== null) log.info({ leader: nameOf(leader), term }, 'raft leader elected');
     });
     context.memory.mysqld.hasData = await server.hasData();
+    const hosts = new HostRestrictions({
+      routes: this.#routes,
+      members: () => config.peers.map(({ name }) => name),
+      readHosts: () => readAccountHosts(server, signal),
+      ask: (member) => context.peers.hostPatterns(member, { signal }),
+    });
     const handlers = createHandlers({
+      hosts,
       context,
       settings,
       member: this.#member,
@@ -229,7 +238,8 @@ export class Agent {
       await listenHttps(api, { ...config.listen.api, tls, signal, log }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
-    const proxies = await startProxies(context, this.#routes);
+    const relay = await startRelay({ config, hosts, log });
+    const proxies = await startProxies(context, { routes: this.#routes, hosts });
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
@@ -244,12 +254,13 @@ export class Agent {
         logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),
+      ...agentTasks(false, { 'host-restrictions': (signal) => hosts.run(signal) }),
       ...agentTasks(false, { tls: (signal) => this.#tlsReloader.run(signal) }),
       ...BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task)),
     ];
     await this.#supervisor.run([...this.#loops, ...this.#podTasks(), ...background], signal);
     clearInterval(refresh);
-    await Promise.all([proxies.primary.close(), proxies.replicas.close()]);
+    await Promise.all([proxies.primary.close(), proxies.replicas.close(), relay.close()]);
     this.#client.close();
     await Promise.all(listeners.map((l) => l.closed));
     standstills.close();

@@ -23,6 +23,7 @@ import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
+import type { HostRestrictions } from './proxy/host-restrictions.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 import type { Verifier } from './verify/verifier.ts';
 import { hotTablesHandler } from './warming/survey.ts';
@@ -32,6 +33,7 @@ export interface HandlerParts {
   readonly member: Member;
   readonly monitor: Monitor;
   readonly peerWatch: PeerWatch;
+  readonly hosts: HostRestrictions;
   readonly verifier: Verifier;
   readonly settings: Settings | undefined;
 }
@@ -67,6 +69,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       return { events: server.state === 'up' ? await server.sql.write(use, readKnownStates) : [] };
     },
     hotTables: hotTablesHandler(context),
+    hostPatterns: (_request, { response }) => parts.hosts.answer(response.req.socket.remoteAddress),
     backupDonor: (request, { signal }) => offerDonor(context, request, signal),
     backupCheck: (request) => checkBackup(context, request),
     setMembers: (request) => setMembers(context, request),

@@ -26,6 +26,7 @@ export * from './agent-protocol/endpoint.ts';
 export * from './agent-protocol/endpoints.ts';
 export * from './agent-protocol/events.ts';
 export * from './agent-protocol/force-apply.ts';
+export * from './agent-protocol/host-patterns.ts';
 export * from './agent-protocol/init-sql.ts';
 export * from './agent-protocol/link.ts';
 export * from './agent-protocol/logins.ts';

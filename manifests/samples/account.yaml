@@ -54,6 +54,7 @@ spec:
     name: demo
   user: reports_ro
   hosts:
+    # To connect through the Service demo-any, this must also include the member pods.
     - 10.0.0.0/8
   grants:
     - privileges: [SELECT]

@@ -19,6 +19,7 @@ import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { HOST_SCENARIOS } from './scenarios/hosts.ts';
 import { LIMIT_SCENARIOS } from './scenarios/limits.ts';
 import { LOG_SCENARIOS } from './scenarios/logs.ts';
 import { MAJORITY_SCENARIOS } from './scenarios/majority.ts';
@@ -35,6 +36,7 @@ const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
   ...TLS_SCENARIOS,
   ...LOG_SCENARIOS,
+  ...HOST_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
   ...STORAGE_SCENARIOS,

@@ -1,5 +1,6 @@
 /** Which server a client belongs to, as pure functions of the route. */
 import type { Route } from '@radondb/api';
+import { admits } from './host-pattern.ts';
 
 export type ProxyKind = 'primary' | 'replicas';
 
@@ -10,6 +11,30 @@ export interface Backend {
   readonly port: number;
   /** Epoch of the route that named it. */
   readonly epoch: number;
+  /** The source address of the connection. Absent: the system chooses. */
+  readonly from?: string;
+  /** The connection goes to the member's relay instead of to `port`. */
+  readonly isRelayed?: true;
+}
+
+const LOOPBACK = /^127(?:\.\d+){3}$/;
+
+/**
+ * How to reach a server so that it admits the client to no account that its own address does not open.
+ *
+ * @param patterns the account hosts that admit the proxy's address
+ * @returns null while these are needed and not known
+ */
+export function approach(
+  backend: Backend,
+  client: string,
+  patterns: readonly string[] | undefined,
+): Backend | null {
+  // The system chooses 127.0.0.1 anyway, and an explicit address has fewer ports to offer.
+  if (LOOPBACK.test(client) && LOOPBACK.test(backend.host))
+    return client === '127.0.0.1' ? backend : { ...backend, from: client };
+  if (patterns === undefined) return null;
+  return patterns.every((it) => admits(it, client)) ? backend : { ...backend, isRelayed: true };
 }
 
 /** Names a server process's address; a member that came back elsewhere is another backend. */

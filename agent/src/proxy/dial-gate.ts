@@ -9,6 +9,8 @@ export interface DialOptions {
   readonly key: string;
   readonly host: string;
   readonly port: number;
+  /** The source address. Absent: the system chooses. */
+  readonly from?: string | undefined;
   /** Milliseconds for the TCP connection. */
   readonly timeoutMs: number;
 }
@@ -84,6 +86,7 @@ function open(
   const socket = connect({
     host: options.host,
     port: options.port,
+    ...(options.from !== undefined && { localAddress: options.from }),
     noDelay: true,
     keepAlive: true,
     keepAliveInitialDelay: KEEP_ALIVE_MS,

@@ -10,6 +10,8 @@ import { packetOf } from './protocol/packet-reader.ts';
 export const ER_SERVER_SHUTDOWN = 1053;
 /** ER_CON_COUNT_ERROR: too many connections. */
 export const ER_CON_COUNT_ERROR = 1040;
+/** The client's host may not connect. */
+export const ER_HOST_NOT_PRIVILEGED = 1130;
 /** ER_OPTION_PREVENTS_STATEMENT, the code of a read-only server. */
 export const ER_READ_ONLY = 1290;
 

@@ -86,9 +86,18 @@ export class Link {
     this.#client.resume();
   }
 
+  get client(): Socket {
+    return this.#client;
+  }
+
   /** The client's account; null where it is not known. */
   get user(): string | null {
     return this.#conversation?.user ?? null;
+  }
+
+  /** False: nothing has been said yet, so the client can still be joined to another server. */
+  get isMet(): boolean {
+    return this.#isMet;
   }
 
   /** Whether the proxy can tell when nothing is under way. */
@@ -309,7 +318,10 @@ function finished(socket: Socket): boolean {
   return socket.readableEnded && socket.writableEnded;
 }
 
-function reset(socket: Socket): void {
+export function reset(socket: Socket): void {
+  // While the FIN is being sent, a reset fails with EINVAL and Node never closes the descriptor.
+  if (socket.writableEnded && !socket.writableFinished && socket.writableLength === 0)
+    socket.destroy();
   if (!socket.destroyed) socket.resetAndDestroy();
 }
 

@@ -4,6 +4,7 @@ import type { EventLog } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { Disconnections } from './disconnections.ts';
+import type { HostRestrictions } from './host-restrictions.ts';
 import type { KnownAccounts } from './known-accounts.ts';
 import { createProxy, type TcpProxy } from './proxy.ts';
 import type { RouteTable } from './route-table.ts';
@@ -17,7 +18,7 @@ export async function startProxies(
     log: EventLog;
     disconnections: Disconnections;
   },
-  routes: RouteTable,
+  { routes, hosts }: { routes: RouteTable; hosts: HostRestrictions },
 ): Promise<Proxies> {
   const { config, credentials, log, disconnections } = parts;
   // The passwords of all other accounts are known by their hashes only.
@@ -27,7 +28,7 @@ export async function startProxies(
     authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
   };
   const { primaryProxy, replicasProxy } = config.listen;
-  const shared = { routes, log, accounts, disconnections };
+  const shared = { routes, hosts, log, accounts, disconnections };
   const primary = createProxy({ ...shared, listen: primaryProxy, kind: 'primary' });
   const replicas = createProxy({ ...shared, listen: replicasProxy, kind: 'replicas' });
   await Promise.all([primary.start(), replicas.start()]);

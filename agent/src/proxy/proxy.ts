@@ -8,6 +8,7 @@ import type { Route } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
 import { MIGRATING } from '../core/migration.ts';
 import {
+  approach,
   type Backend,
   backendKey,
   backendsFor,
@@ -25,6 +26,8 @@ import {
   errorAnswer,
   initialErrorPacket,
 } from './error-packet.ts';
+import { plainAddress } from './host-pattern.ts';
+import type { HostSource } from './host-restrictions.ts';
 import { Introductions, type KnownAccounts } from './known-accounts.ts';
 import { Link } from './link.ts';
 import { Conversation } from './protocol/conversation.ts';
@@ -47,6 +50,8 @@ export interface ProxyOptions {
   readonly maxWaiting?: number;
   /** Whose sessions can move; without it every connection to a primary ends with its epoch. */
   readonly accounts?: KnownAccounts;
+  /** Needed unless all clients and servers have loopback addresses. */
+  readonly hosts?: HostSource;
   /** Milliseconds that a session waits for the next primary in a switchover. */
   readonly holdMs?: number;
 }
@@ -87,9 +92,17 @@ export interface TcpProxy {
 const INTRODUCE_AFTER_MS = 1_000;
 /** Milliseconds for a client to read its error and go. */
 const REFUSAL_LINGER_MS = 1_000;
-const KEEP_ALIVE_MS = 15_000;
+/** Milliseconds for a transaction to end when its connection must, as in a switchover. */
+const EVICT_MS = 1_000;
 const DRAIN_LOOK_MS = 10;
 const ENDS = 'this member is shutting down; reconnect';
+
+export const LISTENER = Object.freeze({
+  allowHalfOpen: true,
+  noDelay: true,
+  keepAlive: true,
+  keepAliveInitialDelay: 15_000,
+});
 
 export function createProxy(options: ProxyOptions): TcpProxy {
   return new RoutedProxy(options);
@@ -107,7 +120,7 @@ class RoutedProxy implements TcpProxy {
   readonly #load = new Map<string, number>();
   readonly #seekers = new Map<Seeker | Transfer, Socket>();
   readonly #parting = new Set<Socket>();
-  #unsubscribe: () => void = () => {};
+  #subscriptions: readonly ((() => void) | undefined)[] = [];
   #introducing: NodeJS.Timeout | null = null;
   #accepted = 0;
   #refused = 0;
@@ -117,6 +130,8 @@ class RoutedProxy implements TcpProxy {
   #isHandingOver = false;
   /** Those that are to end because this proxy does. */
   readonly #ending = new Set<Link>();
+  /** Clients that must leave their server because of a new host restriction. */
+  readonly #evicted = new WeakSet<Socket>();
 
   constructor(options: ProxyOptions) {
     this.#options = options;
@@ -125,12 +140,7 @@ class RoutedProxy implements TcpProxy {
     this.#introductions = accounts === undefined ? null : new Introductions(accounts);
     this.#waitMs = options.waitMs ?? PROXY_DEFAULTS.waitMs;
     this.#maxWaiting = options.maxWaiting ?? PROXY_DEFAULTS.maxWaiting;
-    this.#server = createServer({
-      allowHalfOpen: true,
-      noDelay: true,
-      keepAlive: true,
-      keepAliveInitialDelay: KEEP_ALIVE_MS,
-    });
+    this.#server = createServer(LISTENER);
     this.#server.on('connection', (client) => this.#accept(client));
   }
 
@@ -144,7 +154,10 @@ class RoutedProxy implements TcpProxy {
         this.#server.on('error', (error) =>
           this.#warn('proxy cannot accept connections', { error }),
         );
-        this.#unsubscribe = this.#options.routes.subscribe((route) => this.#follow(route));
+        this.#subscriptions = [
+          this.#options.routes.subscribe((route) => this.#follow(route)),
+          this.#options.hosts?.subscribe(() => this.#followHosts()),
+        ];
         const address = this.#server.address();
         resolve({ host, port: typeof address === 'object' && address ? address.port : port });
       });
@@ -172,7 +185,7 @@ class RoutedProxy implements TcpProxy {
   }
 
   close(): Promise<void> {
-    this.#unsubscribe();
+    for (const end of this.#subscriptions) end?.();
     if (this.#introducing !== null) clearTimeout(this.#introducing);
     const closed = new Promise<void>((resolve) => {
       // An error here means that it was not listening.
@@ -210,7 +223,7 @@ class RoutedProxy implements TcpProxy {
       client,
       gate: this.#gate,
       deadlineMs: this.#waitMs,
-      choose: (tried) => this.#choose(tried),
+      choose: (tried) => this.#choose(client, tried),
       wanted: (backend) => this.#isWanted(backend),
       found: (backend, socket) => {
         this.#seekers.delete(seeker);
@@ -228,11 +241,40 @@ class RoutedProxy implements TcpProxy {
     seeker.start();
   }
 
-  #choose(tried: ReadonlySet<string>, kind = this.#options.kind): Backend | null {
-    const backends = backendsFor(kind, this.#options.routes.current());
+  #choose(client: Socket, tried: ReadonlySet<string>, kind = this.#options.kind): Backend | null {
+    const backends = backendsFor(kind, this.#options.routes.current()).flatMap(
+      (backend) => this.#approach(backend, client) ?? [],
+    );
     this.#turn += 1;
     const load = (key: string): number => this.#load.get(key) ?? 0;
     return leastLoaded(backends, { load, tried, turn: this.#turn });
+  }
+
+  #approach(backend: Backend, client: Socket): Backend | null {
+    const { hosts } = this.#options;
+    const address = plainAddress(client.remoteAddress);
+    return approach(backend, address, hosts === undefined ? [] : hosts.patternsOn(backend.member));
+  }
+
+  #followHosts(): void {
+    for (const [link, backend] of [...this.#links]) this.#evictIfExposed(link, backend);
+    for (const seeker of [...this.#seekers.keys()]) seeker.routeChanged();
+  }
+
+  /** A connection from before a restriction may have logged in to that account, or could change to it. */
+  #evictIfExposed(link: Link, backend: Backend): void {
+    const { client } = link;
+    if (backend.isRelayed || this.#evicted.has(client)) return;
+    if (!this.#approach(backend, client)?.isRelayed) return;
+    this.#evicted.add(client);
+    const cut = (): void => {
+      if (!this.#links.delete(link)) return;
+      this.#disconnections.record('proxy', 'HostRestriction', 1);
+      link.cut();
+    };
+    if (link.isMet && !link.mayEnd) cut();
+    else link.hold();
+    setTimeout(cut, EVICT_MS).unref();
   }
 
   /** Nobody begins anything on a primary that hands over. */
@@ -244,6 +286,7 @@ class RoutedProxy implements TcpProxy {
   #join(client: Socket, socket: Socket, backend: Backend, moved?: MovableSession): void {
     const key = backendKey(backend);
     this.#load.set(key, (this.#load.get(key) ?? 0) + 1);
+    this.#evicted.delete(client);
     let isEnding = false;
     const link = new Link({
       ...{ client, server: socket, isMoved: moved !== undefined },
@@ -272,6 +315,7 @@ class RoutedProxy implements TcpProxy {
     this.#links.set(link, backend);
     this.#introduceSoon();
     if (isLeaving(backend, this.#options.routes.current())) link.hold();
+    if (this.#links.has(link)) this.#evictIfExposed(link, backend);
   }
 
   #conversation(backend: Backend, moved: MovableSession | undefined): Conversation | null {
@@ -289,7 +333,7 @@ class RoutedProxy implements TcpProxy {
     const transfer = new Transfer({
       ...{ client, session, accounts, introductions, gate: this.#gate, deadlineMs: holdMs },
       // Also on the replicas' endpoint: what it has read or written may not be on a replica yet.
-      choose: (tried) => this.#choose(tried, 'primary'),
+      choose: (tried) => this.#choose(client, tried, 'primary'),
       wanted: (backend) => this.#isWanted(backend),
       arrived: (backend, socket) => {
         this.#seekers.delete(transfer);
@@ -334,8 +378,13 @@ class RoutedProxy implements TcpProxy {
     for (const [link, backend] of this.#links) {
       if (stillServed(backend, route)) {
         if (this.#ending.has(link) || isLeaving(backend, route)) link.hold();
-        else link.release();
+        else if (!this.#evicted.has(link.client)) link.release();
         continue;
+      }
+      // A relay accepts clients while its mysqld is down. They wait for the next server, like others.
+      if (backend.isRelayed && !link.isMet) {
+        link.hold();
+        if (!this.#links.has(link)) continue;
       }
       this.#links.delete(link);
       link.cut();
@@ -365,13 +414,15 @@ class RoutedProxy implements TcpProxy {
   }
 
   #endAtBorder(client: Socket, why: string): void {
-    const text = `connection closed by a change of primary: ${why}`;
+    const cause = this.#evicted.has(client) ? 'a new host restriction' : 'a change of primary';
+    const text = `connection closed by ${cause}: ${why}`;
     this.#dismiss(client, text, client.readableLength > 0);
   }
 
   /** Between two statements. If the client has sent one, it was not passed on, and the client is told so. */
   #dismiss(client: Socket, text: string, isAsking: boolean): void {
-    this.#disconnections.record('proxy', text === ENDS ? 'Shutdown' : 'Switchover', 1);
+    const reason = this.#evicted.has(client) ? 'HostRestriction' : 'Switchover';
+    this.#disconnections.record('proxy', text === ENDS ? 'Shutdown' : reason, 1);
     this.#refuse(client, isAsking ? errorAnswer(ER_SERVER_SHUTDOWN, text) : null, text);
   }
 

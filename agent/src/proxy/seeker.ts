@@ -4,6 +4,7 @@
  * so gets through at the moment the new primary opens, without an error.
  */
 import type { Socket } from 'node:net';
+import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import { type Backend, backendKey } from './backend.ts';
 import type { DialGate } from './dial-gate.ts';
 
@@ -78,11 +79,12 @@ export class Seeker {
     if (backend === null) return;
     const { gate, found } = this.#options;
     const key = backendKey(backend);
-    const { host, port } = backend;
+    const { host, from } = backend;
+    const port = backend.isRelayed ? RELAY_PORT : backend.port;
     const timeoutMs = CONNECT_MS[backend.role];
     // Both callbacks come in a later turn.
     const abandon = gate.dial(
-      { key, host, port, timeoutMs },
+      { key, host, port, from, timeoutMs },
       {
         connected: (socket) => {
           this.#attempt = null;
@@ -91,7 +93,10 @@ export class Seeker {
         },
         failed: (code) => {
           this.#attempt = null;
-          this.#failed(key, `${backend.member}: ${code}`);
+          this.#failed(
+            key,
+            `${backend.member}${backend.isRelayed ? `, port ${port}` : ''}: ${code}`,
+          );
         },
       },
     );

@@ -18,6 +18,7 @@ export const CAPABILITIES = [
   'upgrade-v1',
   'account-sweep-v1',
   'application-secret-v1',
+  'host-restrictions-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

@@ -15,13 +15,15 @@ export const DISCONNECTION_CAUSES = Object.freeze({
   AccessWithdrawn: 'their account was locked, was dropped or lost privileges',
   ServerUnavailable: 'their server lost its role or stopped responding',
   ServerConnectionLost: 'the connection to their server failed',
+  HostRestriction: 'an account got a host restriction that excludes their address',
 });
 
 export type DisconnectionReason = keyof typeof DISCONNECTION_CAUSES;
 
 /** Whether sessions are expected to close for this reason, so that it is no warning. */
 export function isPlannedDisconnection(reason: string): boolean {
-  return ['Switchover', 'Shutdown', 'Fenced', 'Promotion', 'AccessWithdrawn'].includes(reason);
+  const access = ['AccessWithdrawn', 'HostRestriction'];
+  return ['Switchover', 'Shutdown', 'Fenced', 'Promotion', ...access].includes(reason);
 }
 
 /** Client sessions that a member closed at about the same time, for one reason. */

@@ -17,6 +17,7 @@ import type { Endpoint } from './endpoint.ts';
 import { parseEventsAnswer } from './events.ts';
 import { parseFenceRequest } from './fence.ts';
 import { parseForceApplyRequest } from './force-apply.ts';
+import { parseHostPatternsAnswer } from './host-patterns.ts';
 import { parseMarkAnswer, parseMarkRequest } from './mark.ts';
 import { parseMarkedAccounts } from './marked-accounts.ts';
 import { parseMemberReport } from './member-report.ts';
@@ -123,6 +124,14 @@ export const AGENT_ENDPOINTS = {
     callers: MEMBERS,
     answer: parseHotTablesAnswer,
     timeoutMs: 25_000,
+  },
+  /** Which host restrictions the caller's proxy would satisfy with its own address. */
+  hostPatterns: {
+    method: 'GET',
+    path: '/v1/accounts/hosts',
+    callers: MEMBERS,
+    answer: parseHostPatternsAnswer,
+    idempotent: true,
   },
   /** A voter that is about to be removed stops acknowledging. */
   silence: {

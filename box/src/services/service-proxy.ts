@@ -62,7 +62,10 @@ export class ServiceProxy {
   }
 
   #join(client: Socket, { host, port }: Target): void {
-    const server = connect({ host, port });
+    // Like kube-proxy, it keeps the client's address, which host restrictions of accounts depend on.
+    const from = client.remoteAddress ?? '';
+    const isKept = from !== '127.0.0.1' && from.startsWith('127.') && host.startsWith('127.');
+    const server = connect({ host, port, ...(isKept && { localAddress: from }) });
     this.#track(server);
     const timer = setTimeout(() => server.destroy(), CONNECT_MS);
     server.once('connect', () => {

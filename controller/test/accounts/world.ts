@@ -61,6 +61,8 @@ export class World implements AsyncDisposable {
   answer: (member: string, request: AccountsRequest) => Answer = () => DONE;
   /** What the active site has set, on a standby. */
   replicatedPassword = '';
+  /** By member. One that has none does not answer. */
+  reports: Record<string, object> = {};
   readonly #api: TestApi;
 
   constructor(api: TestApi) {
@@ -173,6 +175,8 @@ export class World implements AsyncDisposable {
         record: (event: EventToRecord<AccountEventReason>) => void this.events.push(event),
       },
       members: {
+        status: async ({ member }: MemberTarget) =>
+          this.reports[member] ?? Promise.reject(new MemberError(member, 'UNREACHABLE')),
         checkPassword: async (_target: MemberTarget, { password }: { password: string }) => ({
           differs: password !== this.replicatedPassword,
         }),

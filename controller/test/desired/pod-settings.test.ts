@@ -222,7 +222,7 @@ test('a restricted policy keeps members, Jobs, the exporter, sidecars and the li
       .flatMap(({ ports }) => ports.map(({ port }) => port));
   assert.deepEqual(openTo('shop'), [3306, 6446, 6447, 2020]);
   assert.deepEqual(openTo('prometheus'), [9104, 9105, 2020]);
-  assert.deepEqual(openTo('mysql'), [3306, 6446, 6447, 2020, 2380, 8443]);
+  assert.deepEqual(openTo('mysql'), [3306, 6446, 6447, 2020, 2380, 6448, 8443]);
   assert.deepEqual(openTo('mysql-backup'), [3306, 6446, 6447, 2020, 8443]);
   assert.deepEqual(openTo('radondb-controller'), [8443]);
   assert.equal(ingress.filter(({ from }) => from === undefined).length, 1, 'only the link is open');

@@ -28,6 +28,8 @@ export const ACCOUNT_REASONS = Object.freeze({
   waitingForDatabase: 'WaitingForDatabase',
   /** ForeignGrants: grants on schemas of others remain from an earlier release. */
   grantsRetained: 'GrantsRetained',
+  /** HostsNotEnforced: the proxy of an older agent ignores spec.hosts. */
+  agentTooOld: 'AgentTooOld',
   /** Reconciling: the Secret does not exist yet. */
   secretNotFound: 'SecretNotFound',
   /** Reconciling: the Secret has no such key yet. */

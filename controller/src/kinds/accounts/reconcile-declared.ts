@@ -171,6 +171,7 @@ class Run {
     }
     await this.#say(verdict, result.state === 'ready' ? planned.status : null);
     return {
+      ...(planned.requeueAfterMs && { requeueAfterMs: planned.requeueAfterMs }),
       ...waitFor(verdict.reason, outcome, this.#deps.now()),
       ...(requeueAfterMs && { requeueAfterMs }),
     };

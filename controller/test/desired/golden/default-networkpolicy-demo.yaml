@@ -9,7 +9,7 @@ metadata:
     app.kubernetes.io/managed-by: radondb-mysql
     radondb.com/cluster: demo
   annotations:
-    radondb.com/applied: 945b83d9e1f1e87c
+    radondb.com/applied: 1b826083110d3c8c
   ownerReferences:
     - apiVersion: radondb.com/v1
       kind: MysqlCluster
@@ -42,6 +42,8 @@ spec:
       ports:
         - protocol: TCP
           port: 2380
+        - protocol: TCP
+          port: 6448
     - from:
         - podSelector:
             matchLabels:

@@ -5,6 +5,11 @@ import { MYSQL_USERS } from '@radondb/kube/resources';
 import { RETRY_MS } from '../outcome.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
+import {
+  type HostRestrictionDeps,
+  RECHECK_AGENTS_MS,
+  unenforcedHosts,
+} from './host-restriction.ts';
 import { type ObserveUserDeps, observeUser } from './observe.ts';
 import { accountsOf, planUser } from './plan.ts';
 import { publishConnection } from './publish-connection.ts';
@@ -13,6 +18,7 @@ import { retainedCondition, retainedStatus, tenantGrants } from './tenancy.ts';
 
 export type MysqlUserDeps = DeclaredDeps &
   StandbyPasswordDeps &
+  HostRestrictionDeps &
   Pick<ObserveUserDeps, 'usersOf' | 'databasesIn' | 'operator'>;
 
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
@@ -28,7 +34,9 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
         const compared = isStandby ? await comparePassword(deps, observation, signal) : null;
         const isReplicated = compared === 'equal';
+        const unenforced = await unenforcedHosts(deps, observation, signal);
         return {
+          ...(unenforced.length > 0 && { requeueAfterMs: RECHECK_AGENTS_MS }),
           plan: compared === null || isReplicated ? plan : { do: 'say', verdict: compared },
           publish: (isApplied) =>
             publishConnection(deps, observation, isApplied || isReplicated, signal),
@@ -39,7 +47,7 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
               requeueAfterMs: RETRY_MS.unreachable,
             }),
           always: retainedStatus(observation, tenant),
-          ...(tenant && { warnings: retainedCondition(tenant) }),
+          warnings: [...(tenant ? retainedCondition(tenant) : []), ...unenforced],
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,

@@ -5,6 +5,7 @@ import {
   statefulSetName,
   versionedDefaults,
 } from '@radondb/api';
+import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import { EXPORTER_PORT } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { backupPodLabels } from './backup-network-policy.ts';
@@ -23,7 +24,7 @@ export function hasNetworkPolicy({ networkPolicy: spec, defaultsVersion }: Clust
   return spec.enabled !== false;
 }
 
-/** Raft is for the members, and the agents' API also for the controller and backup Jobs. */
+/** Raft and the relay are for the members, and the agents' API also for the controller and backup Jobs. */
 export function networkPolicy(model: ClusterModel): DesiredObject {
   const members = { podSelector: { matchLabels: memberSelector(model) } };
   const jobs = model.backup ? [{ podSelector: { matchLabels: backupPodLabels(model.name) } }] : [];
@@ -34,7 +35,7 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
     .flatMap(({ ports = [] }) => ports)
     .map(({ protocol = 'TCP', containerPort }) => ({ protocol, port: containerPort }));
   const internal = [
-    { from: [members], ports: portsOf('raft') },
+    { from: [members], ports: [...portsOf('raft'), tcp(RELAY_PORT)] },
     { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
     // The other site's address is not known in advance. The port requires a client certificate.
     ...rule(spec?.sites, sites ? [tcp(LINK_PORT)] : []),

@@ -1,0 +1,121 @@
+/**
+ * Keeps the proxy's address from opening accounts that the client's own address would not open.
+ * The proxy cannot read the user name of an encrypted login or COM_CHANGE_USER, so it decides by
+ * address alone, and mysqld enforces the result. See docs/design/adr/0100-mysqld-enforces-host-restrictions.md.
+ */
+import { setTimeout as delay } from 'node:timers/promises';
+import { PeerRefusedError } from '@radondb/agent-client';
+import type { HostPatternsAnswer } from '@radondb/api/agent-protocol';
+import type { MysqldServer } from '../ports.ts';
+import { admits, admitsAll, plainAddress } from './host-pattern.ts';
+import type { RouteSource } from './route-table.ts';
+
+const READ_EVERY_MS = 500;
+const ASK_EVERY_MS = 1_000;
+
+export interface HostSource {
+  /** The account hosts on that member that admit this proxy's address. Undefined: not known yet. */
+  patternsOn(member: string): readonly string[] | undefined;
+  /** Calls the listener after each change. Returns a function that ends it. */
+  subscribe(listener: () => void): () => void;
+}
+
+export interface HostRestrictionsParts {
+  readonly routes: RouteSource;
+  /** All members, including this one. */
+  members(): readonly string[];
+  /** The hosts of all accounts on this member's mysqld. Null while it is down. */
+  readHosts(): Promise<readonly string[] | null>;
+  ask(member: string): Promise<HostPatternsAnswer>;
+}
+
+export async function readAccountHosts(
+  server: MysqldServer,
+  signal: AbortSignal,
+): Promise<readonly string[] | null> {
+  if (server.state !== 'up') return null;
+  const sql = 'SELECT DISTINCT host AS host FROM mysql.user ORDER BY 1';
+  const rows = await server.sql.rows('read the hosts of accounts', sql, { signal });
+  return rows.map((row) => String(row['host']));
+}
+
+/** What cannot be read or asked keeps its last value, so that a failover never waits for this. */
+export class HostRestrictions implements HostSource {
+  readonly #parts: HostRestrictionsParts;
+  readonly #known = new Map<string, readonly string[]>();
+  readonly #asking = new Set<string>();
+  readonly #listeners = new Set<() => void>();
+  #own: readonly string[] | null = null;
+
+  constructor(parts: HostRestrictionsParts) {
+    this.#parts = parts;
+  }
+
+  patternsOn(member: string): readonly string[] | undefined {
+    return this.#known.get(member);
+  }
+
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** The account hosts on this member that admit an address. Null: not read yet. */
+  admitting(address: string | undefined): readonly string[] | null {
+    const plain = plainAddress(address);
+    return this.#own?.filter((pattern) => admits(pattern, plain)) ?? null;
+  }
+
+  /** The caller's address is the one that this member sees, whatever the network does to it. */
+  async answer(caller: string | undefined): Promise<HostPatternsAnswer> {
+    if (this.#own === null) await this.#read();
+    return { patterns: this.admitting(caller) };
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    const { routes, members } = this.#parts;
+    const askAll = (): void => {
+      for (const member of members()) void this.#ask(member);
+    };
+    const unsubscribe = routes.subscribe(({ primary, replicas }) => {
+      for (const target of [primary, ...replicas])
+        if (target !== null && !this.#known.has(target.member)) void this.#ask(target.member);
+    });
+    const timer = setInterval(askAll, ASK_EVERY_MS);
+    askAll();
+    while (!signal.aborted) {
+      await this.#read();
+      await delay(READ_EVERY_MS, undefined, { signal }).catch(() => {});
+    }
+    clearInterval(timer);
+    unsubscribe();
+  }
+
+  async #read(): Promise<void> {
+    const hosts = await this.#parts.readHosts().catch(() => null);
+    if (hosts === null) return;
+    const before = this.#own;
+    this.#own = hosts.filter((host) => !admitsAll(host));
+    this.#tell(before, this.#own);
+  }
+
+  async #ask(member: string): Promise<void> {
+    if (this.#asking.has(member)) return;
+    this.#asking.add(member);
+    const patterns = await this.#parts.ask(member).then(
+      (answer) => answer.patterns,
+      // An older agent has no relay either. A MysqlUser reports that in a condition.
+      (error: unknown) => (error instanceof PeerRefusedError && error.status === 404 ? [] : null),
+    );
+    this.#asking.delete(member);
+    if (patterns === null) return;
+    const before = this.#known.get(member) ?? null;
+    this.#known.set(member, patterns);
+    this.#tell(before, patterns);
+  }
+
+  #tell(before: readonly string[] | null, now: readonly string[]): void {
+    if (before?.length === now.length && before.every((it, at) => it === now[at])) return;
+    for (const listener of [...this.#listeners]) listener();
+  }
+}

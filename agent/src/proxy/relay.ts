@@ -1,0 +1,90 @@
+/** Connects other proxies to this member's mysqld from an address that only `%` accounts admit. */
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
+import { RELAY_PORT } from '@radondb/api/agent-protocol';
+import type { EventLog } from '@radondb/runtime';
+import type { AgentConfig } from '../config/agent-config.ts';
+import { spokenFrom } from '../config/local-address.ts';
+import type { Backend } from './backend.ts';
+import { DialGate } from './dial-gate.ts';
+import { ER_HOST_NOT_PRIVILEGED, ER_SERVER_SHUTDOWN, initialErrorPacket } from './error-packet.ts';
+import type { HostRestrictions } from './host-restrictions.ts';
+import { Link, reset } from './link.ts';
+import { LISTENER, PROXY_DEFAULTS } from './proxy.ts';
+import { Seeker } from './seeker.ts';
+
+/** Any process may use any address in 127.0.0.0/8, and hardly any account names this one. */
+export const NEUTRAL_ADDRESS = '127.255.255.254';
+
+export interface RelayOptions {
+  readonly config: Pick<AgentConfig, 'member' | 'listen'>;
+  readonly hosts: Pick<HostRestrictions, 'admitting' | 'subscribe'>;
+  readonly log: EventLog;
+}
+
+/** Resolves when it listens. The proxy at the other end follows the route, so this does not. */
+export async function startRelay(options: RelayOptions): Promise<{ close(): Promise<void> }> {
+  const { config, hosts, log } = options;
+  const { member, listen } = config;
+  const backend: Backend = {
+    ...{ member, role: 'primary', epoch: 0, from: NEUTRAL_ADDRESS, port: listen.mysql.port },
+    host: spokenFrom(listen.mysql).localAddress ?? '127.0.0.1',
+  };
+  const gate = new DialGate();
+  const clients = new Set<Socket>();
+  const cutAll = (): void => {
+    for (const client of clients) reset(client);
+  };
+  const server = createServer(LISTENER, (client) => {
+    clients.add(client);
+    client.once('close', () => clients.delete(client));
+    const refuse = (code: number, why: string): void => {
+      client.end(initialErrorPacket(code, why), () => client.destroy());
+    };
+    const seeker = new Seeker({
+      ...{ client, gate, deadlineMs: PROXY_DEFAULTS.waitMs },
+      choose: () => backend,
+      wanted: () => true,
+      found: (_backend, socket) => {
+        const nothing = (): void => {};
+        const events = {
+          onClosed: nothing,
+          onUnmet: nothing,
+          onLeft: nothing,
+          onServerLost: nothing,
+        };
+        new Link({
+          client,
+          server: socket,
+          conversation: null,
+          ...events,
+          onUnanswerable: nothing,
+        });
+      },
+      gaveUp: () => refuse(ER_SERVER_SHUTDOWN, `${member} does not accept connections`),
+      left: () => {},
+    });
+    const [pattern] = hosts.admitting(NEUTRAL_ADDRESS) ?? [];
+    if (pattern === undefined) return seeker.start();
+    seeker.dispose();
+    refuse(
+      ER_HOST_NOT_PRIVILEGED,
+      `The proxy cannot enforce host restrictions for your address, because the account host '${pattern}' includes ${NEUTRAL_ADDRESS}. Narrow that host, or connect without the proxy`,
+    );
+  });
+  await once(
+    server.listen({ host: listen.primaryProxy.host, port: RELAY_PORT, backlog: 4_096 }),
+    'listening',
+  );
+  server.on('error', (error) => log.warn({ error }, 'relay cannot accept connections'));
+  const unsubscribe = hosts.subscribe(() => {
+    if (hosts.admitting(NEUTRAL_ADDRESS)?.length) cutAll();
+  });
+  return {
+    close: async () => {
+      unsubscribe();
+      cutAll();
+      await new Promise((resolve) => server.close(resolve));
+    },
+  };
+}

@@ -1,0 +1,157 @@
+import assert from 'node:assert/strict';
+import { BlockList } from 'node:net';
+import { test } from 'node:test';
+import { PeerRefusedError } from '@radondb/agent-client';
+import fc from 'fast-check';
+import mysql from 'mysql2/promise';
+import { approach } from '../../src/proxy/backend.ts';
+import { admits } from '../../src/proxy/host-pattern.ts';
+import { HostRestrictions } from '../../src/proxy/host-restrictions.ts';
+import { createProxy } from '../../src/proxy/proxy.ts';
+import { NEUTRAL_ADDRESS, startRelay } from '../../src/proxy/relay.ts';
+import { RouteTable } from '../../src/proxy/route-table.ts';
+import { aMysql, PASSWORD, USER } from './fake-mysql.ts';
+import { aClient, aDeadTarget, aRoute, aServer, HOST, SILENT, until } from './fakes.ts';
+
+const SEED = { seed: 36, numRuns: 500 };
+
+test('a network admits the addresses that it contains, in both notations', () => {
+  fc.assert(
+    fc.property(fc.ipV4(), fc.ipV4(), fc.integer({ min: 1, max: 32 }), (base, other, bits) => {
+      const network = new BlockList();
+      network.addSubnet(base, bits);
+      const mask = [0, 8, 16, 24].map((it) => 256 - 2 ** Math.min(8, Math.max(0, it + 8 - bits)));
+      for (const address of [base, other, base.replace(/\d+$/, '77')])
+        for (const pattern of [`${base}/${bits}`, `${base}/${mask.join('.')}`])
+          assert.equal(admits(pattern, address), network.check(address), pattern);
+    }),
+    SEED,
+  );
+  assert.equal(admits('10.0.0.0/8', 'fd00::1'), false);
+});
+
+test('wildcards match as in LIKE', () => {
+  const text = (...units) => fc.string({ unit: fc.constantFrom(...units), maxLength: 7 });
+  fc.assert(
+    fc.property(text('1', 'F', ':', '%', '_'), text('1', 'f', ':'), (pattern, address) => {
+      const like = new RegExp(`^${pattern.replaceAll('%', '.*').replaceAll('_', '.')}$`, 'i');
+      assert.equal(admits(pattern, address), pattern === '' || like.test(address));
+    }),
+    SEED,
+  );
+  assert.equal(admits('10.0.0.\\%', '10.0.0.1'), false);
+});
+
+test('a client is relayed only if the proxy matches a host that the client does not', () => {
+  const [pod, local] = [{ host: '10.244.1.5' }, { host: '127.3.0.1' }];
+  const relayed = { ...pod, isRelayed: true };
+  assert.deepEqual(approach(pod, '192.168.0.7', []), pod);
+  assert.deepEqual(approach(pod, '10.244.2.9', ['10.0.0.0/8', '10.244.%']), pod);
+  assert.deepEqual(approach(pod, '10.77.0.1', ['10.0.0.0/8', '10.244.%']), relayed);
+  assert.deepEqual(approach(pod, '127.0.0.1', ['10.0.0.0/8']), relayed);
+  assert.equal(approach(pod, '10.244.2.9', undefined), null);
+  assert.deepEqual(approach(local, '127.0.0.9', undefined), { ...local, from: '127.0.0.9' });
+});
+
+test('a member that cannot be asked keeps its last answer, and an older agent has no patterns', async (t) => {
+  t.mock.timers.enable({ apis: ['setInterval'] });
+  let isDown = false;
+  const hosts = new HostRestrictions({
+    routes: new RouteTable(),
+    members: () => ['new', 'old', 'silent'],
+    readHosts: async () => ['%', '', 'localhost', '10.244.%', '192.168.%'],
+    ask: async (member) => {
+      if (member === 'old') throw new PeerRefusedError(member, 404, { message: '', details: [] });
+      if (member === 'silent' || isDown) throw new Error('ECONNREFUSED');
+      return await hosts.answer('::ffff:10.244.1.5');
+    },
+  });
+  const stop = new AbortController();
+  t.after(() => stop.abort());
+  void hosts.run(stop.signal);
+  await until('an answer', () => hosts.patternsOn('new') !== undefined);
+  isDown = true;
+  t.mock.timers.tick(1_000);
+  await new Promise(setImmediate);
+  const known = ['new', 'old', 'silent'].map((it) => hosts.patternsOn(it));
+  assert.deepEqual(known, [['10.244.%'], [], undefined]);
+});
+
+/**
+ * A proxy whose address matches `patterns`, and the relay of `target`. The route has the IPv6 form
+ * of loopback addresses, so that the proxy treats them like those of pods.
+ */
+async function aWorld(t, target, patterns) {
+  const listeners = new Set();
+  const state = { patterns, neutral: [] };
+  const hosts = {
+    patternsOn: () => state.patterns,
+    admitting: () => state.neutral,
+    subscribe: (listener) => {
+      listeners.add(listener);
+      return () => listeners.delete(listener);
+    },
+  };
+  const config = { member: target.member, listen: { mysql: target, primaryProxy: target } };
+  const relay = await startRelay({ config, hosts, log: SILENT });
+  const routes = new RouteTable(aRoute({ primary: { ...target, host: `::ffff:${HOST}` } }));
+  const accounts = { passwordOf: async () => PASSWORD, authority: async () => '' };
+  const listen = { host: HOST, port: 0 };
+  const proxy = createProxy({ listen, kind: 'primary', routes, hosts, accounts, log: SILENT });
+  const { port } = await proxy.start();
+  t.after(() => Promise.all([proxy.close(), relay.close()]));
+  const change = (fields) => {
+    Object.assign(state, fields);
+    for (const listener of listeners) listener();
+  };
+  return { port, proxy, routes, change };
+}
+
+const sources = (server) => [...server.sockets].map((it) => it.remoteAddress);
+
+test('a client waits until the patterns are known, and then reaches mysqld from the neutral address', async (t) => {
+  const server = await aServer('a');
+  t.after(() => server.close());
+  const { port, proxy, change } = await aWorld(t, server.target, undefined);
+  const client = aClient(port);
+  await until('it waits', () => proxy.counters().waiting === 1);
+  assert.equal(server.accepted, 0);
+  change({ patterns: ['10.%'] });
+  await client.heard('hello from a');
+  assert.deepEqual(sources(server), [NEUTRAL_ADDRESS]);
+
+  change({ neutral: ['127.%'] });
+  assert.equal(await client.ended, 'ECONNRESET');
+  await aClient(port).heard("the account host '127.%' includes 127.255.255.254");
+  assert.equal(server.accepted, 1);
+});
+
+test('a new restriction moves or closes only the connections that it concerns', async (t) => {
+  const server = await aMysql('a');
+  t.after(() => server.close());
+  const { port, proxy, change } = await aWorld(t, server.target, []);
+  const login = { host: HOST, port, user: USER, password: PASSWORD };
+  const [idle, busy] = [await mysql.createConnection(login), await mysql.createConnection(login)];
+  idle.on('error', () => {});
+  const closed = new Promise((resolve) => busy.once('error', resolve));
+  await busy.query('BEGIN');
+  change({ patterns: ['127.0.0.%'] });
+  await idle.query('SELECT who');
+  assert.deepEqual([proxy.counters().moved, sources(server)], [0, [HOST, HOST]]);
+
+  change({ patterns: ['10.%'] });
+  assert.match((await closed).code, /ECONNRESET|PROTOCOL_CONNECTION_LOST/);
+  await idle.query('SELECT who');
+  await until('only the moved one is left', () => server.sockets.size === 1);
+  assert.deepEqual(sources(server), [NEUTRAL_ADDRESS]);
+});
+
+test('a relayed client whose mysqld is down waits for the next primary', async (t) => {
+  const next = await aServer('next');
+  t.after(() => next.close());
+  const { port, proxy, routes } = await aWorld(t, await aDeadTarget('dead'), ['10.%']);
+  const client = aClient(port);
+  await until('the relay has it', () => proxy.counters().active === 1);
+  routes.set(aRoute({ epoch: 2, primary: next.target }));
+  await client.heard('hello from next');
+});
