@@ -179,7 +179,7 @@ describe('radondb import', { skip: 'reason' in mysqld && mysqld.reason }, () => 
 
   it('does not advise --overwrite alone when rows went into a table that existed', async () => {
     await loaded('CREATE TABLE filled (a INT);');
-    const { err } = await load('INSERT INTO filled VALUES (1);\nINSERT INTO absent VALUES (1);');
+    const { err } = await load('INSERT INTO filled VALUES (1);\nINSERT INTO filled VALUES (1, 2);');
     assert.match(err, /first remove the imported rows from `shop`\.`filled`/);
   });
 

@@ -22,9 +22,13 @@ const CLUSTER_SETTINGS = [
 
 export type SingleServer = Awaited<ReturnType<typeof openSingleServer>>;
 
-export async function openSingleServer(installation: MysqlInstallation, myCnf: string[] = []) {
+export async function openSingleServer(
+  installation: MysqlInstallation,
+  myCnf: string[] = [],
+  replicas: string[] = [],
+) {
   const sandbox = await openMysqldSandbox(installation, { myCnf: [...CLUSTER_SETTINGS, ...myCnf] });
-  const [member] = await sandbox.cluster(['demo-0']);
+  const [member, ...others] = await sandbox.cluster(['demo-0', ...replicas]);
   const { application } = sandbox.credentials;
   const { port } = member.config.listen.mysql;
   const data = join(sandbox.directory, 'data');
@@ -42,6 +46,7 @@ export async function openSingleServer(installation: MysqlInstallation, myCnf: s
     directory: sandbox.directory,
     data,
     member,
+    replicas: others,
     credentials: sandbox.credentials,
     login,
     clientFile: files.clientFile,

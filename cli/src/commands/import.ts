@@ -13,6 +13,7 @@ import { withEndpoint } from '../with-endpoint.ts';
 interface LoadOptions {
   readonly database?: string;
   readonly overwrite?: boolean;
+  readonly allowUnencrypted?: boolean;
 }
 
 export function importCommand(context: Context): Command {
@@ -22,7 +23,11 @@ export function importCommand(context: Context): Command {
       .argument('<name>', 'name of the cluster')
       .argument('<file>', 'an SQL file, plain or gzip; "-" reads standard input')
       .option('--database <db>', 'load into this database, and refuse statements for any other')
-      .option('--overwrite', 'replace existing tables, views and stored programs'),
+      .option('--overwrite', 'replace existing tables, views and stored programs')
+      .option(
+        '--allow-unencrypted',
+        'load tables that were encrypted at the source without encryption',
+      ),
   ).action(async (name: string, file: string, options: KubeOptions & LoadOptions) => {
     const { database } = options;
     if (database !== undefined && (database === '' || isSystemSchema(database)))
@@ -39,7 +44,7 @@ async function runImport(
   { terminal }: Context,
   login: Login,
   source: Source,
-  { database, overwrite = false }: LoadOptions,
+  { database, overwrite = false, allowUnencrypted = false }: LoadOptions,
 ): Promise<void> {
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { connectToPrimary } = await import('../transfer/connection.ts');
@@ -59,7 +64,13 @@ async function runImport(
   const failure = await withProgress(
     terminal,
     () => describeProgress(importer, source.size),
-    () => importer.run({ defaultSchema, isConfined: database !== undefined, overwrite }),
+    () =>
+      importer.run({
+        defaultSchema,
+        isConfined: database !== undefined,
+        overwrite,
+        allowUnencrypted,
+      }),
   ).catch((error: Error) => error);
   const isInterrupted = stop.signal.aborted;
   // Releases the input, whose writer may still be running.

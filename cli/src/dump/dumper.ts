@@ -3,7 +3,12 @@ import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/mysql/sql';
-import { DUMP_HEADER, DUMP_TRAILER, SINGLE_DATABASE } from '../import/origin.ts';
+import {
+  ALLOW_ANY_PARENT_KEY,
+  DUMP_HEADER,
+  DUMP_TRAILER,
+  SINGLE_DATABASE,
+} from '../import/origin.ts';
 import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
 
 /** An INSERT is longer than this only if a single row is. */
@@ -11,6 +16,7 @@ const STATEMENT_BYTES = 512 * 1024;
 /** Not strict, so that zero and invalid dates load; 0 stays 0 in an AUTO_INCREMENT column. */
 const SETTINGS = `SET NAMES utf8mb4;
 SET sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', time_zone = '+00:00', foreign_key_checks = 0;
+${ALLOW_ANY_PARENT_KEY};
 `;
 
 export class Dumper {

@@ -16,10 +16,18 @@ export interface ExistingObject extends SchemaObject {
   readonly hasForeignKeys: boolean;
 }
 
+export interface ExistingConstraint {
+  readonly kind: 'FOREIGN KEY' | 'CHECK';
+  readonly schema: string;
+  readonly table: string;
+  readonly name: string;
+}
+
 /** The server as the import finds it. */
 export interface Inventory {
   readonly schemas: readonly string[];
   readonly objects: readonly ExistingObject[];
+  readonly constraints: readonly ExistingConstraint[];
   /** `lower_case_table_names` is not 0. */
   readonly ignoresCase: boolean;
 }

@@ -22,6 +22,11 @@ export interface Column {
 
 const NOT_A_COLUMN = /^(PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL|CONSTRAINT|FOREIGN|CHECK)$/;
 
+/** Whether an element of a table definition is a column, and not a key or a constraint. */
+export function isColumn([first]: readonly Token[]): boolean {
+  return first !== undefined && !NOT_A_COLUMN.test(first.key);
+}
+
 /** The columns of a CREATE TABLE statement. */
 export function columnsOf(statement: Statement): Column[] {
   return tableElements(statement).flatMap(([name, ...rest]) => {

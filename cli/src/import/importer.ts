@@ -11,12 +11,21 @@ import {
   Splitter,
   type Statement,
 } from '@radondb/mysql/sql';
-import type { SchemaObject } from './catalog.ts';
+import type { ExistingObject, SchemaObject } from './catalog.ts';
 import { openInput } from './input.ts';
+import { ALLOW_ANY_PARENT_KEY } from './origin.ts';
 import { type Plan, Planner, type PlannerOptions } from './planner.ts';
+import { Problems, RefusedFileError } from './problems.ts';
 import { Report } from './report.ts';
 import { assertSurvivedUtf16 } from './screening.ts';
-import { readServerFacts, readSessionValues, readWarnings, runOwn } from './server.ts';
+import {
+  readServerFacts,
+  readSessionValues,
+  readWarnings,
+  runOwn,
+  type ServerFacts,
+} from './server.ts';
+import { Trial } from './trial.ts';
 
 export interface Source {
   /** In bytes; null for a pipe, which can be read only once. */
@@ -24,10 +33,14 @@ export interface Source {
   open(signal: AbortSignal): AsyncIterable<Buffer>;
 }
 
-export type ImportOptions = Pick<PlannerOptions, 'defaultSchema' | 'isConfined' | 'overwrite'>;
+export type ImportOptions = Pick<
+  PlannerOptions,
+  'defaultSchema' | 'isConfined' | 'overwrite' | 'allowUnencrypted'
+>;
 
 const IMPLICIT_COMMIT = /^(CREATE|ALTER|DROP|RENAME|TRUNCATE|START|BEGIN)$/;
 const CHANGES_NOTHING = /^(SET|START|BEGIN|COMMIT|UNLOCK|SELECT)$/;
+const NON_UNIQUE_PARENT = 6124;
 
 export class Importer {
   readonly report = new Report();
@@ -40,6 +53,9 @@ export class Importer {
   readonly #connection: ByteConnection;
   readonly #source: Source;
   readonly #signal: AbortSignal;
+  readonly #problems = new Problems();
+  /** Set during the first pass. */
+  #trial: Trial | null = null;
 
   /** @param signal stops the import before the next statement */
   constructor(connection: ByteConnection, source: Source, signal: AbortSignal) {
@@ -48,16 +64,43 @@ export class Importer {
     this.#signal = signal;
   }
 
-  /** No statement is ever sent twice. @throws InputError, SqlError, or the signal's reason */
+  /** A pipe can be read only once. */
+  get hasFirstPass(): boolean {
+    return this.#source.size !== null;
+  }
+
+  /**
+   * No statement is ever sent twice.
+   *
+   * @throws RefusedFileError, InputError, SqlError, or the signal's reason
+   */
   async run(options: ImportOptions): Promise<void> {
     const facts = await readServerFacts(this.#connection);
-    const dryRun = new Planner({ ...facts, ...options });
-    if (this.#source.size !== null) await this.#read(dryRun, facts.maxStatementBytes);
+    const doomed = this.hasFirstPass ? await this.#check(facts, options) : [];
     this.phase = 'loading';
-    const planner = new Planner({ ...facts, ...options, doomed: dryRun.guard.dropped });
-    await this.#read(planner, facts.maxStatementBytes);
+    await this.#connection.run(ALLOW_ANY_PARENT_KEY);
+    await this.#read(new Planner({ ...facts, ...options, doomed }), facts.maxStatementBytes);
     if (this.report.hasUncommittedRows)
       throw new InputError('The input turns autocommit off and ends without COMMIT.');
+  }
+
+  /** The first pass. Resolves to the existing objects that the dump drops. */
+  async #check(facts: ServerFacts, options: ImportOptions): Promise<ExistingObject[]> {
+    const onProblem = (message: string, line: number): void => this.#problems.add(line, message);
+    const planner = new Planner({ ...facts, ...options, onProblem });
+    this.#trial = await Trial.open(this.#connection, facts);
+    await this.#read(planner, facts.maxStatementBytes).catch((error) => this.#note(error));
+    await this.#trial.close();
+    this.#trial = null;
+    if (!this.#problems.isEmpty) throw new RefusedFileError(this.#problems.describe());
+    return planner.guard.dropped;
+  }
+
+  /** Records a refusal of the first pass, and throws any other error again. */
+  #note(error: unknown): void {
+    if (!(error instanceof InputError)) throw error;
+    this.#problems.add(error.line ?? this.line, error.message);
+    this.line = null;
   }
 
   async #read(planner: Planner, maxStatementBytes: number): Promise<void> {
@@ -66,7 +109,7 @@ export class Importer {
     const splitter = new Splitter(maxStatementBytes);
     // While the server runs an INSERT, the next statement of a file is read, but not yet sent. A
     // pipe may pause for any length of time, which would delay the news of an error.
-    const readsAhead = this.#source.size !== null;
+    const readsAhead = this.hasFirstPass;
     let running = Promise.resolve();
     const drain = async (): Promise<void> => {
       for (;;) {
@@ -75,6 +118,7 @@ export class Importer {
         await running;
         this.#signal.throwIfAborted();
         running = this.#handle(planner, piece, input.isUtf16);
+        if (this.phase === 'checking') running = running.catch((error) => this.#note(error));
         if (readsAhead && piece.text.startsWith('INSERT')) running.catch(() => {});
         else await running;
       }
@@ -90,7 +134,7 @@ export class Importer {
     } finally {
       await running;
     }
-    planner.origin.assertComplete();
+    planner.finish();
   }
 
   async *#countedBytes(): AsyncGenerator<Buffer> {
@@ -108,9 +152,12 @@ export class Importer {
     const statement = readStatement(sql, planner.settings.dialect);
     if (statement.tokens.length === 0) return;
     this.line = line;
-    const plan = planner.plan(statement);
+    const plan = planner.plan(statement, line);
     if (isUtf16 && plan.sql !== null) assertSurvivedUtf16(statement);
-    if (this.phase === 'loading') {
+    if (this.#trial !== null) {
+      for (const message of await this.#trial.check(statement, plan, planner.settings))
+        this.#problems.add(line, message);
+    } else {
       await this.#commitBefore(statement, plan);
       await this.#execute(statement, plan, line);
       if (planner.settings.isUncertain)
@@ -145,12 +192,14 @@ export class Importer {
   }
 
   async #checkWarnings(table: SchemaObject | undefined, line: number): Promise<void> {
-    for (const { text, hasChangedData } of await readWarnings(this.#connection, table)) {
+    for (const { code, text, hasChangedData } of await readWarnings(this.#connection, table)) {
       if (hasChangedData)
         throw new InputError(
           `MySQL did not store a value as the dump has it (${text}). The statement has run, so the table contains the changed value.`,
         );
-      this.report.warn(line, text);
+      const foreignKey = code === NON_UNIQUE_PARENT ? /'(.*)'/.exec(text)?.[1] : undefined;
+      if (foreignKey === undefined) this.report.warn(line, text);
+      else this.report.changed({ kind: 'nonUniqueParent', detail: foreignKey });
     }
   }
 }

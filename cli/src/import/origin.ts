@@ -2,6 +2,8 @@
 
 import { InputError, type Statement } from '@radondb/mysql/sql';
 
+/** Lets a foreign key refer to a non-unique key, as MySQL did before 8.4 and MariaDB does. */
+export const ALLOW_ANY_PARENT_KEY = '/*!80400 SET restrict_fk_on_non_standard_key = 0 */';
 /** The first and last lines of `radondb dump`. The last one is also mysqldump's. */
 export const DUMP_HEADER = '-- RadonDB MySQL dump';
 export const DUMP_TRAILER = '-- Dump completed';
@@ -13,6 +15,8 @@ export class Origin {
   /** The database that the header names. */
   database: string | null = null;
   isSingleDatabase = false;
+  isMariadb = false;
+  isPhpMyAdmin = false;
   #isBeforeMysql8: boolean | null = null;
   #awaitsTrailer = false;
   #awaitsCommit = false;
@@ -39,7 +43,10 @@ export class Origin {
     if (text === SINGLE_DATABASE) this.isSingleDatabase = true;
     this.database = /^-- Host: .* Database: (.+)$/.exec(text)?.[1] ?? this.database;
     const major = /^-- Server version:?\s+(\d+)\./.exec(text)?.[1];
-    if (major !== undefined) this.#isBeforeMysql8 = Number(major) < 8 || /MariaDB/i.test(text);
+    if (text === '-- phpMyAdmin SQL Dump') this.isPhpMyAdmin = true;
+    if (major === undefined) return;
+    this.isMariadb = /MariaDB/i.test(text);
+    this.#isBeforeMysql8 = Number(major) < 8 || this.isMariadb;
   }
 
   readStatement({ sql, verb, tokens }: Statement): void {

@@ -1,6 +1,6 @@
 /** Protects the objects that existed before the import, or replaces them with `--overwrite`. */
 
-import { InputError, matches, quoteName, type Rewrite, type Statement } from '@radondb/mysql/sql';
+import { matches, quoteName, type Rewrite, type Statement } from '@radondb/mysql/sql';
 import { type Catalog, describe, type ExistingObject, type SchemaObject } from './catalog.ts';
 
 export interface Verdict {
@@ -20,11 +20,18 @@ export class OverwriteGuard {
   readonly #catalog: Catalog;
   readonly #overwrite: boolean;
   readonly #doomed: readonly ExistingObject[];
+  readonly #refuse: (message: string) => void;
   /** What the dump has created; null once it has run something that could create anything. */
   #created: Set<string> | null = new Set();
 
   /** @param doomed the `dropped` of a dry run */
-  constructor(catalog: Catalog, overwrite: boolean, doomed: readonly ExistingObject[]) {
+  constructor(
+    catalog: Catalog,
+    overwrite: boolean,
+    doomed: readonly ExistingObject[],
+    refuse: (message: string) => void,
+  ) {
+    this.#refuse = refuse;
     this.#catalog = catalog;
     this.#overwrite = overwrite;
     this.#doomed = doomed;
@@ -35,7 +42,13 @@ export class OverwriteGuard {
       this.#created = null;
   }
 
-  /** @throws InputError if the statement would replace one of the objects without `--overwrite` */
+  /** Whether it is certain that the table neither existed nor was created by the dump. */
+  isMissing(table: SchemaObject): boolean {
+    const isNew = this.#created?.has(this.#catalog.key(table)) ?? true;
+    return !isNew && this.#catalog.find(table) === undefined;
+  }
+
+  /** Refuses a statement that would replace one of the objects without `--overwrite`. */
   check(statement: Statement, objects: readonly SchemaObject[]): Verdict {
     const { verb, kind, isTemporary } = statement;
     if (verb === 'CREATE') for (const it of objects) this.#created?.add(this.#catalog.key(it));
@@ -63,11 +76,11 @@ export class OverwriteGuard {
     };
   }
 
-  /** Reports the objects as replaced. @throws InputError without `--overwrite` */
+  /** Reports the objects as replaced, or refuses that without `--overwrite`. */
   claim(existing: readonly SchemaObject[]): Rewrite[] {
     const [first] = existing;
     if (first !== undefined && !this.#overwrite)
-      throw new InputError(
+      this.#refuse(
         `The ${describe(first)} already exists. Use --overwrite to replace it, or import into another database.`,
       );
     return existing.map(({ name }) => ({ kind: 'replaced', detail: name, edits: [] }));

@@ -16,10 +16,12 @@ import {
   type Rewrite,
   remove,
   removeDefiner,
+  removeEncryption,
   replace,
   type Statement,
   toBytes,
 } from '@radondb/mysql/sql';
+import { KEY_REQUIRED } from './advice.ts';
 import {
   Catalog,
   describe,
@@ -27,7 +29,11 @@ import {
   type Inventory,
   type SchemaObject,
 } from './catalog.ts';
+import { ConstraintNames } from './constraint-names.ts';
+import { DumpedTables } from './dumped-tables.ts';
 import { type Column, columnsOf, defaultGeneratedValues } from './generated-columns.ts';
+import { addStandInKey, dropStandInKey, type KeyPolicy } from './late-keys.ts';
+import { convertTypes, missingFeatures, replaceSynonyms } from './mariadb-rules.ts';
 import { Origin } from './origin.ts';
 import { OverwriteGuard } from './overwrite-guard.ts';
 import { screen } from './screening.ts';
@@ -39,11 +45,16 @@ export interface PlannerOptions {
   readonly serverVersion: number;
   /** The application account may create neither triggers nor stored functions. */
   readonly refusesTriggers: boolean;
+  readonly keyPolicy: KeyPolicy;
   /** The schema of statements that name none, until the dump selects one. */
   readonly defaultSchema: string | null;
   /** `--database`: the default schema is the only one that may be changed. */
   readonly isConfined: boolean;
   readonly overwrite: boolean;
+  /** Tables that were encrypted at the source may be loaded. */
+  readonly allowUnencrypted?: boolean;
+  /** Receives the refusals after which planning can go on. By default, the first one is thrown. */
+  readonly onProblem?: (message: string, line: number) => void;
   /** The existing objects that a dry run has found the dump to drop. */
   readonly doomed?: readonly ExistingObject[];
 }
@@ -67,26 +78,43 @@ export class Planner {
   readonly guard: OverwriteGuard;
   readonly #options: PlannerOptions;
   readonly #catalog: Catalog;
+  readonly #tables: DumpedTables;
+  readonly #constraintNames: ConstraintNames;
   readonly #generatedColumns = new Map<string, readonly Column[]>();
   /** The current schema according to the dump, and the one that is selected on the server. */
   #schema: string | null;
   #selected: string | null = null;
+  #line = 0;
   #hasSeenUse = false;
   #isInRocksdbProbe = false;
 
   constructor(options: PlannerOptions) {
     this.#options = options;
     this.#catalog = new Catalog(options.inventory);
-    this.guard = new OverwriteGuard(this.#catalog, options.overwrite, options.doomed ?? []);
+    this.guard = new OverwriteGuard(
+      this.#catalog,
+      options.overwrite,
+      options.doomed ?? [],
+      (message) => this.#refuse(message),
+    );
+    this.#tables = new DumpedTables(this.#catalog);
+    this.#constraintNames = new ConstraintNames(
+      this.#catalog,
+      this.#tables,
+      options.inventory.constraints,
+    );
     this.#schema = options.defaultSchema;
     this.settings = new SessionSettings(options.session, options.serverVersion);
   }
 
   /** @throws InputError if the statement is refused */
-  plan(statement: Statement): Plan {
+  plan(statement: Statement, line: number): Plan {
     const { verb, kind, sql } = statement;
+    this.#line = line;
     this.origin.readStatement(statement);
     const skipped = screen(statement) ?? this.#screenDynamicSql(statement);
+    if (skipped?.detail?.endsWith('TABLESPACE'))
+      return skip(skipped, ...this.#encryptionRewrites(statement, 'tablespace'));
     if (skipped !== null) return skip(skipped);
     // UNLOCK TABLES commits, and a dump that has turned autocommit off may rely on that.
     if (verb === 'UNLOCK') return { before: [], sql: 'COMMIT', changes: [] };
@@ -94,6 +122,23 @@ export class Planner {
     if (verb === 'SET') return this.#planSet(statement);
     if (verb === 'USE' || kind === 'DATABASE') return this.#planDatabase(statement);
     return this.#planObject(statement);
+  }
+
+  /** Refuses what only the end of the input shows. */
+  finish(): void {
+    this.origin.assertComplete();
+    if (this.#options.keyPolicy !== 'require') return;
+    for (const { object, line, standIn } of this.#tables.all())
+      if (standIn !== null)
+        this.#refuse(
+          `The ${describe(object)} has no primary key, and this cluster sets sql_require_primary_key. ${KEY_REQUIRED}`,
+          line,
+        );
+  }
+
+  #refuse(message: string, line = this.#line): void {
+    if (this.#options.onProblem === undefined) throw new InputError(message, line);
+    this.#options.onProblem(message, line);
   }
 
   /** Percona's mysqldump switches on RocksDB's bulk loading with PREPARE, EXECUTE and DEALLOCATE. */
@@ -131,7 +176,10 @@ export class Planner {
     if (isSystemSchema(schema)) return skip({ kind: 'systemSchema', detail: schema });
     this.#assertAllowed(schema);
     if (verb === 'USE') return skip();
-    const rewrites = this.#collationRewrites(statement);
+    const rewrites = [
+      ...this.#collationRewrites(statement),
+      ...this.#encryptionRewrites(statement, `database ${quoteName(schema)}`),
+    ];
     const nameToken = target === undefined ? undefined : tokens[target.at];
     if (schema !== named && nameToken !== undefined) {
       const edits = [replace(nameToken, toBytes(quoteName(schema)))];
@@ -141,6 +189,7 @@ export class Planner {
     if (verb !== 'DROP') return { ...rewritten(statement, rewrites), before: this.#select() };
     const replaced = this.guard.claim(this.#catalog.objectsIn(schema));
     this.#catalog.removeSchema(schema);
+    this.#tables.dropSchema(schema);
     this.#selected = null;
     return rewritten(statement, [...rewrites, ...replaced]);
   }
@@ -185,20 +234,55 @@ export class Planner {
       this.#assertAllowed(schema);
     const before = this.#select();
     this.guard.notice(statement);
+    const missing = missingFeatures(statement, this.origin.isMariadb);
+    for (const message of missing) this.#refuse(message);
     if (kind === null || kind === 'DATABASE' || kind === 'INDEX' || targets[0] === undefined)
-      return { before, sql: statement.sql, changes: [] };
+      return { before, sql: missing.length > 0 ? null : statement.sql, changes: [] };
     const object = { kind, schema: first, name: targets[0].name };
     const named = targets.map(({ name }, at) => ({ kind, schema: schemas[at] ?? first, name }));
     const replaced = this.guard.check(statement, verb === 'CREATE' ? [object] : named);
-    const rewrites = [...this.#objectRewrites(statement, object), ...replaced.rewrites];
-    const warning = verb === 'CREATE' ? this.#strayReference(statement, object) : undefined;
+    // During the load, the server knows better.
+    if (this.#options.onProblem && isInsert(verb) && this.guard.isMissing(object))
+      this.#refuse(
+        `The ${describe(object)} does not exist, and the dump does not create it. Import its definition first, or name its database with --database.`,
+      );
+    const rewrites = [
+      ...(kind === 'TABLE' ? this.#followTable(statement, object, named) : []),
+      ...this.#objectRewrites(statement, object),
+      ...replaced.rewrites,
+    ];
+    const warning =
+      verb === 'CREATE'
+        ? (this.#strayReference(statement, object) ?? this.#lostOptions(statement, object))
+        : undefined;
+    const isSkipped = replaced.isRedundant || missing.length > 0;
 
     return {
-      ...(replaced.isRedundant ? skip(...rewrites) : rewritten(statement, rewrites)),
+      ...(isSkipped ? skip(...rewrites) : rewritten(statement, rewrites)),
       before: [...before, ...replaced.drops],
       object,
       ...(warning === undefined ? {} : { warning }),
     };
+  }
+
+  /** The rules that depend on the earlier statements for a table. */
+  #followTable(statement: Statement, object: SchemaObject, named: SchemaObject[]): Rewrite[] {
+    const { verb, isTemporary } = statement;
+    if (isTemporary) return [];
+    if (verb === 'DROP') for (const each of named) this.#tables.drop(each);
+    if (verb === 'RENAME') this.#tables.rename(named);
+    if (verb !== 'CREATE' && verb !== 'ALTER') return [];
+    const known = this.#tables.find(object);
+    // The statement does nothing (IF NOT EXISTS) or fails, so it must not change what is known.
+    const isRepeated = verb === 'CREATE' && known !== undefined;
+    const table = known ?? this.#tables.add(object, this.#line);
+    const { keyPolicy } = this.#options;
+    return [
+      ...this.#constraintNames.rewrite(statement, table),
+      ...(verb === 'CREATE'
+        ? addStandInKey(statement, isRepeated ? { ...table } : table, keyPolicy)
+        : dropStandInKey(statement, table, keyPolicy)),
+    ];
   }
 
   #objectRewrites(statement: Statement, object: SchemaObject): Rewrite[] {
@@ -210,7 +294,7 @@ export class Planner {
     }
     if (verb !== 'CREATE' && verb !== 'ALTER') return [];
     if (this.#options.refusesTriggers && (kind === 'TRIGGER' || kind === 'FUNCTION'))
-      throw new InputError(
+      this.#refuse(
         `This cluster does not allow the ${describe(object)}. Set log_bin_trust_function_creators: "ON" in spec.mysql.config.`,
       );
     if (kind === 'TABLE') {
@@ -222,10 +306,29 @@ export class Planner {
     }
     return [
       ...removeDefiner(statement),
+      ...this.#encryptionRewrites(statement, describe(object)),
       ...convertTables(statement),
+      ...convertTypes(statement),
       ...this.#collationRewrites(statement),
-      ...(kind === 'TABLE' ? parenthesizeDefaults(statement) : []),
+      ...(kind === 'TABLE'
+        ? [...parenthesizeDefaults(statement), ...replaceSynonyms(statement)]
+        : []),
     ];
+  }
+
+  #encryptionRewrites(statement: Statement, subject: string): Rewrite[] {
+    const rewrites = removeEncryption(statement);
+    if (rewrites.some(({ kind }) => kind === 'encryption') && !this.#options.allowUnencrypted)
+      this.#refuse(
+        `The ${subject} is encrypted at the source, and this cluster has no keyring. Use --allow-unencrypted to load it without encryption, preferably on encrypted volumes.`,
+      );
+    return rewrites.map((it) => (it.kind === 'encryption' ? { ...it, detail: subject } : it));
+  }
+
+  /** phpMyAdmin cuts a definition off at its first CHECK constraint, and ends it with ") ;". */
+  #lostOptions({ kind, sql }: Statement, object: SchemaObject): string | undefined {
+    if (!this.origin.isPhpMyAdmin || kind !== 'TABLE' || !sql.endsWith('\n) ')) return undefined;
+    return `phpMyAdmin has exported the ${describe(object)} without its options, as it does for a table with CHECK constraints. Those constraints, the default collation and the AUTO_INCREMENT counter are not in the file. To keep them, dump with mysqldump or mariadb-dump.`;
   }
 
   #collationRewrites(statement: Statement): Rewrite[] {

@@ -1,7 +1,8 @@
 /** What the import asks of the server besides the dump's own statements. */
 import type { ByteConnection } from '@radondb/mysql/client';
 import { type ObjectKind, printable, textLiteral, toBytes } from '@radondb/mysql/sql';
-import type { Inventory, SchemaObject } from './catalog.ts';
+import type { ExistingConstraint, Inventory, SchemaObject } from './catalog.ts';
+import type { KeyPolicy } from './late-keys.ts';
 import type { SessionValues } from './settings.ts';
 
 export interface ServerFacts {
@@ -10,21 +11,30 @@ export interface ServerFacts {
   readonly serverVersion: number;
   readonly maxStatementBytes: number;
   readonly refusesTriggers: boolean;
+  readonly keyPolicy: KeyPolicy;
 }
 
 /** The command byte and the query attributes count toward max_allowed_packet. */
 const PACKET_OVERHEAD = 4;
 
 export async function readServerFacts(connection: ByteConnection): Promise<ServerFacts> {
-  const [[version = '', packet, lowerCase, trusts] = []] = await connection.rows(
-    'SELECT @@version, @@max_allowed_packet, @@lower_case_table_names, @@log_bin_trust_function_creators',
+  const [[version = '', packet, lowerCase, trusts, keyPolicy] = []] = await connection.rows(
+    `SELECT @@version, @@max_allowed_packet, @@lower_case_table_names, @@log_bin_trust_function_creators,
+      CASE /*!80030 WHEN @@sql_generate_invisible_primary_key THEN 'generate' */
+        WHEN @@sql_require_primary_key THEN 'require' ELSE 'allow' END`,
   );
   const [major = 0, minor = 0, patch = 0] = version.split(/\D/).map(Number);
   const rows = async (columns: string, view: string): Promise<string[][]> =>
     await connection.rows(`SELECT ${columns} FROM information_schema.${view}`);
   const schemas = await rows('SCHEMA_NAME', 'SCHEMATA');
-  const children = await rows('CONSTRAINT_SCHEMA, TABLE_NAME', 'REFERENTIAL_CONSTRAINTS');
-  const childKeys = new Set(children.map((row) => row.join('\0')));
+  const constraints = (
+    await rows(
+      'CONSTRAINT_TYPE, TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME',
+      `TABLE_CONSTRAINTS WHERE CONSTRAINT_TYPE IN ('FOREIGN KEY', 'CHECK')`,
+    )
+  ).map(([kind, schema, table, name]) => ({ kind, schema, table, name }) as ExistingConstraint);
+  const children = constraints.filter(({ kind }) => kind === 'FOREIGN KEY');
+  const childKeys = new Set(children.map(({ schema, table }) => `${schema}\0${table}`));
   const objects = [
     ...(await rows(`IF(TABLE_TYPE = 'VIEW', 'VIEW', 'TABLE'), TABLE_SCHEMA, TABLE_NAME`, 'TABLES')),
     ...(await rows('ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME', 'ROUTINES')),
@@ -37,11 +47,12 @@ export async function readServerFacts(connection: ByteConnection): Promise<Serve
     hasForeignKeys: kind === 'TABLE' && childKeys.has(`${schema}\0${name}`),
   }));
   return {
-    inventory: { schemas: schemas.flat(), objects, ignoresCase: lowerCase !== '0' },
+    inventory: { schemas: schemas.flat(), objects, constraints, ignoresCase: lowerCase !== '0' },
     session: await readSessionValues(connection),
     serverVersion: major * 10_000 + minor * 100 + patch,
     maxStatementBytes: Number(packet) - PACKET_OVERHEAD,
     refusesTriggers: trusts === '0',
+    keyPolicy: keyPolicy as KeyPolicy,
   };
 }
 
@@ -64,13 +75,17 @@ export async function runOwn(connection: ByteConnection, statements: readonly st
 }
 
 export interface ServerWarning {
+  readonly code: number;
   readonly text: string;
   /** MySQL has stored another value than the statement gave. */
   readonly hasChangedData: boolean;
 }
 
-/** Deprecations, and the complaint about binary data in a statement, which is stored correctly. */
-const HARMLESS = new Set([1287, 1300, 1681, 3090, 3135, 3719, 3720, 3778, 3962]);
+/**
+ * Deprecations, the rebuild for a first FULLTEXT index, and the complaint about binary data in a
+ * statement, which is stored correctly.
+ */
+const HARMLESS = new Set([124, 1287, 1300, 1681, 3090, 3135, 3719, 3720, 3778, 3962]);
 /** NULL in a NOT NULL column, out of range, truncated, incorrect value, too long. */
 const CHANGED_VALUE = new Set([1048, 1264, 1265, 1292, 1366, 1406]);
 
@@ -85,6 +100,7 @@ export async function readWarnings(
   const warnings = (await connection.rows('SHOW WARNINGS'))
     .filter(([level, code]) => level !== 'Note' && !HARMLESS.has(Number(code)))
     .map(([, code, message = '']) => ({
+      code: Number(code),
       text: printable(`MySQL warning ${code}: ${message}`),
       column: CHANGED_VALUE.has(Number(code))
         ? /column '(.*)' (?:at row \d+|cannot be null)$/i.exec(message)?.[1]
@@ -92,7 +108,8 @@ export async function readWarnings(
     }));
   const isSuspect = insertedInto !== undefined && warnings.some((it) => it.column !== undefined);
   const exempt = isSuspect ? await columnsThatWarnOnReload(connection, insertedInto) : [];
-  return warnings.map(({ text, column }) => ({
+  return warnings.map(({ code, text, column }) => ({
+    code,
     text,
     hasChangedData: isSuspect && column !== undefined && !exempt.includes(column),
   }));

@@ -23,7 +23,8 @@ interface Assignment {
 
 const SCOPE = /^(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)$/;
 const REPLICATION_VARIABLE = /^(SQL_LOG_BIN|GTID_\w+|BINLOG_\w+|PSEUDO_\w+|WSREP_\w+)$/;
-const PRIVILEGED_VARIABLE = /^(SQL_REQUIRE_PRIMARY_KEY|SQL_LOG_OFF|MAX_ALLOWED_PACKET)$/;
+const PRIVILEGED_VARIABLE =
+  /^(SQL_REQUIRE_PRIMARY_KEY|SQL_GENERATE_INVISIBLE_PRIMARY_KEY|INNODB_STRICT_MODE|SQL_LOG_OFF|MAX_ALLOWED_PACKET)$/;
 const NO_ESCAPES = /NO_BACKSLASH_ESCAPES/i;
 const ANSI_QUOTES = /\bANSI(_QUOTES)?\b/i;
 
@@ -116,7 +117,14 @@ export class SessionSettings {
 
   /** True after an assignment that only the server can evaluate. Call `correct` then. */
   get isUncertain(): boolean {
-    return [...this.#defaults.keys()].some((name) => this.#values.get(name) === undefined);
+    return this.values === null;
+  }
+
+  /** Null while the values are uncertain. */
+  get values(): SessionValues | null {
+    const sqlMode = this.#values.get('SQL_MODE');
+    const charset = this.#values.get('CHARACTER_SET_CLIENT');
+    return sqlMode === undefined || charset === undefined ? null : { sqlMode, charset };
   }
 
   correct({ sqlMode, charset }: SessionValues): void {

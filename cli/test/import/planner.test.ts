@@ -12,18 +12,25 @@ const existing = (kind, name, hasForeignKeys = false) => ({
   hasForeignKeys,
 });
 
-function aPlanner({ objects = [], comments = [], ignoresCase = false, ...options } = {}) {
+function aPlanner({
+  objects = [],
+  constraints = [],
+  comments = [],
+  ignoresCase = false,
+  ...options
+} = {}) {
   const planner = new Planner({
-    inventory: { schemas: ['app', 'other', 'sys'], objects, ignoresCase },
+    inventory: { schemas: ['app', 'other', 'sys'], objects, constraints, ignoresCase },
     session: { sqlMode: '', charset: 'utf8mb4' },
     serverVersion: 90_704,
     defaultSchema: 'app',
+    keyPolicy: 'allow',
     isConfined: false,
     overwrite: false,
     ...options,
   });
   for (const comment of comments) planner.origin.readComment(comment, 1);
-  const plan = (sql) => planner.plan(readStatement(sql, planner.settings.dialect));
+  const plan = (sql) => planner.plan(readStatement(sql, planner.settings.dialect), 1);
   return { planner, plan, sent: (sql) => plan(sql).sql?.replaceAll(/\s+/g, ' ').trim() ?? null };
 }
 

@@ -39,13 +39,34 @@ function hasCollation(tokens: readonly Token[], from: number, step: 1 | -1): boo
   }
 }
 
-const MARIADB_COLLATIONS: readonly (readonly [RegExp, string])[] = [
-  [/^(?:utf8mb4_)?uca1400_(?:nopad_)?(ai_ci|as_ci|as_cs)$/, 'utf8mb4_0900_$1'],
-  [/^(utf8|utf8mb3|ucs2|utf16|utf32)_uca1400_(?:nopad_)?ai_ci$/, '$1_unicode_520_ci'],
+/** MariaDB's names of the languages that have a collation among MySQL's `utf8mb4_*_0900_*`. */
+const LANGUAGES: ReadonlyMap<string, string> = new Map(
+  `croatian:hr czech:cs danish:da esperanto:eo estonian:et german2:de_pb hungarian:hu icelandic:is
+  latvian:lv lithuanian:lt polish:pl roman:la romanian:ro slovak:sk slovenian:sl spanish:es
+  spanish2:es_trad swedish:sv turkish:tr vietnamese:vi`
+    .split(/\s+/)
+    .map((pair) => pair.split(':') as [string, string]),
+);
+const UCA_1400 = /^(?:(\w+)_)?uca1400_(?:(?!nopad)([a-z\d]+)_)?(?:nopad_)?(a[is]_c[is])$/;
+const OTHER_COLLATIONS: readonly (readonly [RegExp, string])[] = [
   [/^utf8mb4_nopad_bin$/, 'utf8mb4_0900_bin'],
   [/^(\w+?)_general1400_as_ci$/, '$1_general_ci'],
-  [/^((?!\w*uca1400)\w+)_nopad(_ci|_bin)$/, '$1$2'],
+  [/^(\w+?)_thai_520_w2$/, '$1_unicode_520_ci'],
+  [/^(\w+)_nopad(_ci|_bin)$/, '$1$2'],
 ];
+
+/** Where MySQL lacks the same sensitivity, a stricter one keeps distinct keys distinct. */
+function closestCollation(name: string): string | undefined {
+  const [, charset = 'utf8mb4', language = '', sensitivity] = UCA_1400.exec(name) ?? [];
+  if (sensitivity === undefined) {
+    const rule = OTHER_COLLATIONS.find(([pattern]) => pattern.test(name));
+    return rule && name.replace(rule[0], rule[1]);
+  }
+  if (charset !== 'utf8mb4')
+    return `${charset}_${sensitivity === 'ai_ci' ? `${language || 'unicode_520'}_ci` : 'bin'}`;
+  const code = sensitivity === 'as_ci' ? undefined : LANGUAGES.get(language);
+  return `utf8mb4_${code ? `${code}_` : ''}0900_${sensitivity.replace('ai_cs', 'as_cs')}`;
+}
 
 /** Replaces collation names that only MariaDB has, after COLLATE or `collation_... =`. */
 export function mapMariadbCollations({ tokens }: Statement): Rewrite[] {
@@ -53,9 +74,8 @@ export function mapMariadbCollations({ tokens }: Statement): Rewrite[] {
     const before = tokens[matches(tokens, at - 1, '=') ? at - 2 : at - 1]?.key ?? '';
     if (before !== 'COLLATE' && !before.startsWith('COLLATION_')) return [];
     const name = token.text.replaceAll(/['"`]/g, '').toLowerCase();
-    const rule = MARIADB_COLLATIONS.find(([pattern]) => pattern.test(name));
-    if (rule === undefined) return [];
-    const mapped = name.replace(rule[0], rule[1]);
+    const mapped = closestCollation(name);
+    if (mapped === undefined) return [];
     const detail = `${name} as ${mapped}`;
     return [{ kind: 'mappedCollation', detail, edits: [replace(token, mapped)] }];
   });

@@ -42,6 +42,28 @@ export function convertTables({ tokens, dialect }: Statement): Rewrite[] {
   });
 }
 
+/** MySQL's option, then MariaDB's. */
+const ENCRYPTION_OPTIONS = /^(ENCRYPTION|ENCRYPTED|ENCRYPTION_KEY_ID)$/i;
+
+/** Removes the options that need a keyring from a database, a tablespace or a table. */
+export function removeEncryption({ tokens, kind, dialect }: Statement): Rewrite[] {
+  const offsets = kind === 'DATABASE' || kind === null ? [...tokens.keys()] : optionOffsets(tokens);
+  return offsets.flatMap((at): Rewrite[] => {
+    const hasEquals = matches(tokens, at + 1, '=');
+    const end = at + (hasEquals ? 3 : 2);
+    const [option, value] = [tokens[at], tokens[end - 1]];
+    if (option === undefined || value === undefined || option.kind === 'string') return [];
+    const detail = unquote(option, dialect).toUpperCase();
+    if (!ENCRYPTION_OPTIONS.test(detail) || (!hasEquals && value.kind !== 'string')) return [];
+    const isOn = detail !== 'ENCRYPTION_KEY_ID' && /^(Y|YES|ON|1)$/i.test(unquote(value, dialect));
+    // ENCRYPTION='N' keeps the statement valid if it has no other option.
+    if (detail === 'ENCRYPTION')
+      return isOn ? [{ kind: 'encryption', edits: [replace(value, "'N'")] }] : [];
+    const edits = remove(tokens.slice(at, end));
+    return [{ kind: isOn ? 'encryption' : 'tableOption', detail, edits }];
+  });
+}
+
 function convertEngine(token: Token, engine: string): Rewrite[] {
   if (ENGINES_WITHOUT_ROWS.test(engine))
     throw new InputError(
