@@ -76,8 +76,11 @@ async function measure(cluster, isWarming: boolean) {
   try {
     const loadAtMs = performance.now();
     await sleep(1_000);
-    // The ratio is measured again as soon as the last scan has ended.
-    while (isWarming && !((await ratio()) >= 0.98)) {
+    let pagesWarmed: number | undefined;
+    while (isWarming) {
+      const pages = await metric(target, 'radondb_buffer_pool_warming_pages_total');
+      if (pages === pagesWarmed && (await ratio()) >= 0.9) break;
+      pagesWarmed = pages;
       if (performance.now() - loadAtMs > 180_000) throw new Error(`${target} does not get warm`);
       await sleep(1_000);
     }

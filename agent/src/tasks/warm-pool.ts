@@ -66,7 +66,8 @@ async function warm(session: Session, context: TaskContext, signal: AbortSignal)
     const { connections = 0, lagMs = null } = view.observation() ?? {};
     if (connections > 0) await warmer.lookForReaders();
     if (clock.monotonicMs() >= surveyAtMs) {
-      hot = await askPrimary(primary, context, signal);
+      // One lost answer must not end a switchover's wait.
+      hot = (await askPrimary(primary, context, signal)) ?? hot;
       const tookMs = await warmer.plan(hot ?? []);
       surveyAtMs = clock.monotonicMs() + surveyPauseMs(tookMs);
     }

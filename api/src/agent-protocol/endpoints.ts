@@ -123,6 +123,7 @@ export const AGENT_ENDPOINTS = {
     path: '/v1/hot-tables',
     callers: MEMBERS,
     answer: parseHotTablesAnswer,
+    idempotent: true,
     timeoutMs: 25_000,
   },
   /** Which host restrictions the caller's proxy would satisfy with its own address. */
