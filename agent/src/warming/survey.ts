@@ -25,29 +25,20 @@ export const WARMING_SESSION = `SET SESSION sql_log_off = ON, long_query_time = 
   optimizer_switch = 'use_invisible_indexes=on,use_index_extensions=on,skip_scan=off',
   show_gipk_in_create_table_and_information_schema = ON`;
 
-const CACHED = `SELECT CAST(s.NAME AS BINARY) AS space, c.pages, c.cached, 0 AS partition_id
-  FROM (SELECT SPACE_ID, SUM(N_CACHED_PAGES) AS pages, JSON_ARRAYAGG(N_CACHED_PAGES) AS cached
-    FROM information_schema.INNODB_CACHED_INDEXES GROUP BY SPACE_ID HAVING pages >= ${MIN_PAGES}) c
-  JOIN information_schema.INNODB_TABLESPACES_BRIEF s ON s.SPACE = c.SPACE_ID`;
+const CACHED = `SELECT SPACE_ID AS id, SUM(N_CACHED_PAGES) AS pages, JSON_ARRAYAGG(N_CACHED_PAGES) AS cached
+  FROM information_schema.INNODB_CACHED_INDEXES GROUP BY SPACE_ID HAVING pages >= ${MIN_PAGES}
+  ORDER BY pages DESC`;
 
 /** INNODB_CACHED_INDEXES leaves out partitions. The I/O of their files shows which are in use. */
-const PARTITIONS = `SELECT CAST(s.NAME AS BINARY), f.pages, JSON_ARRAY(f.pages), s.SPACE
-  FROM (SELECT CAST(SUBSTRING_INDEX(FILE_NAME, '/', -2) AS BINARY) AS file,
-      SUM(SUM_NUMBER_OF_BYTES_READ + SUM_NUMBER_OF_BYTES_WRITE) DIV @@innodb_page_size AS pages
-    FROM performance_schema.file_summary_by_instance WHERE FILE_NAME LIKE '%#p#%.ibd'
-    GROUP BY file HAVING pages >= ${MIN_PAGES}) f
-  JOIN information_schema.INNODB_TABLESPACES_BRIEF s
-    ON CAST(SUBSTRING_INDEX(s.PATH, '/', -2) AS BINARY) = f.file`;
+const PARTITION_FILES = `SELECT SUBSTRING_INDEX(FILE_NAME, '/', -2) AS file,
+    (SUM_NUMBER_OF_BYTES_READ + SUM_NUMBER_OF_BYTES_WRITE) DIV @@innodb_page_size AS pages
+  FROM performance_schema.file_summary_by_instance WHERE FILE_NAME LIKE '%#p#%.ibd'
+  HAVING pages >= ${MIN_PAGES} ORDER BY pages DESC LIMIT ${MAX_TABLES}`;
 
-/** The newest partitions come first. */
-const HOT = `SELECT * FROM (SELECT i.db, i.name, c.pages, c.cached, c.partition_id, i.sizes
-  FROM (${CACHED} UNION ALL ${PARTITIONS}) c
-  JOIN (SELECT database_name AS db, table_name AS name, JSON_OBJECTAGG(index_name, stat_value) AS sizes
-    FROM mysql.innodb_index_stats WHERE stat_name = 'n_leaf_pages' AND ${isUserSchema('database_name')}
-    GROUP BY database_name, table_name) i ON CAST(CONCAT(i.db, '/', i.name) AS BINARY) = c.space
-  ORDER BY c.pages DESC LIMIT ${MAX_TABLES}) hot ORDER BY partition_id DESC`;
-
-const LOCAL = `SELECT space, pages FROM (${CACHED}) c ORDER BY pages DESC LIMIT ${2 * MAX_TABLES}`;
+/** Newest first. */
+const PARTITIONS = `SELECT NAME AS name, SUBSTRING_INDEX(PATH, '/', -2) AS file
+  FROM information_schema.INNODB_TABLESPACES_BRIEF WHERE PATH LIKE '%#p#%'
+  ORDER BY CAST(SPACE AS UNSIGNED) DESC LIMIT ${MAX_TABLES}`;
 
 /** The page cleaner evicts as soon as an instance has fewer free pages than innodb_lru_scan_depth. */
 const POOL = `SELECT SUM(POOL_SIZE) AS pages, SUM(DATABASE_PAGES) AS used, SUM(NUMBER_PAGES_READ) AS pages_read,
@@ -83,17 +74,49 @@ export async function hasReader(session: Reader): Promise<boolean> {
   return (await session.rows(READER)).length > 0;
 }
 
-export async function readLocalPages(session: Reader): Promise<Map<string, number>> {
-  const rows = await session.rows(LOCAL);
-  return new Map(rows.map((row) => [String(row['space']), Number(row['pages'])]));
+/** The cached pages of each index, by the name of the tablespace. */
+async function readCached(session: Reader, limit: number): Promise<Map<string, number[]>> {
+  const rows = await session.rows(`${CACHED} LIMIT ${limit}`);
+  const byId = new Map(rows.map((row) => [Number(row['id']), row['cached'] as number[]]));
+  const names = await session.rows(
+    `SELECT SPACE AS id, NAME AS name FROM information_schema.INNODB_TABLESPACES_BRIEF
+      WHERE CAST(SPACE AS UNSIGNED) IN (${[-1, ...byId.keys()].join()})`,
+  );
+  return new Map(names.map(({ id, name }) => [String(name), byId.get(Number(id)) ?? []]));
 }
 
+async function readPartitions(session: Reader): Promise<Map<string, number[]>> {
+  const files = await session.rows(PARTITION_FILES);
+  const pagesOf = new Map(files.map(({ file, pages }) => [file, Number(pages)]));
+  const partitions = files.length === 0 ? [] : await session.rows(PARTITIONS);
+  const used = partitions.filter(({ file }) => pagesOf.has(file));
+  return new Map(used.map(({ name, file }) => [String(name), [pagesOf.get(file) ?? 0]]));
+}
+
+export async function readLocalPages(session: Reader): Promise<Map<string, number>> {
+  const cached = await readCached(session, 2 * MAX_TABLES);
+  return new Map([...cached].map(([name, pages]) => [name, pages.reduce((a, b) => a + b, 0)]));
+}
+
+/** The results are joined here, so that each query is one pass whatever the optimizer estimates. */
 export async function readHotTables(session: Reader): Promise<readonly HotTable[]> {
   await session.execute(WARMING_SESSION);
-  const tables = (await session.rows(HOT)).map(
-    ({ db, name, cached, sizes, partition_id: id }) =>
-      ({ schema: db, name, cached, sizes, isPartition: Number(id) > 0 }) as CachedTable,
+  const partitions = await readPartitions(session);
+  const spaces = [...(await readCached(session, MAX_TABLES)), ...partitions];
+  const names = ['', ...spaces.map(([name]) => name)].map(
+    (it) => `X'${Buffer.from(it).toString('hex')}'`,
   );
+  const rows = await session.rows(
+    `SELECT database_name AS db, table_name AS name, JSON_OBJECTAGG(index_name, stat_value) AS sizes
+      FROM mysql.innodb_index_stats WHERE stat_name = 'n_leaf_pages' AND ${isUserSchema('database_name')}
+      AND CAST(CONCAT(database_name, '/', table_name) AS BINARY) IN (${names.join()}) GROUP BY 1, 2`,
+  );
+  const statistics = new Map(rows.map((row) => [`${row['db']}/${row['name']}`, row]));
+  const tables = spaces.flatMap(([space, cached]) => {
+    const { db, name, sizes } = statistics.get(space) ?? {};
+    const table = { schema: db, name, cached, sizes, isPartition: partitions.has(space) };
+    return sizes === undefined ? [] : [table as CachedTable];
+  });
   return hotTablesOf(tables, await readPool(session));
 }
 
