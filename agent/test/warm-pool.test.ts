@@ -4,6 +4,7 @@ import { suite, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MemberError } from '@radondb/agent-client';
 import { warmPool } from '../src/tasks/warm-pool.ts';
+import { hotTablesHandler } from '../src/warming/survey.ts';
 
 const TABLE = { schema: 'db', name: 't', isPartition: false, indexes: ['PRIMARY'] };
 const POOL = { pages: 1_000, used: 0, spare: 900, pages_read: 0, old_ms: 1_000 };
@@ -64,5 +65,29 @@ suite('buffer pool warming', () => {
   test('reports nothing to wait for while the primary has an earlier agent', async () => {
     const hotTables = () => Promise.reject(new MemberError('no such endpoint', 'NOT_FOUND'));
     assert.deepEqual(await firstRound({ hotTables }), { scans: false, report: {} });
+  });
+});
+
+suite("the primary's list of cached tables", () => {
+  /** @returns after how many seconds each survey is followed by the next */
+  async function pauses(durationsMs) {
+    const began = [];
+    let nowMs = 0;
+    const write = async () => {
+      nowMs += durationsMs[began.push(nowMs) - 1] ?? 0;
+      return [];
+    };
+    const clock = { monotonicMs: () => nowMs };
+    const ask = hotTablesHandler({ server: { sql: { write } }, clock });
+    for (; began.length <= durationsMs.length; nowMs += 1_000) await ask();
+    return began.slice(1).map((atMs, i) => Math.floor((atMs - began[i]) / 1_000));
+  }
+
+  test('does not go stale because a busy server made one survey slow', async () => {
+    assert.deepEqual(await pauses([3_000, 0, 3_000, 0]), [10, 10, 10, 10]);
+  });
+
+  test('is made less often while every survey is slow, but every five minutes', async () => {
+    assert.deepEqual(await pauses([1_000, 1_000, 20_000, 20_000]), [10, 200, 200, 300]);
   });
 });

@@ -167,9 +167,12 @@ export function pauseMsAfter(tookMs: number, pagesRead: number): number {
   );
 }
 
-/** Counting cached pages takes longer with many tables, and gets at most 0.5 % of one core. */
-export function surveyPauseMs(tookMs: number): number {
-  return Math.max(10_000, 200 * tookMs);
+/**
+ * Counting cached pages takes longer with many tables, and gets 0.5 % of one core. The shorter of
+ * the last two durations counts, because a busy or cold server can make any one survey slow.
+ */
+export function surveyPauseMs(tookMs: number, previousMs: number): number {
+  return Math.min(300_000, Math.max(10_000, 200 * Math.min(tookMs, previousMs)));
 }
 
 function sum(numbers: readonly number[]): number {

@@ -62,6 +62,7 @@ async function warm(session: Session, context: TaskContext, signal: AbortSignal)
   const endsAtMs = clock.monotonicMs() + 86_400_000;
   let hot: readonly HotTable[] | null = null;
   let surveyAtMs = 0;
+  let previousMs = 0;
   while (primaryToFollow(context) === primary && clock.monotonicMs() < endsAtMs) {
     const { connections = 0, lagMs = null } = view.observation() ?? {};
     if (connections > 0) await warmer.lookForReaders();
@@ -69,7 +70,8 @@ async function warm(session: Session, context: TaskContext, signal: AbortSignal)
       // One lost answer must not end a switchover's wait.
       hot = (await askPrimary(primary, context, signal)) ?? hot;
       const tookMs = await warmer.plan(hot ?? []);
-      surveyAtMs = clock.monotonicMs() + surveyPauseMs(tookMs);
+      surveyAtMs = clock.monotonicMs() + surveyPauseMs(tookMs, previousMs);
+      previousMs = tookMs;
     }
     const warmth = warmer.report();
     setReport(hot === null ? {} : { warmth });

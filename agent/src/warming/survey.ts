@@ -128,6 +128,7 @@ export function hotTablesHandler(parts: {
   const { server, clock } = parts;
   let last: Promise<HotTablesAnswer> | null = null;
   let untilMs = 0;
+  let previousMs = 0;
   const survey = async (): Promise<HotTablesAnswer> => {
     const beganAtMs = clock.monotonicMs();
     untilMs = Number.POSITIVE_INFINITY;
@@ -136,7 +137,9 @@ export function hotTablesHandler(parts: {
       const use = { what: 'list the cached tables', deadlineMs: SURVEY_MS, signal };
       return { tables: await server.sql.write(use, readHotTables) };
     } finally {
-      untilMs = beganAtMs + surveyPauseMs(clock.monotonicMs() - beganAtMs);
+      const tookMs = clock.monotonicMs() - beganAtMs;
+      untilMs = beganAtMs + surveyPauseMs(tookMs, previousMs);
+      previousMs = tookMs;
     }
   };
   return async () => {
