@@ -6,6 +6,7 @@ import { pass, reporting, statusOf } from './passing-time.ts';
 
 const COLD = { percent: 37, warmingForMs: 1_000 };
 const WARM = { percent: 95, warmingForMs: 1_000 };
+const NO_CLIENTS = { replicas: 'accepted', clients: 'refused', cause: 'init_connect fails' };
 
 async function aColdCluster(spec = {}) {
   const world = await aRunningCluster(spec);
@@ -42,6 +43,30 @@ suite('a requested switchover', () => {
     assert.equal(moves(world).length, 1);
   });
 
+  for (const silent of ['demo-2', 'demo-0']) {
+    test(`goes on waiting when one report of ${silent} is lost`, async () => {
+      const { world } = await aColdCluster();
+      ask(world, 'switchover', 'a to=demo-2 timeout=5m');
+      await pass(world, 2);
+      const usual = world.report;
+      world.report = (member) => (member === silent ? null : usual(member));
+      await pass(world, 1);
+      world.report = usual;
+      await pass(world, 2);
+      assert.deepEqual(moves(world), []);
+      assert.match(operations(world)[0].message, /^Waiting until/);
+    });
+  }
+
+  test('does not count a warm replica that refuses logins', async () => {
+    const { world, warmth } = await aColdCluster();
+    warmth['demo-1'] = WARM;
+    reporting(world, ({ member }) => (member === 'demo-1' ? { logins: NO_CLIENTS } : {}));
+    ask(world, 'switchover', 'a');
+    await pass(world, 2);
+    assert.match(operations(world)[0].message, /^Waiting until .* of demo-2 /);
+  });
+
   for (const [why, report] of [
     ['is warm', WARM],
     ['can get no warmer', { percent: 10 }],
@@ -75,6 +100,15 @@ suite('a requested switchover', () => {
 });
 
 suite('a rolling restart', () => {
+  test('does not wait while the primary refuses logins', async () => {
+    const { world } = await aColdCluster();
+    const isBroken = (member) => member === 'demo-0' && switchovers(world).length === 0;
+    reporting(world, ({ member }) => (isBroken(member) ? { logins: NO_CLIENTS } : {}));
+    world.spec({ mysql: { config: { init_connect: 'DO 1' } } });
+    await pass(world, 20);
+    assert.equal(switchovers(world).length, 1);
+  });
+
   for (const [why, report] of [
     ['a replica is warm', WARM],
     ['a replica has been warming for five minutes', { ...COLD, warmingForMs: 300_000 }],

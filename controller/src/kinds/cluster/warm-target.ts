@@ -1,6 +1,6 @@
 /** Whether a planned change of primary should wait for a replica's buffer pool. Pure. */
 import { type ElectionSettings, isWarmingUp, rankOf } from '@radondb/api/agent-protocol';
-import type { ClusterView } from '@radondb/api/status';
+import { type ClusterView, refusesLogins } from '@radondb/api/status';
 
 /** How long a replica that is warming holds up a rolling restart or a switch back. */
 export const WARM_LIMIT_MS = 300_000;
@@ -20,7 +20,12 @@ export function coldTargets(
   },
 ): readonly string[] {
   const { to, election, limitMs = Number.POSITIVE_INFINITY } = options;
-  const ready = view.readyVoters.filter((it) => it !== view.log?.primary && it === (to ?? it));
+  const primary = view.log?.primary ?? '';
+  // A cold primary is better than one that refuses logins.
+  if (refusesLogins(view, primary)) return [];
+  const ready = view.readyVoters.filter(
+    (it) => it !== primary && it === (to ?? it) && !refusesLogins(view, it),
+  );
   const best = Math.min(...ready.map((name) => rankOf(election, name)));
   const targets = ready.filter((name) => rankOf(election, name) === best);
   const isCold = (name: string): boolean => {

@@ -64,8 +64,15 @@ function pollWait(
   const { waitsUntil = '', ...record } = waiting;
   if (request === null)
     return ended(record, 'Refused', 'The request was withdrawn before it started.', input);
+  // One lost report neither refuses the switchover nor ends its wait.
+  const { view, voters, nowMs } = input;
+  const isSilent = (name: string): boolean => !view.members.get(name);
+  const targets = voters.filter((it) => it !== record.from && it === (request.to ?? it));
+  const hasMoved = view.log !== null && view.log.primary !== record.from;
+  const isUnknown = !hasMoved && (isSilent(record.from ?? '') || targets.every(isSilent));
+  if (isUnknown && nowMs < Date.parse(waitsUntil)) return waiting;
   const refused =
-    input.view.log?.primary === record.from
+    view.log?.primary === record.from
       ? switchover.validate(request, input)
       : `${record.from} stopped being the primary while the switchover waited: check the status, ${again}.`;
   if (refused !== null) return ended(record, 'Refused', refused, input);
