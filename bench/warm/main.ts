@@ -89,10 +89,12 @@ async function measure(cluster, isWarming: boolean) {
     const pagesBefore = await pagesRead(target);
     const switchAtMs = performance.now();
     await box.switchover('demo', { to: target, timeoutMs: 10_000 });
+    // Until here, the old primary may have served.
+    const switchoverMs = Math.round(performance.now() - switchAtMs);
     await sleep(AFTER_MS);
     const steady = load.rate(steadyAtMs, 1_000 * seconds);
     const after = Array.from({ length: AFTER_MS / WINDOW_MS }, (_, i) =>
-      rounded(load.rate(switchAtMs + i * WINDOW_MS, WINDOW_MS) / steady),
+      rounded(load.rate(switchAtMs + switchoverMs + i * WINDOW_MS, WINDOW_MS) / steady),
     );
     const reached = after.findIndex((share) => share >= 0.9);
     await demo.eventually('the new primary', async () => (await status()).primary === target);
@@ -102,7 +104,8 @@ async function measure(cluster, isWarming: boolean) {
         warmingMs: Math.round(steadyAtMs - loadAtMs),
         whileWarmingQps: Math.round(load.rate(loadAtMs, steadyAtMs - loadAtMs)),
       }),
-      to90PercentMs: reached < 0 ? null : (reached + 1) * WINDOW_MS,
+      switchoverMs,
+      to90PercentMs: reached < 0 ? null : switchoverMs + (reached + 1) * WINDOW_MS,
       pagesReadBefore: pagesBefore,
       pagesReadAfter: (await pagesRead(target)) - pagesBefore,
       after,
