@@ -3,8 +3,10 @@ import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { MemberError } from '@radondb/agent-client';
+import { MysqlStatementError } from '@radondb/mysql/client';
 import { warmPool } from '../src/tasks/warm-pool.ts';
 import { hotTablesHandler } from '../src/warming/survey.ts';
+import { Warmer } from '../src/warming/warmer.ts';
 
 const TABLE = { schema: 'db', name: 't', isPartition: false, indexes: ['PRIMARY'] };
 const POOL = { pages: 1_000, used: 0, spare: 900, pages_read: 0, old_ms: 1_000 };
@@ -91,3 +93,31 @@ suite("the primary's list of cached tables", () => {
     assert.deepEqual(await pauses([1_000, 1_000, 20_000, 20_000]), [10, 200, 200, 300]);
   });
 });
+
+for (const index of ['PRIMARY', 'GEN_CLUST_INDEX']) {
+  test(`a scan of ${index} that DDL or a slow disk holds up is retried, but not forever`, async () => {
+    const rows = async (sql) => {
+      if (sql.includes('POOL_STATS')) return [POOL];
+      if (sql.includes('.COLUMNS')) return [{ name: 'id', type: 'int' }];
+      return sql.includes('.STATISTICS')
+        ? [{ name: index, col: 'id', prefix: null, scans: 1 }]
+        : [];
+    };
+    const timeout = Object.assign(Object.create(MysqlStatementError.prototype), { errno: 3024 });
+    let nowMs = 0;
+    const warmer = new Warmer(
+      { rows, execute: () => Promise.reject(timeout) },
+      { clock: { monotonicMs: () => nowMs }, log: { debug() {} } },
+    );
+    const hot = [{ ...TABLE, indexes: [index], cachedPages: 99, pages: 99 }];
+    const rounds = [];
+    for (; rounds.length < 5; nowMs += 10_000) {
+      await warmer.plan(hot);
+      const scans = warmer.hasWork;
+      while (warmer.hasWork) await warmer.step();
+      await warmer.plan(hot);
+      rounds.push(`${scans} ${warmer.report().warmingForMs !== undefined}`);
+    }
+    assert.deepEqual(rounds, ['true true', 'true true', 'true true', 'true false', 'false false']);
+  });
+}

@@ -17,6 +17,8 @@ import { hasReader, readLocalPages, readPool } from './survey.ts';
 
 const ER_QUERY_TIMEOUT = 3024;
 const MAX_TIMEOUTS = 6;
+/** The usual causes of timeouts pass: the metadata lock of replicated DDL, or a stalled disk. */
+const QUICK_RETRIES = 3;
 /** More than any page holds. */
 const MAX_ROWS_PER_PAGE = 4_096;
 /** How long each result of a scan is valid. */
@@ -47,6 +49,8 @@ export class Warmer {
   readonly #ended = new Map<string, Scanned & { readonly result: Result }>();
   /** In a full pool, InnoDB keeps a page only if it is read a second time, a little later. */
   readonly #rereads: { dueMs: number; cursor: IndexCursor; rows: number }[] = [];
+  /** How many scans of each table have timed out since the last complete one. */
+  readonly #timedOut = new Map<string, number>();
   #queue: Scan[] = [];
   #job: Job | null = null;
   #percent: number | undefined;
@@ -165,17 +169,22 @@ export class Warmer {
       this.#end(job, 'failed');
     }
     if (result === false || job.timeouts >= MAX_TIMEOUTS) {
-      job.hasTimedOut ||= hasTimedOut && source.parts.length > 0;
+      job.hasTimedOut ||= hasTimedOut && (source.parts.length > 0 || job.rowsRead === 0);
       job.sources.shift();
       Object.assign(job, { cursors: null, stepRows: MIN_STEP_ROWS, timeouts: 0 });
     }
     return pages;
   }
 
-  #end(job: Job, result: Result): void {
+  #end(job: Job, outcome: Result): void {
     const { table, sources, pagesRead } = job;
+    const key = keyOf(table);
+    const timedOut = this.#timedOut.get(key) ?? 0;
+    if (outcome === 'timedOut') this.#timedOut.set(key, timedOut + 1);
+    if (outcome === 'done') this.#timedOut.delete(key);
+    const result = outcome === 'timedOut' && timedOut < QUICK_RETRIES ? 'failed' : outcome;
     const read = result === 'done' && sources.length === 0 ? table.pages : pagesRead;
-    this.#ended.set(keyOf(table), {
+    this.#ended.set(key, {
       cachedPages: table.cachedPages,
       localPages: table.isPartition ? read : 0,
       untilMs: this.#clock.monotonicMs() + VALID_MS[result],
