@@ -35,6 +35,16 @@ const rotate = (world, id) =>
   });
 const edit = (world, key, text) =>
   world.patch(SECRETS, SECRET, { data: { [key]: text && Buffer.from(text).toString('base64') } });
+const overQuota = (world) =>
+  new Proxy(world.client, {
+    get: (client, key) =>
+      key === 'create'
+        ? () =>
+            Promise.reject(
+              new ApiError({ message: 'exceeded quota', code: 403, reason: 'Forbidden' }),
+            )
+        : client[key].bind(client),
+  });
 async function recreate(world, spec) {
   await world.delete(MYSQL_USERS, NAME);
   await reconcile(world);
@@ -193,19 +203,25 @@ describe('the connection Secret', () => {
 
   it('reports a write that the API server rejects', async () => {
     await using world = await aWorld();
-    const rejecting = new Proxy(world.client, {
-      get: (client, key) =>
-        key === 'create'
-          ? () =>
-              Promise.reject(
-                new ApiError({ message: 'exceeded quota', code: 403, reason: 'Forbidden' }),
-              )
-          : client[key].bind(client),
-    });
-    assert.equal(await reconcile(world, rejecting), 'SecretNotWritten');
+    assert.equal(await reconcile(world, overQuota(world)), 'SecretNotWritten');
     assert.match(messageOf(user(world)), /exceeded quota/);
     assert.equal(await reconcile(world), 'InForce');
     assert.equal(sent(world).length, 1);
+  });
+
+  it('does not return to its first password while it cannot be created again', async () => {
+    await using world = await aWorld();
+    await reconcile(world);
+    await rotate(world, 'a');
+    await reconcile(world);
+    const used = sent(world);
+    await world.delete(SECRETS, SECRET);
+    world.asked.length = 0;
+    for (const _ of [1, 2])
+      assert.equal(await reconcile(world, overQuota(world)), 'SecretNotWritten');
+    assert.equal(await reconcile(world), 'InForce');
+    assert.ok(!used.includes(texts(world).password), 'a replaced password is back');
+    assert.deepEqual(sent(world), [texts(world).password]);
   });
 
   it('is retained with the account, for the same name and cluster only', async () => {

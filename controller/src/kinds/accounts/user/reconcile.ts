@@ -51,7 +51,11 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
           inForce: `${accounts.join(', ')} can log in.`,
           status: {
             accounts,
-            ...(password.kind === 'found' ? { passwordVersion: password.version } : {}),
+            // Without it, the next generated password would be the first one again.
+            passwordVersion:
+              password.kind === 'found'
+                ? password.version
+                : observation.user?.status?.passwordVersion,
           },
         };
       },
