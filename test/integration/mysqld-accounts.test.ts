@@ -133,7 +133,7 @@ describe('accounts and schemas on a real server', { skip }, () => {
 
   it('is dropped or retained; what is retained goes back to an owner of the same name only', async () => {
     const release = { kind: 'releaseAccount', owner: OWNER, timeoutMs: 20_000 } as const;
-    await settle(anAccount());
+    await settle(anAccount({ hosts: ['%', '10.%'] }));
     await settle({ ...release, policy: 'retain' });
     await primary.client('writer', 'a first password');
     const other = await apply(anAccount({ owner: { name: 'other/app', uid: 'uid-2' } }));

@@ -66,8 +66,12 @@ export function planAccounts(
   const isTaken = ({ mark }: ObservedAccount): boolean =>
     mayTakeOver(owner, mark) &&
     (existing.length === 0 || existing.some((it) => it.mark?.owner === mark?.owner));
+  // So does reclaiming a retained account, but not later on: clients may have come to rely on them.
+  const isFirstPlan = !observed.some(({ mark }) => mark?.uid === owner.uid);
+  const isReclaimed = ({ mark }: ObservedAccount): boolean =>
+    isFirstPlan && mark?.retained === true && mark.owner === owner.name;
   const dropped = observed
-    .filter((account) => account.mark?.uid === owner.uid || isTaken(account))
+    .filter((it) => it.mark?.uid === owner.uid || isTaken(it) || isReclaimed(it))
     .filter((account) => !desired.some(({ name }) => isSame(name, account.name)))
     .map((account): Statement => ({ do: 'dropUser', account: account.name }));
   return { statements: [...kept, ...dropped], problems: [] };

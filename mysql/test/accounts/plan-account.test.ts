@@ -264,6 +264,16 @@ describe('the plan for an account', () => {
     assert.deepEqual(plan(aDesired(), ...observed), ["DROP USER 'app'@'10.0.0.1'"]);
   });
 
+  it('drops the hosts of a retained account that its new object does not list', () => {
+    const narrow = { name: { user: 'app', host: '10.%' } };
+    const drops = (...observed) =>
+      plan(aDesired(narrow), ...observed).filter((it) => it.startsWith('DROP'));
+    const retained = anObserved({ mark: aMark({ uid: 'of-before', retained: true }) });
+    assert.deepEqual(drops(retained), ["DROP USER 'app'@'%'"]);
+    assert.deepEqual(drops(retained, anObserved(narrow)), [], 'left by a released agent');
+    assert.deepEqual(drops(anObserved({ mark: aMark({ uid: 'of-the-other-site' }) })), []);
+  });
+
   it('a release drops or keeps what carries the uid, and nothing else', () => {
     const observed = [
       anObserved(),
