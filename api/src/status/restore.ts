@@ -31,7 +31,7 @@ export function describeRestored(restored: Restored | undefined): string {
     );
   if (lockedAccounts !== undefined)
     sentences.push(
-      `These accounts were deleted after that point, and are locked: ${lockedAccounts.join(', ')}.`,
+      `These accounts were deleted or got a new password after that point, and are locked: ${lockedAccounts.join(', ')}.`,
     );
   return [...sentences, ...(restored.warnings ?? [])].join(' ');
 }

@@ -42,7 +42,7 @@ export const restoredSchema = Type.Object(
     ),
     lockedAccounts: Type.Optional(
       names(
-        'In place: the accounts that were locked because they were deleted after that point. At most 20 are named.',
+        'In place: the accounts that were locked because they were deleted after that point, or retained with a later password. At most 20 are named.',
       ),
     ),
   },

@@ -69,8 +69,12 @@ function changeOf(
   const retained = now?.mark?.retained === true;
   const retention = { retained: retained || null };
   const isSame = now?.mark?.owner === mark.owner && (now.mark.uid === mark.uid || retained);
-  if (isSame && !now.locked) return retained === mark.retained ? null : { mark: retention };
-  return hasObject ? { locked: true } : { locked: true, mark: { ...UNCLAIMED, ...retention } };
+  // The restored password may have been replaced because it had leaked.
+  const isReplaced = (now?.mark?.fingerprint ?? mark.fingerprint) !== mark.fingerprint;
+  if (isSame && !now.locked && !isReplaced)
+    return retained === mark.retained ? null : { mark: retention };
+  if (!hasObject) return { locked: true, mark: { ...UNCLAIMED, ...retention } };
+  return { locked: true, ...(isReplaced && { mark: { fingerprint: null } }) };
 }
 
 /** `'app'@'%'` */

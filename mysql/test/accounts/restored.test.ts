@@ -49,6 +49,20 @@ describe('an account after a restore in place', () => {
     assert.deepEqual(outcome(marked(), marked({}, { locked: true })), { locked: true });
   });
 
+  it('does not accept a password that has been replaced since', () => {
+    const restored = marked({ fingerprint: 'leaked' });
+    const now = (mark, more) => marked({ fingerprint: 'new', ...mark }, more);
+    const withoutOverlap = { locked: true, mark: { fingerprint: null } };
+    assert.deepEqual(outcome(restored, now()), withoutOverlap);
+    assert.deepEqual(outcome(restored, now({}, { locked: true })), withoutOverlap);
+    assert.deepEqual(outcome(restored, now({ retained: true })), {
+      locked: true,
+      mark: { ...unclaimed, retained: true },
+      reported: true,
+    });
+    assert.deepEqual(outcome(restored, restored), {});
+  });
+
   it('is locked until a later object of the same namespace takes it over', () => {
     const later = (owner) => outcome(marked(), marked({ owner, uid: 'v' }));
     assert.deepEqual(later('shop/new'), { locked: true, mark: unclaimed });

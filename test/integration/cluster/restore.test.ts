@@ -1,6 +1,7 @@
 /** A table is dropped by mistake, and comes back first in a new cluster and then in place. */
 import assert from 'node:assert/strict';
 import { after, it } from 'node:test';
+import { SECRETS } from '@radondb/kube/resources';
 import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
@@ -8,7 +9,7 @@ import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
-const PASSWORD = 'Test-pw-12345';
+const [PASSWORD, ROTATED] = ['Test-pw-12345', 'Test-pw-67890'];
 
 it('restores to just before a DROP TABLE that backup find has located', { skip }, async (t) => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
@@ -19,6 +20,7 @@ it('restores to just before a DROP TABLE that backup find has located', { skip }
     objects.user('leaver', PASSWORD),
     objects.user('kept', PASSWORD, { reclaimPolicy: 'Retain' }),
     objects.user('stays', PASSWORD),
+    objects.user('rotated', PASSWORD),
   ]);
   await demo.sql(
     'INSERT INTO t VALUES (2), (3); DROP TABLE t; CREATE TABLE later (id INT PRIMARY KEY)',
@@ -66,11 +68,16 @@ it('restores to just before a DROP TABLE that backup find has located', { skip }
   assert.equal(await demo.ok('mysql', 'copy', ...onReplica), '3\n');
 
   await t.test('in place, where an account that was deleted since is locked', async () => {
+    const isRotated = async () => (await objects.login('rotated', ROTATED)) === 'ok';
+    await objects.patch(SECRETS, 'rotated', { data: { password: btoa(ROTATED) } });
     await Promise.all(['leaver', 'kept'].map(objects.deleteUser));
+    await demo.eventually('the new password', isRotated);
     const result = await demo.ok('restore', 'demo', '--in-place', '--before-gtid', gtid, '--yes');
-    assert.match(result, /deleted after that point, and are locked: 'leaver'@'%'\./);
+    assert.match(result, /after that point, and are locked: 'leaver'@'%'\./);
     assert.equal(await demo.sql(sql), '1,2,3,4\nt');
     const logins = ['leaver', 'kept', 'stays'].map((user) => objects.login(user, PASSWORD));
     assert.deepEqual(await Promise.all(logins), ['3118', 'ok', 'ok']);
+    await demo.eventually('the new password to return', isRotated);
+    assert.equal(await objects.login('rotated', PASSWORD), '1045');
   });
 });

@@ -4939,7 +4939,7 @@ spec:
                         lockedAccounts:
                           type: array
                           x-kubernetes-list-type: atomic
-                          description: "In place: the accounts that were locked because they were deleted after that point. At most 20 are named."
+                          description: "In place: the accounts that were locked because they were deleted after that point, or retained with a later password. At most 20 are named."
                           items:
                             type: string
                             description: One name.
@@ -7410,7 +7410,7 @@ spec:
                     lockedAccounts:
                       type: array
                       x-kubernetes-list-type: atomic
-                      description: "In place: the accounts that were locked because they were deleted after that point. At most 20 are named."
+                      description: "In place: the accounts that were locked because they were deleted after that point, or retained with a later password. At most 20 are named."
                       items:
                         type: string
                         description: One name.
