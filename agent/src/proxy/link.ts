@@ -14,6 +14,8 @@ export interface LinkOptions {
   readonly conversation: Conversation | null;
   /** The session was moved here, and its client has not spoken since. */
   readonly isMoved?: boolean;
+  /** Milliseconds that the server gets to close first after the client has ended. By default, none. */
+  readonly endDelayMs?: number;
   /** While held: the server had not said a word yet, and was left. The client is paused and without a listener, and may be joined to any other. */
   readonly onUnmet: () => void;
   /** The connection to the server failed, so the client is disconnected. */
@@ -280,10 +282,13 @@ export class Link {
   };
 
   readonly #onClientEnd = (): void => {
-    this.#server.end();
+    const { endDelayMs } = this.#options;
+    if (endDelayMs === undefined || this.#server.readableEnded) this.#server.end();
+    else setTimeout(() => this.#server.end(), endDelayMs).unref();
   };
 
   readonly #onServerEnd = (): void => {
+    if (this.#client.readableEnded) this.#server.end();
     this.#client.end();
     // mysqld never half-closes. What it still had to say gets through, then the client has some time to go by itself.
     this.#client.setTimeout(LINGER_MS, () => this.cut());

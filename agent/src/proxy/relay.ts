@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
-import type { EventLog } from '@radondb/runtime';
+import { codeOf, type EventLog } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
 import type { Backend } from './backend.ts';
@@ -15,6 +15,13 @@ import { Seeker } from './seeker.ts';
 
 /** Any process may use any address in 127.0.0.0/8, and hardly any account names this one. */
 export const NEUTRAL_ADDRESS = '127.255.255.254';
+
+/**
+ * mysqld closes after COM_QUIT, and must be the first to. A socket with a chosen source address
+ * keeps its port from every other connection of the pod while it is in TIME_WAIT, so a few hundred
+ * short connections a second would leave no port for raft and replication.
+ */
+const END_DELAY_MS = 250;
 
 export interface RelayOptions {
   readonly config: Pick<AgentConfig, 'member' | 'listen'>;
@@ -57,6 +64,7 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
           client,
           server: socket,
           conversation: null,
+          endDelayMs: END_DELAY_MS,
           ...events,
           onUnanswerable: nothing,
         });
@@ -75,7 +83,14 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
   await once(
     server.listen({ host: listen.primaryProxy.host, port: RELAY_PORT, backlog: 4_096 }),
     'listening',
-  );
+  ).catch((error: unknown) => {
+    if (codeOf(error) !== 'EADDRINUSE') throw error;
+    // Earlier releases left this port to sidecars, and the database must start without the relay.
+    log.warn(
+      { error },
+      `cannot start the relay because port ${RELAY_PORT} is in use; move the sidecar to another port and restart`,
+    );
+  });
   server.on('error', (error) => log.warn({ error }, 'relay cannot accept connections'));
   const unsubscribe = hosts.subscribe(() => {
     if (hosts.admitting(NEUTRAL_ADDRESS)?.length) cutAll();

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { BlockList } from 'node:net';
 import { test } from 'node:test';
 import { PeerRefusedError } from '@radondb/agent-client';
+import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import { approach } from '../../src/proxy/backend.ts';
@@ -154,4 +155,40 @@ test('a relayed client whose mysqld is down waits for the next primary', async (
   await until('the relay has it', () => proxy.counters().active === 1);
   routes.set(aRoute({ epoch: 2, primary: next.target }));
   await client.heard('hello from next');
+});
+
+test('the relay lets mysqld close first, so that no port of the pod stays in TIME_WAIT', async (t) => {
+  const server = await aServer('a', { onSocket: (socket) => socket.resume() });
+  t.after(() => server.close());
+  const { port, proxy } = await aWorld(t, server.target, ['10.%']);
+  const [polite, silent] = [aClient(port), aClient(port)];
+  await Promise.all([polite.heard('hello'), silent.heard('hello')]);
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  polite.socket.end('quit');
+  silent.socket.end();
+  const quitting = () => [...server.sockets].find((it) => it.bytesRead > 0);
+  await until('mysqld has the last packet', () => quitting() !== undefined);
+  for (let turn = 0; turn < 100; turn += 1) await new Promise(setImmediate);
+  assert.deepEqual(server.ends, []);
+
+  quitting().end();
+  assert.equal(await polite.ended, 'end');
+  await until('it is closed', () => server.sockets.size === 1 && proxy.counters().active === 1);
+  t.mock.timers.tick(1_000);
+  await until('mysqld learns that the other client has left', () => server.ends.length === 2);
+  assert.deepEqual(server.ends, ['end', 'end']);
+  t.mock.timers.reset();
+});
+
+test('a member starts although a sidecar has the port of the relay', async (t) => {
+  const sidecar = await aServer('sidecar', { port: RELAY_PORT });
+  t.after(() => sidecar.close());
+  const errors = [];
+  const relay = await startRelay({
+    config: { member: 'a', listen: { mysql: sidecar.target, primaryProxy: sidecar.target } },
+    hosts: { admitting: () => [], subscribe: () => () => {} },
+    log: { ...SILENT, warn: (_fields, message) => errors.push(message) },
+  });
+  await relay.close();
+  assert.match(errors.join(), /port 6448 is in use/);
 });
