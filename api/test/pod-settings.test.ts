@@ -197,3 +197,9 @@ test('a local cluster refuses what needs containers', () => {
     ['spec.pod.volumes', 'spec.pod.sidecars'],
   );
 });
+
+test("a sidecar on the relay's port, which an earlier release accepted, stays valid", () => {
+  const found = validateMysqlCluster(cluster(sidecar({ ports: [{ containerPort: 6448 }] })));
+  assert.deepEqual(found.problems, []);
+  assert.match(found.warnings[0].message, /6448, which the agent's relay also needs/);
+});

@@ -28,7 +28,7 @@ import {
   warnOfNoClients,
 } from './networking.ts';
 import { checkPodKeys, checkSelectors, checkSpread, checkTolerations } from './pod.ts';
-import { checkPodSettings, warnOfNewUser } from './pod-settings.ts';
+import { checkPodSettings, warnOfNewUser, warnOfRelayPort } from './pod-settings.ts';
 import { checkPrimary, warnOfAbsentVoters } from './primary.ts';
 import { checkQuorumLossTimeout, warnOfDegrade } from './quorum-loss.ts';
 import { checkName, checkReadersDelay } from './readers.ts';
@@ -90,6 +90,7 @@ const WARNING_RULES: readonly WarningRule[] = [
   warnOfBinlogExpiry,
   warnOfForcedSite,
   warnOfEarlyCutOver,
+  warnOfRelayPort,
 ];
 
 /** Everything that there is to say about a cluster. */

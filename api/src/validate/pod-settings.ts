@@ -19,7 +19,7 @@ import {
 import { EXPORTER_PORT } from '../v1/monitoring.ts';
 import { duplicates, exactlyOne, forbidden } from './problems.ts';
 import { checkAmounts } from './resources.ts';
-import type { FieldWarning, ProblemRule } from './rule.ts';
+import type { FieldWarning, ProblemRule, WarningRule } from './rule.ts';
 
 type Pod = CompleteMysqlCluster['spec']['pod'];
 
@@ -32,7 +32,6 @@ export const RESERVED_VARIABLE =
   /^(RADONDB_(?!LOG_LEVEL$).*|(MALLOC|NODE|UV|LD|GLIBC|OPENSSL|MYSQL|KUBERNETES)_.*|PATH|GCONV_PATH|LOCPATH|UMASK|UMASK_DIR)$/;
 const RESERVED_PORTS: readonly number[] = [
   ...Object.values(MEMBER_PORTS),
-  RELAY_PORT,
   LINK_PORT,
   EXPORTER_PORT,
 ];
@@ -87,6 +86,19 @@ export function warnOfNewUser(
     'changes the user, but the existing files keep their owner: set fsGroupChangePolicy: Always, or replace the volume of each member';
   return [{ field: 'spec.pod.securityContext', message }];
 }
+
+/** Earlier releases accepted this port, and a stored spec must stay valid. */
+export const warnOfRelayPort: WarningRule = ({ spec: { pod } }) =>
+  (pod.sidecars ?? []).flatMap(({ ports = [] }, sidecar) =>
+    ports.flatMap(({ containerPort, protocol = 'TCP' }, index) =>
+      containerPort === RELAY_PORT && protocol === 'TCP'
+        ? {
+            field: `spec.pod.sidecars[${sidecar}].ports[${index}].containerPort`,
+            message: `is ${RELAY_PORT}, which the agent's relay also needs, so one of them cannot listen: choose another port`,
+          }
+        : [],
+    ),
+  );
 
 function reserved(field: string, what: string | number): FieldProblem {
   return forbidden(field, `${what} is reserved by the operator: choose another one`);
