@@ -6,7 +6,7 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { cached } from './cached-programs.ts';
+import { debianPrograms } from './cached-programs.ts';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 import { finish } from './single-server.ts';
@@ -15,26 +15,8 @@ const run = promisify(execFile);
 const PACKAGES = ['mariadb-server', 'mariadb-client', 'phpmyadmin', 'php-cli', 'php-mysql'];
 const EXTENSIONS = 'mysqlnd mysqli mbstring ctype iconv xml dom tokenizer'.split(' ');
 
-/** The packages, their PHP and MariaDB dependencies, and the libraries that the host lacks. */
-function unpackedRoot(): Promise<string> {
-  return cached('mariadb', PACKAGES, async (root, work) => {
-    const needed = async (...options: string[]) => {
-      const args = ['install', '--simulate', '--no-install-recommends', ...options, ...PACKAGES];
-      return (await run('apt-get', args)).stdout.match(/(?<=^Inst )\S+/gm) ?? [];
-    };
-    const all = await needed('-o', 'Dir::State::status=/dev/null');
-    const names = new Set([
-      ...all.filter((name) => /^(php|mariadb)/.test(name)),
-      ...(await needed()).filter((name) => /^lib(?!js)/.test(name)),
-    ]);
-    await run('apt-get', ['download', '-qq', ...names], { cwd: work });
-    for (const file of await readdir(work))
-      if (file.endsWith('.deb')) await run('dpkg-deb', ['-x', join(work, file), root]);
-  });
-}
-
 export async function openMariadbSource() {
-  const root = await unpackedRoot();
+  const root = await debianPrograms(PACKAGES, /^(php|mariadb)/);
   const directory = await mkdtemp(join(tmpdir(), 'mariadb-'));
   const triplet = (await readdir(join(root, 'usr/lib'))).find((it) => it.endsWith('-linux-gnu'));
   const env = { ...process.env, LD_LIBRARY_PATH: join(root, 'usr/lib', triplet ?? '') };
