@@ -267,6 +267,39 @@ describe('importing real dumps', { skip: 'reason' in mysqld && mysqld.reason }, 
       await assert.rejects(server.sql(`INSERT INTO ${name}.item VALUES (1, 1)`), { errno: 1452 });
   });
 
+  it('does not judge ALTER TABLE by a definition that another statement has changed', async () => {
+    const counted = (name) => `ALTER TABLE ${name} MODIFY id INT AUTO_INCREMENT;`;
+    const content = `CREATE TABLE a (id INT NOT NULL); CREATE UNIQUE INDEX i ON a (id); ${counted('a')}
+      CREATE TABLE b (t CHAR(9), KEY t (t)); DROP INDEX t ON b; ALTER TABLE b MODIFY t TEXT;
+      CREATE TABLE c (id INT); PREPARE s FROM 'ALTER TABLE c ADD KEY (id)'; EXECUTE s; ${counted('c')}
+      CREATE TABLE d (id INT KEY); CREATE TABLE IF NOT EXISTS d (id INT); ${counted('d')}`;
+    assert.match(succeeded(await load(`USE trial; ${content}`)).out, /into `trial`/);
+  });
+
+  it("tries a definition in the dump's time zone, and loads in the session's until then", async (t) => {
+    await primary.query("SET GLOBAL time_zone = '+08:00'");
+    t.after(() => primary.query('SET GLOBAL time_zone = DEFAULT'));
+    const content = `USE trial; CREATE TABLE z (zone CHAR(6)); INSERT INTO z VALUES (@@time_zone);
+      /*!40103 SET TIME_ZONE='+00:00' */;
+      CREATE TABLE t (a TIMESTAMP NOT NULL DEFAULT '1970-01-01 00:00:01') DEFAULT CHARSET=utf8mb4;`;
+    succeeded(await load(content));
+    assert.deepEqual(await values('SELECT zone FROM trial.z'), ['+08:00']);
+  });
+
+  it('runs each statement between two custom delimiters, also after one that it skips', async () => {
+    const content = `USE trial; CREATE TABLE t (id INT PRIMARY KEY);
+      DELIMITER $$
+      LOCK TABLES t WRITE; INSERT INTO t VALUES (1); $$
+      DROP PROCEDURE IF EXISTS p;
+      CREATE PROCEDURE p() BEGIN DO 1; INSERT INTO t VALUES (2); END$$
+      DELIMITER ;
+      CALL p();`;
+    succeeded(await load(content));
+    assert.deepEqual(await values('SELECT id FROM trial.t ORDER BY 1'), [1, 2]);
+    const hidden = 'USE trial;\nDELIMITER $$\nDO 1;\n\nDROP TABLE t$$';
+    assert.match(await refused(hidden), /line 5: The table `trial`.`t` already exists/);
+  });
+
   it('drops encryption only with --allow-unencrypted', async () => {
     const content = `CREATE DATABASE trial /*!80016 DEFAULT ENCRYPTION='Y' */; USE trial;
       CREATE TABLE card (id INT PRIMARY KEY) ENGINE=InnoDB ENCRYPTION='Y';

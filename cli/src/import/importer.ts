@@ -6,12 +6,12 @@ import {
   isInsert,
   noteGarbage,
   type Piece,
-  readStatement,
   rejectClientCommand,
   Splitter,
   type Statement,
 } from '@radondb/mysql/sql';
 import type { ExistingObject, SchemaObject } from './catalog.ts';
+import { firstStatement } from './first-statement.ts';
 import { openInput } from './input.ts';
 import { ALLOW_ANY_PARENT_KEY } from './origin.ts';
 import { type Plan, Planner, type PlannerOptions } from './planner.ts';
@@ -146,11 +146,17 @@ export class Importer {
   }
 
   async #handle(planner: Planner, piece: Piece, isUtf16: boolean): Promise<void> {
-    const { text: sql, line } = piece;
-    if (piece.kind === 'comment') return planner.origin.readComment(sql, line);
-    rejectClientCommand(sql, line);
-    const statement = readStatement(sql, planner.settings.dialect);
-    if (statement.tokens.length === 0) return;
+    if (piece.kind === 'comment') return planner.origin.readComment(piece.text, piece.line);
+    for (let next: Piece | null = piece; next !== null; ) {
+      this.#signal.throwIfAborted();
+      rejectClientCommand(next.text, next.line);
+      const { statement, rest } = firstStatement(next, planner.settings.dialect);
+      if (statement.tokens.length > 0) await this.#take(planner, statement, next.line, isUtf16);
+      next = rest;
+    }
+  }
+
+  async #take(planner: Planner, statement: Statement, line: number, isUtf16: boolean) {
     this.line = line;
     const plan = planner.plan(statement, line);
     if (isUtf16 && plan.sql !== null) assertSurvivedUtf16(statement);

@@ -30,12 +30,14 @@ export function convertTypes(statement: Statement): Rewrite[] {
 }
 
 function columnTypes(statement: Statement): (Token | undefined)[] {
+  const typeAt = (column: readonly Token[], at: number): Token | undefined =>
+    isColumn(column) && !/^(SELECT|LIKE|\()$/.test(column[0]?.key ?? '') ? column[at] : undefined;
   return tableElements(statement).map((element) => {
-    if (statement.verb === 'CREATE') return isColumn(element) ? element[1] : undefined;
+    if (statement.verb === 'CREATE') return typeAt(element, 1);
     const clause = element[0]?.key ?? '';
     const column = element.slice(matches(element, 1, 'COLUMN') ? 2 : 1);
-    if (!['ADD', 'MODIFY', 'CHANGE'].includes(clause) || !isColumn(column)) return undefined;
-    return column[clause === 'CHANGE' ? 2 : 1];
+    if (!['ADD', 'MODIFY', 'CHANGE'].includes(clause)) return undefined;
+    return typeAt(column, clause === 'CHANGE' ? 2 : 1);
   });
 }
 
@@ -85,15 +87,21 @@ const PACKAGES =
 /**
  * Why MySQL cannot run the statement, with the remedy.
  *
- * @param isFromMariadb elsewhere, NEXTVAL() can be a stored function
+ * @param hasSequences whether the source has them; elsewhere, NEXTVAL() is a stored function
  */
-export function missingFeatures(statement: Statement, isFromMariadb: boolean): string[] {
+export function missingFeatures(statement: Statement, hasSequences: boolean): string[] {
   const { tokens, verb, kindAt } = statement;
   if (!['CREATE', 'ALTER', 'DROP', 'DO', 'SELECT'].includes(verb)) return [];
   const has = (...keys: string[]): boolean => tokens.some((_, at) => matches(tokens, at, ...keys));
   const defines = (kind: string): boolean => kindAt > 0 && matches(tokens, kindAt, kind);
   const callsSequence =
-    isFromMariadb && ['NEXTVAL', 'LASTVAL', 'SETVAL'].some((it) => has(it, '('));
+    hasSequences &&
+    tokens.some(
+      ({ key }, at) =>
+        /^(NEXT|LAST|SET)VAL$/.test(key) &&
+        matches(tokens, at + 1, '(') &&
+        !matches(tokens, at - 1, '.'),
+    );
   const isVersioned = has('SYSTEM', 'VERSIONING') || has('FOR', 'SYSTEM_TIME');
   const hasPeriod = tableElements(statement).some((it) => it[1]?.key === 'FOR');
   return [

@@ -15,7 +15,8 @@ export class Origin {
   /** The database that the header names. */
   database: string | null = null;
   isSingleDatabase = false;
-  isMariadb = false;
+  /** The source is MariaDB 10.3 or later. */
+  hasSequences = false;
   isPhpMyAdmin = false;
   #isBeforeMysql8: boolean | null = null;
   #awaitsTrailer = false;
@@ -42,11 +43,12 @@ export class Origin {
     if (text.startsWith(DUMP_TRAILER)) this.#awaitsTrailer = false;
     if (text === SINGLE_DATABASE) this.isSingleDatabase = true;
     this.database = /^-- Host: .* Database: (.+)$/.exec(text)?.[1] ?? this.database;
-    const major = /^-- Server version:?\s+(\d+)\./.exec(text)?.[1];
+    const [, major, minor] = /^-- Server version:?\s+(\d+)\.(\d*)/.exec(text) ?? [];
     if (text === '-- phpMyAdmin SQL Dump') this.isPhpMyAdmin = true;
     if (major === undefined) return;
-    this.isMariadb = /MariaDB/i.test(text);
-    this.#isBeforeMysql8 = Number(major) < 8 || this.isMariadb;
+    const isMariadb = /MariaDB/i.test(text);
+    this.hasSequences = isMariadb && Number(major) * 100 + Number(minor) >= 1003;
+    this.#isBeforeMysql8 = Number(major) < 8 || isMariadb;
   }
 
   readStatement({ sql, verb, tokens }: Statement): void {

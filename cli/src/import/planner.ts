@@ -234,7 +234,7 @@ export class Planner {
       this.#assertAllowed(schema);
     const before = this.#select();
     this.guard.notice(statement);
-    const missing = missingFeatures(statement, this.origin.isMariadb);
+    const missing = missingFeatures(statement, this.origin.hasSequences);
     for (const message of missing) this.#refuse(message);
     if (kind === null || kind === 'DATABASE' || kind === 'INDEX' || targets[0] === undefined)
       return { before, sql: missing.length > 0 ? null : statement.sql, changes: [] };

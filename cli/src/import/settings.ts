@@ -127,6 +127,11 @@ export class SessionSettings {
     return sqlMode === undefined || charset === undefined ? null : { sqlMode, charset };
   }
 
+  /** Undefined: the session's own, or one that only the server can evaluate. */
+  get timeZone(): string | undefined {
+    return this.#values.get('TIME_ZONE');
+  }
+
   correct({ sqlMode, charset }: SessionValues): void {
     this.#values.set('SQL_MODE', sqlMode).set('CHARACTER_SET_CLIENT', charset);
     this.#update();

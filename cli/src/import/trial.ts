@@ -68,7 +68,7 @@ export class Trial {
     const schema = facts.inventory.schemas.find((name) => !isSystemSchema(name));
     await connection.run(toBytes(`USE ${quoteName(schema ?? 'information_schema')}`));
     await connection.run(
-      'SET @radondb_mode = @@sql_mode, @radondb_client = @@character_set_client, @radondb_collation = @@collation_connection',
+      'SET @radondb_mode = @@sql_mode, @radondb_client = @@character_set_client, @radondb_collation = @@collation_connection, @radondb_zone = @@time_zone',
     );
     const trial = new Trial(connection, facts);
     // A keyword before a parenthesis, as in "= ANY (", is no unknown function.
@@ -81,13 +81,15 @@ export class Trial {
   async close(): Promise<void> {
     await this.#connection.run('USE information_schema');
     await this.#connection.run(
-      'SET sql_mode = @radondb_mode, character_set_client = @radondb_client, collation_connection = @radondb_collation, @radondb_trial = NULL',
+      'SET sql_mode = @radondb_mode, character_set_client = @radondb_client, collation_connection = @radondb_collation, time_zone = @radondb_zone, @radondb_trial = NULL',
     );
   }
 
   /** Why the server will refuse the planned statement. */
   async check(original: Statement, plan: Plan, settings: SessionSettings): Promise<string[]> {
     const { sql, object } = plan;
+    // These can change a table in ways that its trial would not have.
+    if (original.kind === 'INDEX' || /^(CALL|EXECUTE)$/.test(original.verb)) this.#tables.clear();
     if (sql === null || UNTRIED_VERBS.test(original.verb)) return [];
     if (object?.kind === 'FUNCTION') this.#functions.add(object.name.toUpperCase());
     const table = object?.kind === 'TABLE' ? quoteName(object.schema, object.name) : '';
@@ -108,11 +110,13 @@ export class Trial {
   }
 
   /** Gives the session the dump's settings. False if they are unknown or invalid. */
-  async #adopt({ values }: SessionSettings): Promise<boolean> {
+  async #adopt({ values, timeZone }: SessionSettings): Promise<boolean> {
     if (values === null) return false;
     const mode = textLiteral(withoutObsoleteModes(values.sqlMode.toUpperCase()));
     const charset = textLiteral(values.charset);
-    const set = `SET sql_mode = ${mode}, character_set_client = ${charset}, character_set_connection = ${charset}`;
+    // Whether the default of a TIMESTAMP column is in range depends on the time zone.
+    const zone = timeZone === undefined ? '@radondb_zone' : textLiteral(timeZone);
+    const set = `SET sql_mode = ${mode}, character_set_client = ${charset}, character_set_connection = ${charset}, time_zone = ${zone}`;
     if (set !== this.#settings && (await this.#attempt(set)) === null) this.#settings = set;
     return set === this.#settings;
   }
@@ -132,8 +136,11 @@ export class Trial {
 
   /** Creates the table as a temporary one, with the ALTER TABLE statements that it has had. */
   async #build(statement: Statement, key: string, earlier?: TrialTable): Promise<SqlError | null> {
-    const { verb, tokens } = statement;
+    const { verb, tokens, kindAt } = statement;
     const hasCharset = tokens.some((it) => it.depth === 0 && /^(CHARSET|COLLATE)$/.test(it.key));
+    // With IF NOT EXISTS, the first definition stays.
+    if (verb === 'CREATE' && earlier !== undefined && matches(tokens, kindAt + 1, 'IF'))
+      return null;
     const table = verb === 'CREATE' ? { statements: [], hasCharset } : earlier;
     const sql = onTrialTable(statement);
     if (table === undefined || sql === null) return null;

@@ -238,3 +238,27 @@ test('any tokens are planned or refused, and a trial never names a real table', 
     { ...SEEDED, numRuns: 1000 },
   );
 });
+
+test('a column named uuid is not taken for the type', () => {
+  for (const sql of [
+    'ALTER TABLE t ADD COLUMN (uuid CHAR(36))',
+    'CREATE TABLE t (SELECT uuid FROM u)',
+    'CREATE TABLE t (LIKE uuid)',
+  ])
+    assert.equal(aPlanner().sent(sql), sql);
+});
+
+test('NEXTVAL() is a stored function if it is qualified, or before MariaDB 10.3', () => {
+  for (const [version, call, isRefused] of [
+    ['5.5.68-MariaDB', "nextval('t')", false],
+    ['10.2.44-MariaDB-log', "nextval('t')", false],
+    ['10.3.39-MariaDB', 'nextval(s)', true],
+    ['11.8.3-MariaDB', 'nextval(`app`.`s`)', true],
+    ['11.8.3-MariaDB', "app.nextval('t')", false],
+  ]) {
+    const { planner, sent, problems } = aPlanner();
+    planner.origin.readComment(`-- Server version\t${version}`, 1);
+    sent(`CREATE TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.id = ${call}`);
+    assert.equal(/no sequences/.test(problems.join()), isRefused, `${version}: ${call}`);
+  }
+});
