@@ -54,6 +54,7 @@ export {
 export * from './defaults/versions.ts';
 export { parseDurationMs } from './duration.ts';
 export * from './gtid.ts';
+export * from './host-pattern.ts';
 export * from './images.ts';
 export * from './ip.ts';
 export * from './local-store.ts';

@@ -1,6 +1,6 @@
 /** Which server a client belongs to, as pure functions of the route. */
 import type { Route } from '@radondb/api';
-import { admits } from './host-pattern.ts';
+import { admits } from '@radondb/api';
 
 export type ProxyKind = 'primary' | 'replicas';
 

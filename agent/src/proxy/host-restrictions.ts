@@ -5,9 +5,9 @@
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { PeerRefusedError } from '@radondb/agent-client';
+import { admits, admitsAll, plainAddress } from '@radondb/api';
 import type { HostPatternsAnswer } from '@radondb/api/agent-protocol';
 import type { MysqldServer } from '../ports.ts';
-import { admits, admitsAll, plainAddress } from './host-pattern.ts';
 import type { RouteSource } from './route-table.ts';
 
 const READ_EVERY_MS = 500;

@@ -5,6 +5,7 @@
 
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
+import { plainAddress } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
 import { MIGRATING } from '../core/migration.ts';
 import {
@@ -26,7 +27,6 @@ import {
   errorAnswer,
   initialErrorPacket,
 } from './error-packet.ts';
-import { plainAddress } from './host-pattern.ts';
 import type { HostSource } from './host-restrictions.ts';
 import { Introductions, type KnownAccounts } from './known-accounts.ts';
 import { Link } from './link.ts';

@@ -1,6 +1,7 @@
 /** Connects other proxies to this member's mysqld from an address that only `%` accounts admit. */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
+import { NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import { codeOf, type EventLog } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
@@ -12,9 +13,6 @@ import type { HostRestrictions } from './host-restrictions.ts';
 import { Link, reset } from './link.ts';
 import { LISTENER, PROXY_DEFAULTS } from './proxy.ts';
 import { Seeker } from './seeker.ts';
-
-/** Any process may use any address in 127.0.0.0/8, and hardly any account names this one. */
-export const NEUTRAL_ADDRESS = '127.255.255.254';
 
 /**
  * mysqld closes after COM_QUIT, and must be the first to. A socket with a chosen source address

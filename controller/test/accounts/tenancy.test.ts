@@ -196,3 +196,13 @@ test('a deleted account does not stay open because the agent is too old to lock 
   });
   assert.equal(world.read(MYSQL_USERS, USER), undefined);
 });
+
+test('a tenant cannot declare a host that would close the relay to other clients', async () => {
+  await using world = await aTenant([]);
+  await world.patch(MYSQL_USERS, USER, { spec: { hosts: ['10.%', '127.0.0.0/8'] } });
+  const refused = await reconcile(world);
+  assert.equal(refused.Stalled, 'True InvalidSpec');
+  assert.match(refused.message, /127\.0\.0\.0\/8 includes 127\.255\.255\.254/);
+  await world.patch(MYSQL_USERS, USER, { spec: { hosts: ['10.%', '127.0.0.1'] } });
+  assert.equal((await reconcile(world)).Ready, 'True InForce');
+});

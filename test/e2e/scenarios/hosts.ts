@@ -2,8 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { MEMBER_PORTS } from '@radondb/api';
-import { NEUTRAL_ADDRESS } from '../../../agent/src/proxy/relay.ts';
+import { MEMBER_PORTS, NEUTRAL_ADDRESS } from '@radondb/api';
 import { applyTo } from '../../nodes/control-plane.ts';
 import { HOST_ADDRESS, POD_NETWORK } from '../../nodes/places.ts';
 import { until } from '../../support/find-in-logs.ts';

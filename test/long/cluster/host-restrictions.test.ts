@@ -1,7 +1,7 @@
 /** Host restrictions through the proxies of a local cluster. Pods have their own test. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { admits } from '../../../agent/src/proxy/host-pattern.ts';
+import { admits } from '@radondb/api';
 import { declaredObjects } from '../../support/declared-objects.ts';
 import { accountFrom, connectFrom, PASSWORD } from '../../support/login-from.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';

@@ -30,6 +30,8 @@ export type ObservedPassword =
   /** Bytes that are no UTF-8. */
   | { readonly kind: 'not-text' };
 
+import { tenantHostProblems } from './tenant-hosts.ts';
+
 export interface UserObservation {
   readonly nowMs: number;
   /** As it is stored: it may have got past a webhook that was away. */
@@ -62,8 +64,9 @@ export async function observeUser(
   object: KubeObject,
   signal: AbortSignal,
 ): Promise<UserObservation> {
-  const { value, problems } = validateMysqlUser(object);
-  const user = value === null ? null : applyUserDefaults(value);
+  const { value, problems: invalid } = validateMysqlUser(object);
+  const problems = value === null ? invalid : tenantHostProblems(value);
+  const user = value === null || problems.length > 0 ? null : applyUserDefaults(value);
   const { namespace = 'default', deletionTimestamp } = object.metadata;
   const clusterName = clusterOf(object);
   const account = accountKey(object);

@@ -1,5 +1,8 @@
 /** Compares an address with the host part of an account, as mysqld does without name resolution. */
-import { isIPv4 } from 'node:net';
+import { isIPv4 } from './ip.ts';
+
+/** The source of the relay. Any process may use it, and hardly any account names it. */
+export const NEUTRAL_ADDRESS = '127.255.255.254';
 
 /** A dual-stack socket reports an IPv4 peer as `::ffff:10.0.0.1`. mysqld removes that prefix. */
 export function plainAddress(address: string | undefined): string {
