@@ -138,8 +138,8 @@ class Pair {
       site.decide(node);
     }
     const isFair = site.nodes.every((node) => node.running && node.group === 0);
-    // A calm round reads every acknowledgement, which a frozen mysqld never does.
-    const isStuck = site.acks.some(({ to }) => site.node(to).mysql.frozen);
+    // A calm round reads every acknowledgement, which a hung mysqld never does. A paused one needs the round.
+    const isStuck = site.acks.some(({ to }) => site.node(to).mysql.hangs);
     if (isFair && !isStuck) calmRound(site, round);
     site.other.now = site.now;
   }
