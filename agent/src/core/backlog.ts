@@ -21,6 +21,8 @@ export interface BacklogHistory {
   readonly progressedAtMs: number;
   /** Transactions per second at that time. */
   readonly sustainedRate: number;
+  /** The rate that is expected for the short transactions behind a long one. */
+  readonly queueRate: number;
 }
 
 /** Flow control needs recent rates, and the estimate needs a steady one. */
@@ -38,34 +40,43 @@ const ASSUMED_RATE = 1_000;
 export function withSample(history: BacklogHistory | null, sample: BacklogSample): BacklogHistory {
   const { atMs, applied, waiting } = sample;
   const last = history?.samples.at(-1);
-  if (history === null || last === undefined || applied < last.applied)
-    return { samples: [sample], keptUpAtMs: atMs, progressedAtMs: atMs, sustainedRate: 0 };
+  if (history === null || last === undefined || applied < last.applied) {
+    const rates = { sustainedRate: 0, queueRate: ASSUMED_RATE };
+    return { samples: [sample], keptUpAtMs: atMs, progressedAtMs: atMs, ...rates };
+  }
   const samples = windowOf([...history.samples, sample], SUSTAINED_MS);
   const keptUp = waiting === 0 || applied >= last.applied + last.waiting;
   const progressed = keptUp || applied > last.applied;
-  return {
-    samples,
-    keptUpAtMs: keptUp ? last.atMs : history.keptUpAtMs,
-    progressedAtMs: progressed ? atMs : history.progressedAtMs,
-    sustainedRate: progressed ? rateOf(samples, appliedIn) : history.sustainedRate,
-  };
+  if (!progressed) return { ...history, samples };
+  const keptUpAtMs = keptUp ? last.atMs : history.keptUpAtMs;
+  const sustainedRate = rateOf(samples, appliedIn);
+  // Only the rate of a replica that is behind is its capacity, and a long transaction distorts it.
+  const isBehind = !keptUp && atMs - keptUpAtMs > SUSTAINED_MS / 2;
+  const capacity = hasFinishedLong(samples) ? history.queueRate : sustainedRate;
+  const queueRate = isBehind ? capacity : Math.max(sustainedRate, ASSUMED_RATE);
+  return { samples, keptUpAtMs, progressedAtMs: atMs, sustainedRate, queueRate };
+}
+
+function hasFinishedLong(samples: readonly BacklogSample[]): boolean {
+  const counts = samples.map(({ longMs = [] }) => longMs.length);
+  return counts.some((count, index) => count < (counts[index - 1] ?? 0));
 }
 
 /** The backlog at the latest sample. */
 export function backlogOf(history: BacklogHistory): Backlog {
-  const { samples, keptUpAtMs, progressedAtMs, sustainedRate } = history;
+  const { samples, keptUpAtMs, progressedAtMs, sustainedRate, queueRate } = history;
   const { atMs, waiting, longMs = [] } = samples.at(-1) ?? { atMs: 0, waiting: 0 };
   const recent = windowOf(samples, RECENT_MS);
   const stalledMs = atMs - progressedAtMs;
   const applyMs = sustainedRate > 0 ? (1_000 * waiting) / sustainedRate : 0;
-  // Only the rate of a replica that was behind is its capacity.
-  const wasBehind = progressedAtMs - keptUpAtMs > SUSTAINED_MS / 2;
-  const queueMs = wasBehind ? applyMs : (1_000 * waiting) / Math.max(sustainedRate, ASSUMED_RATE);
+  const longOnesMs = longMs.length > 0 ? remainingOf(longMs, stalledMs) : 0;
+  const drainMs = Math.round(longOnesMs + (1_000 * waiting) / queueRate);
+  const isDistorted = longMs.length > 0 || (waiting > 0 && hasFinishedLong(samples));
   return {
     transactions: waiting,
     // A transaction of unknown size is expected to take as long again as it has taken so far.
     catchUpMs: Math.round(Math.min(stalledMs + applyMs, MAX_GROWTH * (atMs - keptUpAtMs))),
-    ...(longMs.length > 0 && { drainMs: Math.round(remainingOf(longMs, stalledMs) + queueMs) }),
+    ...(isDistorted && { drainMs }),
     stalledMs: Math.round(stalledMs),
     applyRate: tenths(rateOf(recent, appliedIn)),
     receiveRate: tenths(rateOf(recent, (it) => it.applied + it.waiting)),

@@ -196,3 +196,14 @@ test('a long statement adds to the backlog of a slow replica', () => {
     });
   assert.equal(backlogOf(history).drainMs, 63_000);
 });
+
+test('the end of a long statement does not make the short ones behind it look slow', () => {
+  for (const later of [[], [5_000]]) {
+    let history = withSample(null, { atMs: 0, applied: 5, waiting: 0 });
+    const longMs = [40_000, ...later];
+    for (let atMs = 250; atMs <= 60_000; atMs += 250)
+      history = withSample(history, { atMs, applied: 5, waiting: 151, longMs });
+    history = withSample(history, { atMs: 60_250, applied: 6, waiting: 150, longMs: later });
+    assert.equal(backlogOf(history).drainMs, 150 + (later[0] ?? 0));
+  }
+});
