@@ -4,6 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createPeerClient, type PeerClient, type TlsFiles } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
+import { drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
@@ -27,11 +28,12 @@ import { createAgentApi } from './http/agent-api.ts';
 import { listenHttp, listenHttps } from './http/listen.ts';
 import { createMetricsApp } from './http/metrics-app.ts';
 import { peersOf } from './http/peers-of.ts';
+import { keepBacklogAnnotated } from './kube/pod-backlog.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
 import { Link } from './links/link.ts';
 import { LoginCheck } from './logins/login-check.ts';
-import { sampleBacklog } from './member/backlog-sampler.ts';
+import { backlogField, sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
@@ -317,9 +319,15 @@ export class Agent {
       return names.filter((name) => cluster.state.config.voters.includes(name));
     };
     const deposed = (): string | null => (isServing() ? this.#peerWatch.deposed() : null);
+    const drainMs = (): number => {
+      const { backlog } = backlogField(this.#context);
+      return backlog === undefined ? 0 : drainTimeMs(backlog);
+    };
     return agentTasks(false, {
-      'pod-roles': (signal) => keepPodRoles({ ...routing, holdsLease: () => lease.valid, signal }),
-      'silent-pods': (signal) => keepSilentPodsOut({ silent, deposed, identity, log, signal }),
+      'pod-backlog': (signal) => keepBacklogAnnotated({ ...routing, drainMs, signal }),
+      'pod-roles': (signal) =>
+        keepPodRoles({ ...routing, holdsLease: () => lease.valid, deposed, signal }),
+      'silent-pods': (signal) => keepSilentPodsOut({ silent, identity, log, signal }),
     });
   }
 

@@ -255,6 +255,26 @@ suite('role labels', () => {
     await eventually('written', () => written.length === 3);
   });
 
+  test('an unreachable former primary loses its label and its readiness in one write', async () => {
+    const written = new Map();
+    const end = new AbortController();
+    await keepPodRoles({
+      cluster: { state: open },
+      routes: new RouteTable({ ...serves, primary: null, replicas: [] }),
+      member: 'b',
+      holdsLease: () => true,
+      deposed: () => 'a',
+      ...{ identity: {}, log: SILENT, signal: end.signal },
+      patch: async (_, { pod, of, value }) => {
+        const [ready] = value.status?.conditions ?? [];
+        written.set(pod, [of, value.metadata.labels['radondb.com/role'], ready?.status]);
+        end.abort();
+      },
+    });
+    assert.deepEqual(written.get('a'), ['status', 'replica', 'False']);
+    assert.deepEqual(written.get('c'), [undefined, 'replica', undefined]);
+  });
+
   test('while no primary is open nobody writes', () => {
     assert.equal(rolesToWrite({ ...open, phase: 'revoked' }, 'b', serves).size, 0);
   });

@@ -59,18 +59,3 @@ test('a silent member is taken out once for each silence, and again when the API
   await running;
   assert.deepEqual(patched, ['demo-1', 'demo-1', 'demo-1', 'demo-2']);
 });
-
-test('a primary that was replaced for its silence is taken out at the first look', async () => {
-  const end = new AbortController();
-  const patched: string[] = [];
-  await keepSilentPodsOut({
-    silent: () => [],
-    deposed: () => {
-      end.abort();
-      return 'demo-0';
-    },
-    ...{ identity: IDENTITY, log: SILENT, signal: end.signal },
-    patch: async (_identity: unknown, { pod }: PodPatch) => void patched.push(pod),
-  });
-  assert.deepEqual(patched, ['demo-0']);
-});

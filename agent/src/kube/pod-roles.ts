@@ -9,7 +9,8 @@ import type { Cluster } from '../cluster/cluster.ts';
 import type { PodIdentity } from '../config/pod-settings.ts';
 import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';
 import type { RouteTable } from '../proxy/route-table.ts';
-import { patchPod } from './patch-pod.ts';
+import { type PodPatch, patchPod } from './patch-pod.ts';
+import { notReady } from './silent-pods.ts';
 
 /** Somebody may have edited a label, or a pod may have been made anew. Milliseconds. */
 const REPEAT_MS = 30_000;
@@ -42,6 +43,17 @@ export function rolesToWrite(
   return new Map(ordered.map((name) => [name, roleOf(name)]));
 }
 
+/**
+ * An unreachable former primary loses its label and its readiness in one write. It then never enters
+ * the read Service, and kube-proxy, which applies changes once a second, has one change fewer.
+ */
+function rolePatch(pod: string, role: PodRole, isUnreachable: boolean): PodPatch {
+  const metadata = { labels: { [ROLE_LABEL]: role } };
+  if (!isUnreachable) return { pod, value: { metadata } };
+  const patch = notReady(pod, new Date().toISOString());
+  return { ...patch, value: { metadata, ...patch.value } };
+}
+
 /** Resolves when the signal aborts. */
 export async function keepPodRoles(options: {
   readonly cluster: Pick<Cluster, 'state'>;
@@ -49,13 +61,15 @@ export async function keepPodRoles(options: {
   readonly member: string;
   /** Whether this member, as primary, may still believe that it is. */
   readonly holdsLease: () => boolean;
+  /** The former primary, if it was replaced for its silence and has not been heard since. */
+  readonly deposed?: () => string | null;
   readonly identity: PodIdentity;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly patch?: typeof patchPod;
 }): Promise<void> {
   const { cluster, routes, member, holdsLease, identity, log, signal } = options;
-  const { patch = patchPod } = options;
+  const { patch = patchPod, deposed = () => null } = options;
   const wantedNow = () => rolesToWrite(cluster.state, member, routes.current());
   const isPrimary = () => currentPrimaryship(cluster.state)?.primary === member;
   let wake = new AbortController();
@@ -74,10 +88,9 @@ export async function keepPodRoles(options: {
       const isInDoubt = isPrimary() && !holdsLease();
       const roles = isInDoubt ? new Map<string, PodRole>() : wantedNow();
       const results = await Promise.allSettled(
-        [...roles].map(([pod, role]) => {
-          const value = { metadata: { labels: { [ROLE_LABEL]: role } } };
-          return patch(identity, { pod, value }, signal);
-        }),
+        [...roles].map(([pod, role]) =>
+          patch(identity, rolePatch(pod, role, pod === deposed()), signal),
+        ),
       );
       const failed = results.find((result) => result.status === 'rejected');
       if (failed !== undefined && !signal.aborted)

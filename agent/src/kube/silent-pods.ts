@@ -9,8 +9,6 @@ import type { PodIdentity } from '../config/pod-settings.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 
 const LOOK_EVERY_MS = 500;
-/** So soon after a failover, the former primary is taken out. */
-const DEPOSED_EVERY_MS = 50;
 
 /** @param now ISO 8601 */
 export function notReady(pod: string, now: string): PodPatch {
@@ -25,25 +23,21 @@ export function notReady(pod: string, now: string): PodPatch {
 export async function keepSilentPodsOut(options: {
   /** Members that this primary does not hear; none while it is not the primary. */
   readonly silent: () => readonly string[];
-  /** The former primary, if it was replaced for its silence and has not been heard since. */
-  readonly deposed?: () => string | null;
   readonly identity: PodIdentity;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly patch?: typeof patchPod;
 }): Promise<void> {
-  const { silent, deposed = () => null, identity, log, signal, patch = patchPod } = options;
+  const { silent, identity, log, signal, patch = patchPod } = options;
   let told: ReadonlySet<string> = new Set();
   let before: readonly string[] = [];
   while (!signal.aborted) {
     const now = silent();
     // Twice: a process that stood still itself has words of the others that it has not read yet.
-    const confirmed = now.filter((member) => before.includes(member));
-    const former = deposed();
-    const lasting = new Set(former === null ? confirmed : [former, ...confirmed]);
+    const lasting = now.filter((member) => before.includes(member));
     before = now;
     const done = await Promise.all(
-      [...lasting].map(async (member) => {
+      lasting.map(async (member) => {
         if (told.has(member)) return [member];
         try {
           await patch(identity, notReady(member, new Date().toISOString()), signal);
@@ -56,9 +50,6 @@ export async function keepSilentPodsOut(options: {
       }),
     );
     told = new Set(done.flat());
-    for (let ms = 0; ms < LOOK_EVERY_MS && !signal.aborted; ms += DEPOSED_EVERY_MS) {
-      await pause(DEPOSED_EVERY_MS, undefined, { signal }).catch(() => {});
-      if (deposed() !== former) break;
-    }
+    await pause(LOOK_EVERY_MS, undefined, { signal }).catch(() => {});
   }
 }

@@ -30,6 +30,12 @@ export function throttling(view: ClusterView): readonly ConditionDraft[] {
   ];
 }
 
+/** Whether a new estimate is worth a write to the Kubernetes API. */
+export function differsMuch(aMs: number, bMs: number): boolean {
+  const [lowMs, highMs] = [Math.min(aMs, bMs), Math.max(aMs, bMs)];
+  return highMs - lowMs >= 1_000 && highMs > 1.3 * lowMs;
+}
+
 /** Undefined when no failover is possible, or when a replica does not report its backlog. */
 export function estimatedFailover(
   view: ClusterView,

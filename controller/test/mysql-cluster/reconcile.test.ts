@@ -133,4 +133,19 @@ suite('whether a status is written', () => {
     assert.equal(isWorthWriting(before, status, true), false);
     assert.equal(isWorthWriting(before, { ...status, primary: 'demo-2' }, false), true);
   });
+
+  test('an estimated failover time that is no longer true is replaced at once', async () => {
+    const before = await cluster();
+    const estimating = (fastestMs, slowestMs) => ({
+      ...before['status'],
+      estimatedFailover: fastestMs === undefined ? undefined : { fastestMs, slowestMs },
+    });
+    const isWritten = (was, is) =>
+      isWorthWriting({ ...before, status: estimating(...was) }, estimating(...is), false);
+    assert.equal(isWritten([300, 300], [400, 900]), false);
+    assert.equal(isWritten([300, 300], [300, 19_000]), true);
+    assert.equal(isWritten([5_000, 19_000], [5_000, 18_000]), false);
+    assert.equal(isWritten([5_000, 19_000], [300, 300]), true);
+    assert.equal(isWritten([300, 300], []), true);
+  });
 });

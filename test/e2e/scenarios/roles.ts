@@ -1,11 +1,44 @@
-/** `spec.primary` with zones, and a maintenance window. */
+/** `spec.primary` with zones, a maintenance window, and the estimated failover time. */
 import assert from 'node:assert/strict';
+import { MysqlConnection } from '../../chaos/mysql-connection.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import type { Scenario } from '../scenario.ts';
 
 const ZONE_LABEL = 'topology.kubernetes.io/zone';
 
 export const ROLE_SCENARIOS: readonly Scenario[] = [
+  {
+    name: 'estimated failover time follows the backlog of the replicas',
+    act: async ({ mysql, pods, primary, say, signal }) => {
+      const login = { ...(await mysql.credentials()), port: 3306 };
+      const open = ({ ip }) =>
+        MysqlConnection.open({ ...login, host: ip }, { connectMs: 5_000, statementMs: 20_000 });
+      const read = (object, path) => mysql.kubectl(['get', object, '-o', `jsonpath={${path}}`]);
+      const estimateMs = async () =>
+        Number(await read(`myc/${mysql.name}`, '.status.estimatedFailover.slowestMs'));
+      const replica = pods.find(({ name }) => name !== primary.name);
+      const annotation = () =>
+        read(`pod/${replica.name}`, '.metadata.annotations.radondb\\.com/catch-up-seconds');
+      const [writer, reader] = [await open(primary), await open(replica)];
+      try {
+        await writer.rows('CREATE TABLE app.locked (id INT PRIMARY KEY)');
+        await untilTrue('the table is locked on a replica', signal, async () => {
+          const { ok } = await reader.query('LOCK TABLES app.locked READ');
+          return ok;
+        });
+        await writer.rows('DROP TABLE app.locked');
+        say('the applier waits');
+        await untilTrue('the estimate rises', signal, async () => (await estimateMs()) > 3_000);
+        assert.match(await annotation(), /^\d+$/);
+        say('the estimate is above 3 s');
+      } finally {
+        for (const connection of [writer, reader]) connection.close();
+      }
+      await untilTrue('the estimate falls', signal, async () => (await estimateMs()) < 1_500);
+      say('the estimate is below 1.5 s');
+      await untilTrue('the annotation is removed', signal, async () => (await annotation()) === '');
+    },
+  },
   {
     name: 'primary moved to the preferred zone in a window',
     act: async ({ mysql, nodes, pods, primary, say, signal }) => {

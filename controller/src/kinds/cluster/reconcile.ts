@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberClient } from '@radondb/agent-client';
 import type { MysqlClusterStatus } from '@radondb/api';
+import { differsMuch } from '@radondb/api/status';
 import {
   type EventRecorder,
   type KubeObject,
@@ -108,7 +109,16 @@ export function isWorthWriting(
 ): boolean {
   const { operations: _others, ...before } = (cluster['status'] ?? {}) as MysqlClusterStatus;
   if (isDeepStrictEqual(before, status)) return false;
-  return isDue || !isDeepStrictEqual(lasting(before), lasting(status));
+  if (isDue || hasEstimateChanged(before, status)) return true;
+  return !isDeepStrictEqual(lasting(before), lasting(status));
+}
+
+function hasEstimateChanged(
+  { estimatedFailover: was }: MysqlClusterStatus,
+  { estimatedFailover: is }: MysqlClusterStatus,
+): boolean {
+  if (was === undefined || is === undefined) return was !== is;
+  return differsMuch(was.fastestMs, is.fastestMs) || differsMuch(was.slowestMs, is.slowestMs);
 }
 
 function lasting(status: MysqlClusterStatus | undefined): unknown {

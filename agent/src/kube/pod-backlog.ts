@@ -1,0 +1,41 @@
+/**
+ * Annotates the pod with the time that this replica needs to catch up. The controller watches pods,
+ * so it updates the estimated failover time at once, and not at its next poll. Best effort.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { differsMuch } from '@radondb/api/status';
+import type { Logger } from '@radondb/runtime';
+import type { PodIdentity } from '../config/pod-settings.ts';
+import { patchPod } from './patch-pod.ts';
+
+const ANNOTATION = 'radondb.com/catch-up-seconds';
+const LOOK_EVERY_MS = 1_000;
+
+/** Resolves when the signal aborts. */
+export async function keepBacklogAnnotated(options: {
+  readonly member: string;
+  /** Zero on the primary. */
+  readonly drainMs: () => number;
+  readonly identity: PodIdentity;
+  readonly log: Logger;
+  readonly signal: AbortSignal;
+  readonly patch?: typeof patchPod;
+}): Promise<void> {
+  const { member, drainMs, identity, log, signal, patch = patchPod } = options;
+  // Null at first, because an earlier agent of this pod may have left a value.
+  let writtenMs: number | null = null;
+  while (!signal.aborted) {
+    const ms = drainMs();
+    const seconds = Math.round(ms / 1_000);
+    if (writtenMs === null || differsMuch(writtenMs, ms) || (ms === 0 && writtenMs > 0)) {
+      const annotations = { [ANNOTATION]: seconds > 0 ? String(seconds) : null };
+      try {
+        await patch(identity, { pod: member, value: { metadata: { annotations } } }, signal);
+        writtenMs = seconds > 0 ? ms : 0;
+      } catch (error) {
+        log.debug({ error: String(error) }, 'cannot annotate the pod; retrying');
+      }
+    }
+    await pause(LOOK_EVERY_MS, undefined, { signal }).catch(() => {});
+  }
+}
