@@ -10,6 +10,7 @@ import {
   type CleanUps,
   type Product,
   REPOSITORY,
+  runAndCleanUp,
   signalAll,
   startBare,
   startProduct,
@@ -144,16 +145,4 @@ async function benchmark(cleanUps: CleanUps): Promise<void> {
   print(`Saved in ${file}`);
 }
 
-const cleanUps: CleanUps = [];
-const interrupted = new Promise((_, reject) => {
-  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => reject(new Error(signal)));
-});
-try {
-  await Promise.race([benchmark(cleanUps), interrupted]);
-} catch (error) {
-  process.stderr.write(`${error.stack}\n`);
-  process.exitCode = 1;
-} finally {
-  for (const cleanUp of cleanUps.toReversed()) await cleanUp();
-}
-process.exit();
+await runAndCleanUp(benchmark);

@@ -35,6 +35,23 @@ export interface Product extends Subject {
 /** What has to be ended when the benchmark ends, in reverse order. */
 export type CleanUps = (() => Promise<unknown>)[];
 
+/** Exits the process at the end, also after a failure or an interruption. */
+export async function runAndCleanUp(benchmark: (cleanUps: CleanUps) => Promise<void>) {
+  const cleanUps: CleanUps = [];
+  const interrupted = new Promise((_, reject) => {
+    for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => reject(new Error(signal)));
+  });
+  try {
+    await Promise.race([benchmark(cleanUps), interrupted]);
+  } catch (error) {
+    process.stderr.write(`${error.stack}\n`);
+    process.exitCode = 1;
+  } finally {
+    for (const cleanUp of cleanUps.toReversed()) await cleanUp();
+  }
+  process.exit();
+}
+
 export async function query(login: Login, sql: string, values: unknown[] = []) {
   const connection = await mysql.createConnection(login);
   try {
