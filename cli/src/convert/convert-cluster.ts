@@ -1,8 +1,8 @@
 /** A MysqlCluster of RadonDB (v1alpha1, v1beta1) as one of ours, and objects for what it kept inside of itself. Pure. */
-import { API_VERSION, type ConfigValue, checkConfig, readQuantity, recordOf } from '@radondb/api';
-import { checkWorkable } from '@radondb/api/my-cnf';
+import { API_VERSION, readQuantity, recordOf } from '@radondb/api';
 import { isReservedSchema, RESERVED_USER_PREFIXES, RESERVED_USERS } from '@radondb/api/v1';
 import { schedulesOfCluster } from './convert-backup.ts';
+import { convertConfig } from './convert-config.ts';
 import { type OldObject, textsOf } from './old-object.ts';
 
 /** Where the two versions have the same thing. */
@@ -44,7 +44,7 @@ export function convertCluster(old: OldObject): readonly Plain[] {
   if (places === undefined) return [];
   const { name, namespace, ...more } = old.metadata();
   const where = namespace === undefined ? {} : { namespace };
-  const config = configOf(old, places);
+  const config = convertConfig(old, places.config, SERIES);
   const resources = resourcesOf(old, places.resources);
   const mysql = without({ config, resources });
   const pod = podOf(old, places.pod);
@@ -84,23 +84,6 @@ function maxLagOf(old: OldObject): string | undefined {
 /** A template may have quoted the number. */
 function numberOf(value: unknown): unknown {
   return typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
-}
-
-function configOf(old: OldObject, { config }: Places): Plain {
-  const kept: Record<string, ConfigValue> = {};
-  for (const place of config)
-    for (const [setting, value] of Object.entries(recordOf(old.take(place)))) {
-      const text = (value ?? '') as ConfigValue;
-      const [problem] = checkConfig({ [setting]: text }, SERIES);
-      if (problem === undefined) kept[setting] = text;
-      else old.note(`${place}.${setting}`, `${problem.message}; it was left out`);
-    }
-  for (const { field, message } of checkWorkable(kept)) {
-    const setting = field.slice(field.lastIndexOf('.') + 1);
-    delete kept[setting];
-    old.note(`${config[0]}.${setting}`, `${message}; it was left out`);
-  }
-  return kept;
 }
 
 function resourcesOf(old: OldObject, path: string): Plain {

@@ -11,6 +11,19 @@ import { temporaryFolder } from '../temporary-folder.ts';
 
 const FULL = readFileSync(new URL('full.yaml', import.meta.url), 'utf8');
 
+/** Of MySQL 5.7, which a manifest without a version runs. */
+const BUILT_IN = {
+  default_time_zone: '+08:00',
+  transaction_isolation: 'READ-COMMITTED',
+  sql_mode: 'STRICT_TRANS_TABLES',
+  explicit_defaults_for_timestamp: 'OFF',
+  max_allowed_packet: '1G',
+  max_connections: '1024',
+  wait_timeout: '3600',
+  interactive_timeout: '3600',
+  collation_server: 'utf8mb4_general_ci',
+};
+
 const old = (kind: string, spec: object, version = 'v1alpha1') => ({
   apiVersion: `mysql.radondb.com/${version}`,
   kind,
@@ -48,7 +61,7 @@ describe('convert of RadonDB manifests', () => {
     assert.deepEqual(sample.spec, {
       replicas: 3,
       mysql: {
-        config: { max_connections: '1024' },
+        config: BUILT_IN,
         resources: {
           requests: { cpu: '100m', memory: '512Mi' },
           limits: { cpu: '500m', memory: '1Gi' },
@@ -78,6 +91,22 @@ describe('convert of RadonDB manifests', () => {
       const told = line.slice(line.indexOf(': ') + 2);
       assert.ok(out.includes(`# - ${told}`), `no comment says: ${told}`);
     }
+  });
+
+  it("writes RadonDB's built-in settings, unless the manifest has its own", () => {
+    const configOf = (spec) => objectsOf(old('MysqlCluster', spec))[0].spec.mysql?.config;
+    assert.deepEqual(configOf({}), BUILT_IN);
+    assert.match(notesOf(old('MysqlCluster', {})), /built-in values of default_time_zone, /);
+    const { collation_server, default_time_zone, ...others } = BUILT_IN;
+    const mysqlConf = { 'default-time-zone': 'Europe/Berlin' };
+    for (const spec of [
+      { mysqlVersion: 8, mysqlOpts: { mysqlConf } },
+      { mysqlOpts: { mysqlConf, image: 'percona/percona-server:8.0.25' } },
+    ])
+      assert.deepEqual(configOf(spec), { ...others, ...mysqlConf });
+    const latin1 = configOf({ mysqlOpts: { mysqlConf: { 'character-set-server': 'latin1' } } });
+    assert.equal(latin1.collation_server, undefined);
+    assert.equal(configOf({ mysqlOpts: { mysqlConfTemplate: 'own' } }), undefined);
   });
 
   it('writes no password anywhere', async (t) => {

@@ -30,11 +30,10 @@ it('writes a cluster that is accepted for a fraction of a CPU and a MySQL 5.7 SQ
     resources: { requests: { cpu: 0.5 } },
     mysqlConfig: { myCnf: { sql_mode: 'ANSI,NO_AUTO_CREATE_USER', sync_binlog: '1' } },
   });
-  assert.deepEqual(object.spec.mysql, {
-    config: { sync_binlog: '1' },
-    resources: { requests: { cpu: '0.5' } },
-  });
-  assert.match(notes, /sql_mode .*write "ANSI"/);
+  const { config, resources } = object.spec.mysql;
+  assert.deepEqual([config.sql_mode, config.sync_binlog], ['ANSI', '1']);
+  assert.deepEqual(resources, { requests: { cpu: '0.5' } });
+  assert.match(notes, /sql_mode MySQL 8.0 removed NO_AUTO_CREATE_USER/);
   assert.doesNotMatch(notes, /not accepted/);
 });
 
