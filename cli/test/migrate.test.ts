@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { convert } from '../src/convert/convert.ts';
 import { checkLines } from '../src/migrate/check.ts';
+import { plannedCluster } from '../src/migrate/planned-cluster.ts';
 import { migrationLines } from '../src/output/migration-lines.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 test('convert --migrate makes a second cluster that follows the leader of the old one', () => {
   const old = {
@@ -42,4 +46,37 @@ test('the check prints each fix below its finding', () => {
     '',
     'The source cannot be migrated yet: correct 1 error.',
   ]);
+});
+
+test('the check takes the cluster that migrates from a manifest, or says why it cannot', async (t) => {
+  const file = join(temporaryFolder(t), 'new.yaml');
+  const cluster = (spec) => ({
+    apiVersion: 'radondb.com/v1',
+    kind: 'MysqlCluster',
+    metadata: { name: 'shop' },
+    spec,
+  });
+  const planned = (documents, to?: string) => {
+    writeFileSync(file, documents.map((it) => JSON.stringify(it)).join('\n---\n'));
+    return plannedCluster({ file, to });
+  };
+  const migrating = cluster({
+    mysql: { version: '8.4', config: { lower_case_table_names: 1 } },
+    pod: { env: [{ name: 'TZ', value: 'Asia/Tokyo' }] },
+    bootstrap: { migrate: { host: 'old', credentialsSecret: 'old' } },
+  });
+  const { series, config, systemTimeZone } = await planned([
+    { kind: 'Secret' },
+    cluster({}),
+    migrating,
+  ]);
+  assert.deepEqual(
+    [series, config.lower_case_table_names, systemTimeZone],
+    ['8.4', 1, 'Asia/Tokyo'],
+  );
+  await assert.rejects(planned([migrating], '9.7'), /--to is 9.7, but .* has MySQL 8.4/);
+  await assert.rejects(planned([null]), /defines no MysqlCluster/);
+  await assert.rejects(planned([cluster({}), cluster({})]), /several clusters/);
+  const typo = cluster({ mysql: { config: { time_zone: 'UTC' } } });
+  await assert.rejects(planned([typo]), /config.time_zone: .*did you mean default_time_zone/);
 });

@@ -36,10 +36,13 @@ test('the binlog retention must cover the copy, and must be set on Amazon RDS', 
   assert.match(fix, /rds_set_configuration\('binlog retention hours', 24\)/);
 });
 
-test('a source that ignores the case of table names needs a cluster that does', () => {
-  const source = facts({ lower_case_table_names: '1' });
-  assert.match(rules.checkLetterCase(source, 0)[0].fix, /lower_case_table_names: 1/);
-  assert.deepEqual(rules.checkLetterCase(source, 1), []);
+test('Azure purges binlogs at once unless a time is set, and says so only in MySQL 8', () => {
+  const severities = (variables, provider) =>
+    rules.checkRetention(facts(variables, { provider }), 1e9).map((it) => it.severity);
+  assert.deepEqual(severities({ binlog_expire_logs_seconds: '0' }, null), []);
+  assert.deepEqual(severities({ binlog_expire_logs_seconds: '0' }, 'azure'), ['error']);
+  assert.deepEqual(severities({ binlog_expire_logs_seconds: '604800' }, 'azure'), []);
+  assert.deepEqual(severities({ version: '5.7.44', expire_logs_days: '0' }, 'azure'), ['warning']);
 });
 
 test('a grant on a schema pattern becomes grants on the user schemas that match', () => {

@@ -126,8 +126,11 @@ for (const series of ['5.7', '8.0', '8.4', '9.7'] as const) {
 
     it('passes the check, which writes nothing and lists what does not come along', async () => {
       const gtids = await source.gtids();
-      const { findings, tables } = await checkSource(logins.source, { series: '9.7' });
+      const config = { default_time_zone: '+02:00', log_bin_trust_function_creators: 'ON' };
+      const { findings, tables } = await checkSource(logins.source, { series: '9.7', config });
       const reasons = [
+        ...(series === '9.7' || series === '8.4' ? [] : ['SettingsDiffer']),
+        ...(source.is57 ? ['SettingsUnsupported'] : []),
         'PrimaryKeyMissing',
         'StorageOptionsRemoved',
         'JsonCopiedAsText',

@@ -48,13 +48,15 @@ export class SourceServer {
     return join(this.#folder, 'source.crt');
   }
 
-  async create(): Promise<void> {
+  /** @param more options of mysqld; pass them to a later `start` again */
+  async create(...more: string[]): Promise<void> {
     [this.port] = await freePorts(1);
     const subject = ['-subj', '/CN=127.0.0.1', '-addext', 'subjectAltName=IP:127.0.0.1'];
     const files = ['-keyout', join(this.#folder, 'source.key'), '-out', this.caFile];
     await run('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', ...subject, ...files]);
-    await run(this.#installation.mysqld.file, [...this.#args(), '--initialize-insecure']);
-    await this.start();
+    const fixed = more.filter((it) => it.startsWith('--lower-case'));
+    await run(this.#installation.mysqld.file, [...this.#args(), ...fixed, '--initialize-insecure']);
+    await this.start(...more);
     await this.sql(`CREATE USER migrator IDENTIFIED BY ${mysql.escape(MIGRATOR.password)};
       GRANT ${PRIVILEGES} ON *.* TO migrator; ${SHOP}`);
   }

@@ -14,6 +14,7 @@ export interface Login {
   readonly user: string;
   readonly password: string;
   readonly database: string;
+  readonly ssl?: object;
 }
 
 /** Errors are kept in words, at most so many. */
@@ -22,8 +23,8 @@ const RECONNECT_MS = 10;
 
 export async function steadyWriter(login: Login): Promise<SteadyWriter> {
   const connect = async (): Promise<Connection> => {
-    const { host, port, user, password, database } = login;
-    const connection = await mysql.createConnection({ host, port, user, password, database });
+    const { host, port, user, password, database, ssl } = login;
+    const connection = await mysql.createConnection({ host, port, user, password, database, ssl });
     connection.on('error', () => {});
     return connection;
   };

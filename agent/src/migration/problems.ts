@@ -60,8 +60,10 @@ export function problemOfCheck(findings: readonly SourceFinding[]): MigrationPro
   return { reason: 'SourceCheckFailed', message };
 }
 
-export function describeFinding({ reason, message, fix }: SourceFinding): string {
-  return shorten(`${reason}: ${message} ${fix.replaceAll('\n', ' ')}`.trim());
+export function describeFinding({ reason, message, fix, config }: SourceFinding): string {
+  // On one line, settings can be pasted only as a flow mapping.
+  const remedy = config ? `Set in spec.mysql.config: ${JSON.stringify(config)}` : fix;
+  return shorten(`${reason}: ${message} ${remedy.replaceAll('\n', ' ')}`.trim());
 }
 
 export function differencesOf({ differences, skipped }: Comparison): string[] {

@@ -13,6 +13,8 @@ export const sourceFindingSchema = Type.Object({
   fix: text,
   /** Every object that it concerns. Leave it out where the size matters. */
   objects: Type.Optional(Type.Array(text)),
+  /** The entries of `spec.mysql.config` that the fix lists. */
+  config: Type.Optional(Type.Record(text, text)),
 });
 
 export const sourceCheckSchema = Type.Object({

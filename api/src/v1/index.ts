@@ -4,6 +4,7 @@ export * from './backup.ts';
 export * from './backup-schedule.ts';
 export * from './backup-store.ts';
 export * from './bootstrap.ts';
+export { canonicalCharsetName } from './character-sets.ts';
 export * from './cluster-backup.ts';
 export * from './containers.ts';
 export * from './grants.ts';

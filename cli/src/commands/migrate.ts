@@ -42,7 +42,10 @@ function onCluster(name: string, description: string, waitMs: number): Command {
 
 function checkCommand(context: Context): Command {
   const tls = new Option('--tls <mode>', 'as spec.bootstrap.migrate.tls');
-  const series = new Option('--to <series>', 'MySQL series of the new cluster');
+  const series = new Option(
+    '--to <series>',
+    `MySQL series of the new cluster (default: that of --file, else ${MYSQL_VERSIONS[0]})`,
+  );
   return new Command('check')
     .description('List what prevents a migration, and what would not come along; needs no cluster')
     .requiredOption('--host <host>', 'host of the source, as this machine reaches it')
@@ -51,7 +54,11 @@ function checkCommand(context: Context): Command {
     .option('--password-file <file>', 'file with its password (default: the variable MYSQL_PWD)')
     .addOption(tls.choices(SOURCE_TLS_MODES).default(SOURCE_DEFAULTS.tls))
     .option('--ca-file <file>', 'certificate authority for VerifyCA and VerifyIdentity')
-    .addOption(series.choices(MYSQL_VERSIONS).default(MYSQL_VERSIONS[0]))
+    .option(
+      '-f, --file <file>',
+      "manifest of the new cluster, whose settings are compared with the source's",
+    )
+    .addOption(series.choices(MYSQL_VERSIONS))
     .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
     .action((options: CheckOptions) => runCheck(context, options));
 }

@@ -10,6 +10,7 @@ import { readManifestText } from '../manifest-file.ts';
 import type { StatusFormat } from '../output/status-format.ts';
 import { count } from '../transfer/progress.ts';
 import { toYaml } from '../yaml-documents.ts';
+import { plannedCluster } from './planned-cluster.ts';
 
 export interface CheckOptions {
   readonly host: string;
@@ -18,7 +19,8 @@ export interface CheckOptions {
   readonly passwordFile?: string;
   readonly tls: SourceTlsMode;
   readonly caFile?: string;
-  readonly to: '9.7' | '8.4';
+  readonly file?: string;
+  readonly to?: '9.7' | '8.4';
   readonly output: StatusFormat;
 }
 
@@ -36,15 +38,20 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   if (password === undefined)
     throw new UsageError('The password is missing: use --password-file, or set MYSQL_PWD');
   const ca = caFile === undefined ? undefined : await readManifestText(caFile);
+  const target = await plannedCluster(options);
   const { checkSource } = await import('@radondb/migration/check');
   const source = { host, port, user, password, tls: { mode, ca } };
-  const check = await checkSource(source, { series: options.to, reservedUsers: ['app'] });
+  const check = await checkSource(source, target);
   const text = {
     table: () => `${checkLines(check).join('\n')}\n`,
     json: () => `${JSON.stringify(check, null, 2)}\n`,
     yaml: () => toYaml(check),
   };
   terminal.out(text[options.output]());
+  if (options.file === undefined && check.findings.some(({ config }) => config))
+    terminal.err(
+      'The settings were compared with those of a cluster without spec.mysql.config. Add the lines to its manifest, and check again with --file.\n',
+    );
   if (check.findings.some(({ severity }) => severity === 'error')) throw new ExitError(EXIT.failed);
 }
 

@@ -11,6 +11,7 @@ import {
 } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
 import { inDependencyOrder } from '@radondb/mysql/sql';
+import { isLocalRoot, isProviderUser } from '../provider.ts';
 import { type AccountNote, accountFindings } from './account-findings.ts';
 import { allowedGrants } from './allowed-grants.ts';
 import { accountKey, type SourceAccount, type SourceAccounts } from './source-accounts.ts';
@@ -27,9 +28,6 @@ export interface AccountPlan {
 }
 
 const PLUGINS = ['caching_sha2_password', 'sha256_password'];
-/** The accounts with which hosting providers and distributions administer a server. */
-const PROVIDER =
-  /^(rds\w*admin|rdswriteforwarduser|cloudsql(?!super)\w+|azure_superuser|debian-sys-maint)$/;
 /** Every server has these accounts. */
 const BUILT_IN = /^(root|mysql\.(sys|session|infoschema))$/;
 const ADDRESS = new RegExp(HOST_PATTERN);
@@ -94,8 +92,8 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
 }
 
 function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: readonly string[]) {
-  if (user.startsWith('mysql.') || PROVIDER.test(user)) return 'internal';
-  if (user === 'root' && host === 'localhost') return 'internal';
+  if (user.startsWith('mysql.') || isProviderUser(user)) return 'internal';
+  if (isLocalRoot({ user, host })) return 'internal';
   if (['', 'root', ...reserved].includes(user) || hasReservedPrefix(user))
     return 'AccountsReserved';
   if (plugin === 'mysql_native_password') return 'NativePasswords';

@@ -1,5 +1,6 @@
 /** Finds what prevents a migration, and what will not come along. It only reads from the source. */
 import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol';
+import { wholeNumber } from '@radondb/api/my-cnf';
 import { type ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows';
 import { planSourceAccounts } from '../accounts/plan-accounts.ts';
@@ -7,26 +8,24 @@ import type { AccountTarget } from '../accounts/read-accounts.ts';
 import { readSourceAccounts } from '../accounts/source-accounts.ts';
 import { readSourceSchema } from '../copy/source-schema.ts';
 import { error } from '../finding.ts';
+import { checkSettings } from './check-settings.ts';
+import { checkReadOnly } from './read-only-rules.ts';
 import { checkDefinitions, checkEvents, checkRowSize, checkTables } from './schema-rules.ts';
 import { readServerFacts } from './server-facts.ts';
 import {
   checkActivity,
   checkBinlog,
-  checkLetterCase,
   checkPrivileges,
   checkReplica,
   checkRetention,
   checkVersion,
 } from './server-rules.ts';
+import { configured, type SettingsTarget } from './setting-rules.ts';
+
+export { checkSettings };
 
 /** The cluster that the source is to be migrated to. It need not exist yet. */
-export interface TargetFacts extends AccountTarget {
-  readonly series: string;
-  readonly lowerCaseTableNames?: number | undefined;
-  readonly maxAllowedPacket?: number | undefined;
-}
-
-const DEFAULT_PACKET_BYTES = 64 * 1024 * 1024;
+export interface TargetFacts extends AccountTarget, SettingsTarget {}
 
 /** A source that cannot be reached or read is a finding. @throws the reason of the signal */
 export async function checkSource(
@@ -59,20 +58,23 @@ async function check(source: ByteConnection, target: TargetFacts): Promise<Sourc
     ...missing,
     ...checkBinlog(facts),
     ...checkReplica(facts),
-    ...checkLetterCase(facts, target.lowerCaseTableNames ?? 0),
+    ...(await checkSettings(source, target)),
     ...checkActivity(facts),
   ];
   if (missing.length > 0) return { ...unread, findings };
   const schema = await readSourceSchema(source);
   const bytes = schema.tables.reduce((sum, table) => sum + table.bytes, 0);
   const packetBytes = Number(facts.variables.get('max_allowed_packet'));
+  const packetLimit = Number(wholeNumber(configured(target, 'max_allowed_packet') ?? '64M'));
+  const accounts = await readSourceAccounts(source);
   findings.push(
     ...checkRetention(facts, bytes),
     ...checkTables(schema),
     ...checkDefinitions(schema, seriesOf(target.series)),
     ...checkEvents(schema, facts.variables.get('event_scheduler') ?? 'ON'),
-    ...checkRowSize(schema, packetBytes, target.maxAllowedPacket ?? DEFAULT_PACKET_BYTES),
-    ...planSourceAccounts(await readSourceAccounts(source), target.reservedUsers ?? []).findings,
+    ...checkRowSize(schema, packetBytes, packetLimit),
+    ...checkReadOnly(accounts.accounts, facts.provider),
+    ...planSourceAccounts(accounts, target.reservedUsers ?? []).findings,
   );
   return { version, tables: schema.tables.length, bytes, findings };
 }

@@ -3,6 +3,7 @@ import type { SourceFinding } from '@radondb/api/agent-protocol';
 import { quoteAccount } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
 import { about, error, warning } from '../finding.ts';
+import type { Provider } from '../provider.ts';
 import type { ServerFacts } from './server-facts.ts';
 
 export const SOURCE_PRIVILEGES: readonly string[] = [
@@ -18,6 +19,18 @@ export const SOURCE_PRIVILEGES: readonly string[] = [
 
 const OLDEST_SERIES = 507;
 const MANAGED = 'On a managed service, change the parameter through the provider.';
+/** Nobody may run SET GLOBAL or edit my.cnf on these services. */
+const PARAMETERS: Readonly<Record<Provider, string>> = {
+  amazon: 'the parameter group (for Aurora, that of the DB cluster)',
+  google: 'the database flags',
+  azure: 'the server parameters',
+};
+const ENABLE_BINLOG: Readonly<Record<Provider, string>> = {
+  amazon:
+    'On RDS, enable automated backups. On Aurora, set binlog_format=ROW in the DB cluster parameter group, restart the writer, and connect to the writer.',
+  google: 'Enable point-in-time recovery, which restarts the instance.',
+  azure: 'Connect to the primary server, which always has a binary log.',
+};
 /** A cautious rate for the copy, by which the time that the binlog must cover is estimated. */
 const BYTES_PER_SECOND = 5e6;
 const MIN_RETENTION_HOURS = 24;
@@ -87,21 +100,28 @@ function gtidSteps(mode: string, consistency: string): string {
 
 export function checkBinlog(facts: ServerFacts): SourceFinding[] {
   const value = (name: string): string => facts.variables.get(name) ?? '';
+  const { provider } = facts;
   const findings: SourceFinding[] = [];
   if (value('log_bin') !== 'ON' || value('server_id') === '0') {
-    const fix = `Set log_bin, binlog_format=ROW and a server_id other than 0 in my.cnf, and restart the source. ${MANAGED}`;
+    const fix = provider
+      ? ENABLE_BINLOG[provider]
+      : `Set log_bin, binlog_format=ROW and a server_id other than 0 in my.cnf, and restart the source. ${MANAGED}`;
     findings.push(
       error('BinlogOff', 'Binary logging is disabled on the source, or its server_id is 0.', fix),
     );
   }
   if (value('gtid_mode') !== 'ON') {
-    const fix = gtidSteps(value('gtid_mode'), value('enforce_gtid_consistency'));
+    const fix = provider
+      ? `Set enforce_gtid_consistency=ON in ${PARAMETERS[provider]}, and then raise the GTID mode one step at a time: ${GTID_MODES.slice(GTID_MODES.indexOf(value('gtid_mode')) + 1).join(', ')}.`
+      : gtidSteps(value('gtid_mode'), value('enforce_gtid_consistency'));
     findings.push(error('GtidsOff', `The source has gtid_mode=${value('gtid_mode')}.`, fix));
   }
   const format = {
     severity: 'error',
     reason: 'BinlogNotRowFormat',
-    fix: `Run this on the source, add it to my.cnf, and let the application reconnect:\nSET GLOBAL binlog_format = ROW;\n${MANAGED}`,
+    fix: provider
+      ? `Set binlog_format=ROW in ${PARAMETERS[provider]}, and let the application reconnect.`
+      : `Run this on the source, add it to my.cnf, and let the application reconnect:\nSET GLOBAL binlog_format = ROW;\n${MANAGED}`,
   } as const;
   const why = 'Statement-based replication can produce different rows on the cluster';
   if (value('binlog_format') !== 'ROW')
@@ -157,8 +177,17 @@ export function checkRetention(facts: ServerFacts, bytes: number): SourceFinding
   const number = (name: string): number => Number(facts.variables.get(name) ?? 0);
   const configured = number('binlog_expire_logs_seconds') / 3600 || number('expire_logs_days') * 24;
   const isPurged = configured > 0 && facts.variables.get('binlog_expire_logs_auto_purge') !== 'OFF';
-  const hours = facts.rdsRetentionHours ?? (isPurged ? configured : Number.POSITIVE_INFINITY);
+  // To Azure, 0 means that a file is purged as soon as nothing reads it.
+  const isLimited =
+    isPurged || (facts.provider === 'azure' && facts.variables.has('binlog_expire_logs_seconds'));
+  const hours = facts.rdsRetentionHours ?? (isLimited ? configured : Number.POSITIVE_INFINITY);
   const needed = Math.max(MIN_RETENTION_HOURS, Math.ceil((2 * bytes) / BYTES_PER_SECOND / 3600));
+  if (facts.provider === 'azure' && !isLimited) {
+    const message =
+      'The source does not show how long it keeps its binary logs. By default, Azure purges them at once.';
+    const fix = `Set binlog_expire_logs_seconds to at least ${needed * 3600} in ${PARAMETERS.azure}.`;
+    return [warning('BinlogRetentionShort', message, fix)];
+  }
   if (hours >= needed) return [];
   const hasSeconds = seriesOf(facts.variables.get('version') ?? '') >= MYSQL_8;
   const setting = hasSeconds
@@ -168,23 +197,13 @@ export function checkRetention(facts: ServerFacts, bytes: number): SourceFinding
     facts.rdsRetentionHours === null
       ? `SET GLOBAL ${setting};`
       : `CALL mysql.rds_set_configuration('binlog retention hours', ${Math.min(needed, 168)});`;
+  const parameters =
+    facts.rdsRetentionHours === null && facts.provider && PARAMETERS[facts.provider];
   return [
     (hours === 0 ? error : warning)(
       'BinlogRetentionShort',
       `The source keeps its binary logs for ${Number(hours.toFixed(1))} hours. If it purges them before the cluster has caught up, the copy has to start again.`,
-      `Run on the source:\n${statement}`,
-    ),
-  ];
-}
-
-export function checkLetterCase({ variables }: ServerFacts, onTarget: number): SourceFinding[] {
-  const onSource = variables.get('lower_case_table_names') === '0' ? 0 : 1;
-  if (onSource === onTarget) return [];
-  return [
-    error(
-      'LetterCaseDiffers',
-      `The source has lower_case_table_names=${variables.get('lower_case_table_names')}, and the cluster has ${onTarget}.`,
-      `Create the cluster with spec.mysql.config.lower_case_table_names: ${onSource}.`,
+      parameters ? `Set ${setting} in ${parameters}.` : `Run on the source:\n${statement}`,
     ),
   ];
 }

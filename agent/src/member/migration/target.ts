@@ -1,7 +1,7 @@
 /** This member's side of a migration, as the check, the copy and the comparison need it. */
 import { readFile } from 'node:fs/promises';
-import { wholeNumber } from '@radondb/api/my-cnf';
 import type { ServerLogin } from '@radondb/mysql/client';
+import { builtInCharacterSet } from '../../mysqld/built-in-character-set.ts';
 import { replicaAccounts } from '../../mysqld/replica-accounts.ts';
 import { linkUser } from '../../site-ports.ts';
 import type { MemberContext } from '../context.ts';
@@ -13,10 +13,15 @@ export function targetLogin({ config, credentials }: MemberContext): ServerLogin
 export async function targetFacts({ config, credentials }: MemberContext, series: string) {
   const { agent, replication, application } = credentials;
   const myCnf = await readFile(config.mysqld.configFile, 'utf8');
-  const folds = wholeNumber(/^lower_case_table_names = (.*)$/mu.exec(myCnf)?.[1] ?? '0');
+  const lines = [...myCnf.matchAll(/^(\w+) = (.*)$/gmu)];
   return {
     series,
-    lowerCaseTableNames: Number(folds) === 0 ? 0 : 1,
+    config: {
+      character_set_server: await builtInCharacterSet(config),
+      ...Object.fromEntries(lines.map(([, name = '', value = '']) => [name, value])),
+    },
+    // mysqld inherits the agent's environment.
+    systemTimeZone: new Intl.DateTimeFormat().resolvedOptions().timeZone,
     reservedUsers: [
       agent.user,
       application.user,

@@ -1,0 +1,204 @@
+/** How the settings of a source differ from the cluster's, and the spec that makes them equal. Pure. */
+import { checkConfig, LATEST_DEFAULTS_VERSION, withDefaultConfig } from '@radondb/api';
+import type { SourceFinding } from '@radondb/api/agent-protocol';
+import {
+  type Config,
+  checkWorkable,
+  configText,
+  KNOWN_VARIABLES,
+  readVariableName,
+  SQL_MODES,
+  wholeNumber,
+} from '@radondb/api/my-cnf';
+import { canonicalCharsetName } from '@radondb/api/v1';
+import { printable } from '@radondb/mysql/sql';
+import { about } from '../finding.ts';
+import { BEFORE_THE_SETTING, LIMITS, MEMBER_DEFAULTS } from './compared-settings.ts';
+import { formatOffset, hasOffsets, type Offsets, zoneWith } from './time-zone.ts';
+
+export interface SettingsTarget {
+  readonly series: string;
+  /** Its settings, including the operator's defaults. Absent: those of a new cluster. */
+  readonly config?: Config | undefined;
+  /** The IANA name of the zone that `SYSTEM` means there. Absent: UTC. */
+  readonly systemTimeZone?: string | undefined;
+}
+
+export interface SourceSettings {
+  readonly variables: ReadonlyMap<string, string>;
+  /** Of its character_set_server. */
+  readonly defaultCollation: string;
+  /** Of its global time_zone. */
+  readonly offsets: Offsets;
+}
+
+interface Difference {
+  readonly name: string;
+  readonly onSource: string;
+  readonly onTarget: string;
+}
+
+export function compareSettings(source: SourceSettings, target: SettingsTarget): SourceFinding[] {
+  const all = differences(source, target);
+  const settable = all.filter((it) => canBeSet(it, target.series));
+  const names = settable.map(({ name }) => name);
+  const fullText = names.some((name) => /^(innodb_ft|ngram)_/.test(name))
+    ? ' Full-text indexes that are copied before the change must be rebuilt after it.'
+    : '';
+  const differing = {
+    severity: 'warning',
+    reason: 'SettingsDiffer',
+    message: `The application can behave differently after the cutover, because the cluster differs from the source in ${names.length} setting(s).${fullText}`,
+    objects: names,
+  } as const;
+  return [
+    ...compareTimeZone(source, target),
+    ...compareLetterCase(source, target),
+    ...(settable.length === 0 ? [] : [withLines(differing, settable)]),
+    ...unsupported(all.filter((it) => !settable.includes(it)).concat(removedModes(source))),
+  ];
+}
+
+/** What the cluster's my.cnf says, or undefined if it leaves the setting alone. */
+export function configured({ config }: SettingsTarget, name: string): string | undefined {
+  const entries = Object.entries(config ?? withDefaultConfig({}, LATEST_DEFAULTS_VERSION));
+  const [, value] = entries.findLast(([it]) => readVariableName(it).modern === name) ?? [];
+  return value === undefined ? undefined : configText(value);
+}
+
+function compareTimeZone(
+  { variables, offsets }: SourceSettings,
+  target: SettingsTarget,
+): SourceFinding[] {
+  const chosen = configured(target, 'default_time_zone');
+  const isSystem = (chosen ?? 'SYSTEM').toUpperCase() === 'SYSTEM';
+  const onTarget = (isSystem ? target.systemTimeZone : chosen) ?? 'UTC';
+  if (hasOffsets(onTarget, offsets)) return [];
+  const shown = variables.get('time_zone') ?? 'SYSTEM';
+  const named = { name: 'default_time_zone', onSource: shown.replace(/^posix\//, ''), onTarget };
+  const isNamed = shown !== 'SYSTEM' && canBeSet(named, target.series);
+  const onSource = isNamed ? named.onSource : zoneWith(offsets);
+  if (onSource.toLowerCase() === onTarget.toLowerCase()) return [];
+  const now = `now ${formatOffset(offsets[0]?.[1] ?? 0)}`;
+  const zone = shown === 'SYSTEM' ? `SYSTEM (${variables.get('system_time_zone')}, ${now})` : shown;
+  const choice =
+    chosen === undefined ? ` To change the zone on purpose, set it to ${onTarget}.` : '';
+  const finding = {
+    severity: chosen === undefined ? 'error' : 'warning',
+    reason: 'TimeZoneDiffers',
+    message: `The source has the time zone ${printable(zone)}, and the cluster has ${onTarget}. NOW(), DEFAULT CURRENT_TIMESTAMP and every TIMESTAMP would shift at the cutover.${choice}`,
+  } as const;
+  return [withLines(finding, [{ ...named, onSource }])];
+}
+
+function compareLetterCase({ variables }: SourceSettings, target: SettingsTarget): SourceFinding[] {
+  const name = 'lower_case_table_names';
+  const folds = (text = '0'): string => (wholeNumber(text) === 0n ? '0' : '1');
+  const [onSource, onTarget] = [folds(variables.get(name)), folds(configured(target, name))];
+  if (onSource === onTarget) return [];
+  const message = `The source has ${name}=${variables.get(name)}, and the cluster has ${onTarget}. It can be set only when a cluster is created.`;
+  const finding = { severity: 'error', reason: 'LetterCaseDiffers', message } as const;
+  return [withLines(finding, [{ name, onSource, onTarget }])];
+}
+
+function differences(source: SourceSettings, target: SettingsTarget): Difference[] {
+  const { variables, defaultCollation } = source;
+  const pairs = Object.entries(MEMBER_DEFAULTS).flatMap(([name, fallback]) => {
+    const shown = variables.get(name) ?? variables.get(name.replace('transaction_', 'tx_'));
+    const onSource = shown ?? BEFORE_THE_SETTING[name];
+    if (onSource === undefined) return [];
+    const onTarget = configured(target, name) ?? fallback;
+    return [{ name, onSource: canonical(name, onSource), onTarget: canonical(name, onTarget) }];
+  });
+  const [set, collation] = ['character_set_server', 'collation_server'].map((name) =>
+    pairs.find((it) => it.name === name),
+  );
+  if (set && collation && set.onTarget !== 'utf8mb4' && !configured(target, collation.name))
+    collation.onTarget = differs(set)
+      ? `the default of ${set.onTarget}`
+      : canonicalCharsetName(defaultCollation);
+  return pairs.filter(differs);
+}
+
+function differs({ name, onSource, onTarget }: Difference): boolean {
+  if (!LIMITS.has(name)) return onSource.toLowerCase() !== onTarget.toLowerCase();
+  const size = (text: string): bigint => wholeNumber(text) ?? BigInt(text === 'ON');
+  return size(onSource) > size(onTarget);
+}
+
+const COMBINED_MODES: Readonly<Record<string, string>> = {
+  ANSI: 'ANSI REAL_AS_FLOAT PIPES_AS_CONCAT ANSI_QUOTES IGNORE_SPACE ONLY_FULL_GROUP_BY',
+  TRADITIONAL:
+    'STRICT_TRANS_TABLES STRICT_ALL_TABLES NO_ZERO_IN_DATE NO_ZERO_DATE ERROR_FOR_DIVISION_BY_ZERO',
+  // Members disable MyISAM and MEMORY. With this mode, statements that name them would fail there.
+  NO_ENGINE_SUBSTITUTION: '',
+};
+
+/** One spelling for what my.cnf and SHOW VARIABLES write in different ways. */
+function canonical(name: string, text: string): string {
+  if (name === 'sql_mode') {
+    const written = text.toUpperCase().split(',');
+    const modes = written.flatMap((it) => (COMBINED_MODES[it] ?? it).split(' '));
+    return SQL_MODES.filter((it) => modes.includes(it)).join(',');
+  }
+  if (/^(character_set|collation)_/.test(name)) return canonicalCharsetName(text.toLowerCase());
+  const type = KNOWN_VARIABLES.get(name);
+  if (type === 'boolean') return /^(ON|TRUE|1)$/i.test(text) ? 'ON' : 'OFF';
+  return type === 'integer' ? String(wholeNumber(text) ?? text) : text;
+}
+
+/** MySQL 8 always behaves as with NO_AUTO_CREATE_USER. */
+function removedModes({ variables }: SourceSettings): Difference[] {
+  const removed = (variables.get('sql_mode') ?? '')
+    .split(',')
+    .filter((it) => ![...SQL_MODES, 'NO_AUTO_CREATE_USER', ''].includes(it));
+  return removed.length === 0 ? [] : [{ name: 'sql_mode', onSource: removed.join(), onTarget: '' }];
+}
+
+function canBeSet({ name, onSource }: Difference, series: string): boolean {
+  // The routines that a provider keeps in the schema mysql do not come along.
+  if (name === 'init_connect' && /\bmysql`?\./i.test(onSource)) return false;
+  const config = { [name]: onSource };
+  const unworkable = name === 'collation_server' ? [] : checkWorkable(config);
+  return checkConfig(config, series).length === 0 && unworkable.length === 0;
+}
+
+const ADVICE: Readonly<Record<string, string>> = {
+  sql_mode: 'These SQL modes were removed in MySQL 8.0. The modes that they imply are compared.',
+  default_collation_for_utf8mb4:
+    'Name the collation wherever the application names utf8mb4, as in SET NAMES utf8mb4 COLLATE utf8mb4_general_ci. Existing columns keep their collation.',
+  mandatory_roles:
+    'Grant these roles to each account on the source, so that the grants are migrated.',
+  init_connect:
+    'Write init_connect on one line, without "#", backslashes, a quote at its end or routines of the schema mysql, and add it to spec.mysql.config.',
+};
+
+function unsupported(all: readonly Difference[]): SourceFinding[] {
+  const advice = all.map(
+    ({ name }) => ADVICE[name] ?? `Set ${name} in the application's sessions if it relies on it.`,
+  );
+  return about(
+    all.map(({ name, onSource }) => `${name}=${onSource}`),
+    {
+      severity: 'warning',
+      reason: 'SettingsUnsupported',
+      cause: 'The cluster cannot have these settings of the source',
+      fix: advice.join('\n'),
+    },
+  );
+}
+
+function withLines(
+  finding: Omit<SourceFinding, 'fix'>,
+  settings: readonly Difference[],
+): SourceFinding {
+  const lines = settings.map(
+    ({ name, onSource, onTarget }) =>
+      `  ${name}: ${JSON.stringify(onSource)}  # the cluster has ${JSON.stringify(onTarget)}`,
+  );
+  return {
+    ...finding,
+    fix: ['Set in spec.mysql.config:', ...lines].join('\n'),
+    config: Object.fromEntries(settings.map(({ name, onSource }) => [name, onSource])),
+  };
+}
