@@ -1,7 +1,7 @@
 /** The link between two sites over real TLS, without mysqld. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -9,8 +9,10 @@ import { test } from 'node:test';
 import { issueLinkKeys } from '@radondb/box/sites';
 import fc from 'fast-check';
 import { LinkKeys } from '../agent/src/links/keys.ts';
+import { Profiles } from '../agent/src/links/profiles.ts';
 import { splice } from '../agent/src/links/splice.ts';
 import { aLink, linkedSites, WRITER } from './support/linked-sites.ts';
+import { eventually } from './support/mysqld-sandbox.ts';
 
 async function twoSites(t) {
   const directory = await mkdtemp(join(tmpdir(), 'radondb-link-'));
@@ -44,6 +46,29 @@ test('paired sites hear each other, and a silent peer makes the lag unknown', as
   const { problem, lag, peer } = west.link.report();
   assert.match(problem.message, /Cannot reach east at 127\.0\.0\.1:\d+/);
   assert.deepEqual([lag, peer], [null, null]);
+});
+
+test("a site learns the other one's CAs, names and backups, and follows a change", async (t) => {
+  const { east, west } = await twoSites(t);
+  const hears = (ca) =>
+    eventually(`west has ${ca}`, async () => {
+      await west.ask();
+      return west.link.report().peerProfile.ca === ca;
+    });
+  // Without a CA, east answers as an older agent does.
+  assert.deepEqual(west.link.report().peerProfile, { hasBackups: false });
+  east.config.sites.extraNames = ['db.example.com'];
+  await writeFile(east.config.tls.caFile, 'first');
+  await hears('first');
+  await west.ask();
+  const profile = { ca: 'first', extraNames: ['db.example.com'], hasBackups: false };
+  assert.deepEqual(west.link.report().peerProfile, profile);
+  await writeFile(join(east.config.directory, 'mysql-ca.crt'), 'second');
+  await hears('second');
+  const profiles = new Profiles(east.config);
+  await profiles.refresh();
+  const { digest } = profiles.answer({}).profile;
+  assert.deepEqual(profiles.answer({ knownProfile: digest }), { profile: { digest } });
 });
 
 test('each mistake in the address or the Secret has a reason, and its repair needs no restart', async (t) => {

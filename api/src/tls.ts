@@ -14,6 +14,20 @@ export const TLS_FILES = Object.freeze({
   revision: 'revision',
 });
 
+/** The key of the Secret `NAME-ca` that holds the CAs of the other site. No member trusts them. */
+export const PEER_CA_FILE = 'peer-ca.crt';
+
+/**
+ * The bundle that applications verify the server with.
+ * @param read a key of the Secret `NAME-tls` or `NAME-ca`
+ */
+export function clientBundle(
+  read: (secret: 'tls' | 'authority', key: string) => string | null | undefined,
+): string | null {
+  const own = read('tls', TLS_FILES.mysqlCa) ?? read('tls', TLS_FILES.ca) ?? null;
+  return own === null ? null : own + (read('authority', PEER_CA_FILE) ?? '');
+}
+
 /** The ConfigMap whose `ca.crt` applications mount. */
 export function caBundleName(cluster: string): string {
   return `${cluster}-ca-bundle`;

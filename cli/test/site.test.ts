@@ -28,6 +28,7 @@ function aSite(self, spec = {}, status = {}) {
   };
   const patches = [];
   const client = {
+    list: async () => ({ items: [] }),
     patch: async (_resource, _name, { value }) => void patches.push(value.spec.sites),
     get: async () => ({ ...cluster, status: statusOf({ ...sites, ...patches.at(-1) }) }),
   };

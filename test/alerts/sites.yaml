@@ -62,3 +62,25 @@ RadonDBSiteCredentialsDiffer:
     series:
       radondb_site_credentials_differ{demo-0}: 1x5 0x12
     fires: []
+RadonDBSiteWithoutBackups:
+  - when: the other site has no backups
+    at: 16m
+    series:
+      radondb_automation_condition{demo,condition="SiteBackupsMatch",reason="PeerHasNoBackups"}: 1
+    fires: ['{demo,reason="PeerHasNoBackups"}']
+  - when: only the certificates differ
+    at: 16m
+    series:
+      radondb_automation_condition{demo,condition="SiteCertificatesMatch",reason="PeerCaUnknown"}: 1
+    fires: []
+RadonDBSiteCertificatesDiffer:
+  - when: a DNS name is missing at one site
+    at: 16m
+    series:
+      radondb_automation_condition{demo,condition="SiteCertificatesMatch",reason="ExtraNamesDiffer"}: 1
+    fires: ['{demo,reason="ExtraNamesDiffer"}']
+  - when: only the backups differ
+    at: 16m
+    series:
+      radondb_automation_condition{demo,condition="SiteBackupsMatch",reason="PeerHasNoBackups"}: 1
+    fires: []

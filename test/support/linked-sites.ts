@@ -35,6 +35,7 @@ export async function aLink(directory, site, files, options) {
     clusterName: site,
     directory,
     peers: [],
+    tls: { caFile: join(directory, 'ca.crt') },
     listen: { api: UNUSED, admin: UNUSED, mysql: UNUSED },
     ...options.config,
     sites: { self: site, peer, active: 'east', term: 1 },

@@ -30,6 +30,7 @@ import { runGate } from './gate.ts';
 import { KeyRing } from './key-ring.ts';
 import type { LinkKeys } from './keys.ts';
 import { LagMeter } from './lag.ts';
+import { Profiles } from './profiles.ts';
 import { LinkError } from './protocol.ts';
 import { Resolver } from './resolver.ts';
 import { type LinkServer, listenForPeer } from './server.ts';
@@ -57,6 +58,7 @@ export class Link implements SiteLink {
   readonly #tunnel: Tunnel;
   readonly #sessions: Sessions;
   readonly #archive: ArchiveFallback;
+  readonly #profiles: Profiles;
   readonly #meter = new LagMeter();
   #client: { readonly for: string; readonly client: LinkClient } | null = null;
   #server: { readonly for: string; readonly server: LinkServer } | null = null;
@@ -69,6 +71,7 @@ export class Link implements SiteLink {
     this.#parts = parts;
     this.#ring = new KeyRing(config);
     this.#archive = new ArchiveFallback(parts);
+    this.#profiles = new Profiles(config);
     this.#resolver = new Resolver(config.link?.hostsFile);
     this.#sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
     this.#tunnel = new Tunnel(config.listen.admin.host, async (writer, signal) => {
@@ -81,6 +84,7 @@ export class Link implements SiteLink {
     try {
       while (!signal.aborted) {
         await this.#ring.refresh();
+        await this.#profiles.refresh();
         await this.#listen();
         if (this.#parts.config.link !== undefined) await this.#archive.tidy();
         this.#logChange(this.report());
@@ -102,11 +106,13 @@ export class Link implements SiteLink {
   async ask(request: SiteRequest, options: Parameters<SiteLink['ask']>[1]): Promise<SiteAnswer> {
     const { timeoutMs, signal } = options;
     try {
-      const body = await (await this.#peer()).control(request, timeoutMs, signal);
+      const asked = { ...request, ...this.#profiles.known() };
+      const body = await (await this.#peer()).control(asked, timeoutMs, signal);
       const { answer, facts } = parseControlAnswer(body);
       const parsed = parseSiteAnswer(answer);
       this.#heard = { facts, atMs: this.#parts.clock.monotonicMs() };
       this.#failure = null;
+      this.#profiles.hear(facts);
       void this.#archive.remember(facts.archive);
       return parsed;
     } catch (error) {
@@ -184,6 +190,7 @@ export class Link implements SiteLink {
       },
       lag: status.role === 'standby' ? facts.lag : this.#lag(),
       credentialsDiffer: facts.credentials !== this.#credentialsDigest(keys),
+      peerProfile: this.#profiles.ofPeer(facts),
       ...this.#archive.report(),
     };
   }
@@ -262,7 +269,7 @@ export class Link implements SiteLink {
       log,
       control: async (body, signal) => ({
         answer: await host.answer(parseSiteRequest(body), signal),
-        facts: this.#facts(keys),
+        facts: { ...this.#facts(keys), ...this.#profiles.answer(body) },
       }),
       tunnel: (writer, isForwarded) => this.#tunnelEnd(writer, isForwarded),
     });

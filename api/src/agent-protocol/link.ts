@@ -25,6 +25,15 @@ export interface SiteLag {
   readonly transactions: number;
 }
 
+/** What the clients of a site rely on, and must also find at the other site. */
+export interface SiteProfile {
+  /** The CAs that verify this site's mysqld, as PEM, without those of the other site. */
+  readonly ca: string;
+  /** `spec.tls.extraNames` */
+  readonly extraNames: readonly string[];
+  readonly hasBackups: boolean;
+}
+
 /** `MemberReport.link`. */
 export interface LinkReport {
   /** Why the other site does not answer; null while the link is up. */
@@ -39,6 +48,8 @@ export interface LinkReport {
   readonly lag: SiteLag | null;
   /** The two sites have different credentials for the application account. */
   readonly credentialsDiffer: boolean;
+  /** Absent while the link is down. Of an older agent, only a part is known. */
+  readonly peerProfile?: Partial<SiteProfile>;
   /** Only on a lead that has recently turned to the binlog archive. */
   readonly archive?: { readonly applied: boolean; readonly error?: string };
 }
@@ -47,11 +58,14 @@ export const siteLagSchema = Type.Object({ seconds: amountOrNull, transactions: 
 
 const roleSchema = Type.Union([Type.Literal('active'), Type.Literal('standby'), Type.Null()]);
 
+const profileSchema = Type.Object({ ca: text, extraNames: Type.Array(text), hasBackups: flag });
+
 export const linkReportSchema = Type.Object({
   problem: orNull(Type.Object({ reason: text, message: text })),
   peer: orNull(Type.Object({ role: roleSchema, term: count, series: Type.Optional(text) })),
   lag: orNull(siteLagSchema),
   credentialsDiffer: flag,
+  peerProfile: Type.Optional(Type.Partial(profileSchema)),
   archive: Type.Optional(Type.Object({ applied: flag, error: Type.Optional(text) })),
 });
 
@@ -63,6 +77,8 @@ export interface LinkFacts {
   readonly lag: SiteLag | null;
   /** The cluster's namespace and name, which locate its archive. Null: it has no archive. */
   readonly archive: { readonly namespace: string; readonly name: string } | null;
+  /** Absent from an older agent. `value` is left out if the request has named this digest. */
+  readonly profile?: { readonly digest: string; readonly value?: SiteProfile };
 }
 
 export const parseControlAnswer: (value: unknown) => { answer: unknown; facts: LinkFacts } =
@@ -73,6 +89,7 @@ export const parseControlAnswer: (value: unknown) => { answer: unknown; facts: L
         credentials: text,
         lag: orNull(siteLagSchema),
         archive: orNull(Type.Object({ namespace: text, name: text })),
+        profile: Type.Optional(Type.Object({ digest: text, value: Type.Optional(profileSchema) })),
       }),
     }),
     refusing('ControlAnswer'),

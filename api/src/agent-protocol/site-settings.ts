@@ -17,6 +17,8 @@ export interface SiteSettings {
   /** `force.term` and `discard.term`. Each applies only while it equals `term`. */
   readonly forceTerm?: number;
   readonly discardTerm?: number;
+  /** `spec.tls.extraNames`, which the other site compares with its own. */
+  readonly extraNames?: readonly string[];
 }
 
 /** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
@@ -32,6 +34,7 @@ export const siteSettingsSchema = Type.Object({
   token: Type.Optional(text),
   forceTerm: Type.Optional(count),
   discardTerm: Type.Optional(count),
+  extraNames: Type.Optional(Type.Array(text)),
 });
 
 /** @throws ProtocolError listing everything that is wrong. */

@@ -16,6 +16,10 @@ export const SITE_CONDITIONS = Object.freeze({
   standbyCurrent: 'StandbyCurrent',
   /** Present only while the application's Secrets of the two sites differ. */
   credentialsMatch: 'SiteCredentialsMatch',
+  /** Present only while a client that verifies one site may reject the other. */
+  certificatesMatch: 'SiteCertificatesMatch',
+  /** Present only while exactly one of the sites has `spec.backup`. */
+  backupsMatch: 'SiteBackupsMatch',
   /** The members report these two as findings. */
   switching: 'SiteSwitching',
   blocked: 'SiteBlocked',

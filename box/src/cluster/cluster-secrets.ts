@@ -1,7 +1,7 @@
 /** What this machine needs of a cluster's Secrets, as files: commands read them also while nothing runs. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { TLS_FILES } from '@radondb/api';
+import { clientBundle, TLS_FILES } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -15,7 +15,7 @@ export interface ClusterSecrets {
   readonly application: ApplicationCredentials;
   /** For the agents' API. */
   readonly caPem: string;
-  /** For MySQL connections. It can include a user's CA. */
+  /** For MySQL connections. It can include a user's CA and that of the other site. */
   readonly mysqlCaPem: string;
   readonly operator: { readonly certPem: string; readonly keyPem: string };
 }
@@ -30,13 +30,13 @@ export function readClusterSecrets(secrets: {
   const authority = texts(secrets.authority);
   const { username: user, password, database } = credentials;
   const { 'operator.crt': certPem, 'operator.key': keyPem } = authority;
-  const { [TLS_FILES.ca]: caPem, [TLS_FILES.mysqlCa]: mysqlCaPem } = texts(secrets.tls);
+  const caPem = texts(secrets.tls)[TLS_FILES.ca];
   const all = [user, password, certPem, keyPem, caPem];
   if (all.some((it) => it === undefined)) return null;
   return {
     application: { user: user ?? '', password: password ?? '', database: database || null },
     caPem: caPem ?? '',
-    mysqlCaPem: mysqlCaPem ?? caPem ?? '',
+    mysqlCaPem: clientBundle((secret, key) => texts(secrets[secret])[key]) ?? '',
     operator: { certPem: certPem ?? '', keyPem: keyPem ?? '' },
   };
 }

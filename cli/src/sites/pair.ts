@@ -18,6 +18,7 @@ import type { KubeAccess } from '../kube/connect.ts';
 import { FIELD_MANAGER } from '../kube/field-manager.ts';
 import type { Terminal } from '../terminal.ts';
 import { awaitSite, patchSites } from './change.ts';
+import { warnOfGaps } from './gaps.ts';
 import { findPeer, isElsewhere, type PeerOptions, type Site } from './peer.ts';
 
 export interface PairOptions extends PeerOptions {
@@ -48,6 +49,7 @@ export async function pairSites(
   await copyCredentials(secretsOf(active), secretsOf(standby));
   const secrets = `${hasNewKeys ? 'wrote' : 'kept'} the link Secret ${active.sites.secretName} at ${self} and ${standby.sites.secretName} at ${peer.name}, and copied the application password`;
   if (options.secretsOnly === true) return secrets;
+  await warnOfGaps(active, standby, terminal);
   terminal.err(`${name}: ${secrets}\n`);
   if (isNew) {
     await patchSites(active, active.sites);

@@ -10,6 +10,7 @@ import {
   patchSites,
   requireReconciled,
 } from './change.ts';
+import { warnOfKnownGaps } from './gaps.ts';
 import type { Site } from './peer.ts';
 
 interface Request {
@@ -33,6 +34,7 @@ export async function promoteSite(site: Site, request: Request): Promise<readonl
     );
   }
   requireReconciled(site);
+  warnOfKnownGaps(site, request.terminal);
   const highest = highestTerm(site);
   // A planned switch to this site that cannot finish is forced in its own term.
   const isPending = active === self && asked === highest && asked > (status?.term ?? 0);

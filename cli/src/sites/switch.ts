@@ -11,6 +11,7 @@ import {
   patchSites,
   requireReconciled,
 } from './change.ts';
+import { warnOfGaps } from './gaps.ts';
 import type { Site } from './peer.ts';
 
 /** The link normally carries the token within milliseconds. */
@@ -35,6 +36,7 @@ export async function switchSites(
   if (behind.length === 0 && acceptsWrites(target.cluster, term))
     return `${to} is already the active site (term ${term})`;
   for (const site of both) requireReconciled(site);
+  await warnOfGaps(source, target, wait.terminal);
   // A site that was left behind by a forced promotion must stop at once, without a handover.
   const force = target.sites.force?.term === term ? { term } : null;
   for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term, force });

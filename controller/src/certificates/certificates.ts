@@ -23,7 +23,7 @@ export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
 export interface CertificateSecrets {
   /**
    * `ca.crt`, `ca.key`, `operator.crt` and `operator.key`; during a rotation `next.crt` and
-   * `next.key`, or `old.crt`; `STATE_KEYS`; and the keys of `server-step.ts`.
+   * `next.key`, or `old.crt`; `STATE_KEYS`; `PEER_CA_FILE`; and the keys of `server-step.ts`.
    */
   readonly authority: SecretTexts;
   /** `TLS_FILES`, and `NAME.crt` and `NAME.key` of each member. */

@@ -48,6 +48,8 @@ export class AgentWorld extends ApiWorld {
   oldAgents = false;
   /** Member → the certificates and the mode that it has loaded. Null: the agents cannot reload. */
   tls: Map<string, { revision: string; required: boolean }> | null = null;
+  /** What every member reports about the link to the other site. */
+  link: MemberReport['link'];
   /** Member → revision of the settings that its server runs with. */
   readonly settings = new Map<string, string>();
   /** Member → revision of what its agent read when it started. */
@@ -115,6 +117,7 @@ export class AgentWorld extends ApiWorld {
       errant: null,
       endpoints: { mysql: 'x:1', primary: 'x:2', replicas: 'x:3' },
       ...(this.tls && { tls: this.tls.get(member) ?? { revision: '', required: false } }),
+      ...(this.link && { link: this.link }),
       configRevision: this.settings.get(member) ?? '',
       restartRevision: this.started.get(member) ?? '',
       findings: [...(broken ? [DOES_NOT_START] : []), ...this.findings],

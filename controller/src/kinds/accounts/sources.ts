@@ -3,7 +3,7 @@
  * these objects by little: whether they are there, whom they allow, and who is primary.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { CLUSTER_LABEL, recordOf, tlsSecretName } from '@radondb/api';
+import { authoritySecretName, CLUSTER_LABEL, recordOf, tlsSecretName } from '@radondb/api';
 import {
   changedBeyondStatus,
   type KeySource,
@@ -71,10 +71,11 @@ export function mysqlUserSources(
   ];
 }
 
-/** Connection Secrets hold the CA of their cluster. */
+/** Connection Secrets hold the CAs of their cluster and of its other site. */
 function trustingUsers(users: Store<KubeObject>, { metadata }: KubeObject): readonly string[] {
   const name = metadata.labels?.[CLUSTER_LABEL];
-  if (name === undefined || metadata.name !== tlsSecretName(name)) return [];
+  if (name === undefined) return [];
+  if (![tlsSecretName(name), authoritySecretName(name)].includes(metadata.name)) return [];
   return keysBy(users, BY_CLUSTER, keyOf({ ...metadata, name }));
 }
 

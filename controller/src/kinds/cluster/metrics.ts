@@ -1,5 +1,6 @@
 /** The conditions that only the controller knows as a metric, read from the cache at each scrape. */
 
+import { SITE_CONDITIONS } from '@radondb/api/status';
 import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../sources.ts';
@@ -12,12 +13,14 @@ const TYPES: readonly string[] = [
   T.autoscaling,
   T.maintenancePending,
   T.primaryPlaced,
+  SITE_CONDITIONS.backupsMatch,
+  SITE_CONDITIONS.certificatesMatch,
 ];
 
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
     name: 'radondb_automation_condition',
-    help: '1 for each condition of storage, autoscaling, maintenance and roles, with its reason.',
+    help: '1 for each condition of storage, autoscaling, maintenance, roles and sites, with its reason.',
     labelNames: ['namespace', 'cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {

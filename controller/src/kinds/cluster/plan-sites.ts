@@ -6,13 +6,11 @@ import type { Action } from './actions.ts';
 import { readConfig } from './kept.ts';
 import type { Observation } from './observation.ts';
 import { siteSettings } from './resources/link.ts';
+import type { ClusterModel } from './resources/model.ts';
 
 /** A promotion must not wait for a rollout, so outdated pods and starting servers are told too. */
-export function planSites(
-  { reports }: Observation,
-  { spec }: CompleteMysqlCluster,
-): readonly Action[] {
-  const sites = spec.sites === undefined ? null : siteSettings(spec.sites);
+export function planSites({ reports }: Observation, model: ClusterModel): readonly Action[] {
+  const sites = model.sites === undefined ? null : siteSettings(model.sites, model);
   const members = [...reports]
     .filter(([, report]) => report?.siteSettings !== undefined)
     .filter(([, report]) => !isDeepStrictEqual(report?.siteSettings, sites))

@@ -42,6 +42,7 @@ import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
 import { judgeFit } from './storage/fit.ts';
 import { keepStorage, planStorage } from './storage/plan.ts';
+import { siteGaps } from './status/site-gaps.ts';
 import { tlsStatus } from './tls/condition.ts';
 import { planTls, type TlsPlan } from './tls/plan.ts';
 import { effectsOf, planUpgrade, type UpgradePlan } from './upgrade/plan.ts';
@@ -111,6 +112,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     operations,
     planRestore(planBootstrap(observation, cluster, kept), rollout),
     tlsStatus(observation, inForce, tls),
+    siteGaps(observation, cluster),
   ]);
   const status = computeClusterStatus({
     ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },
@@ -203,7 +205,7 @@ function planWork(
     autoscale: autoscaleSettings(observation, cluster),
   };
   const objects = planObjects(observation, model);
-  const actions = [...planSites(observation, cluster), ...secrets.actions, ...objects.actions];
+  const actions = [...planSites(observation, model), ...secrets.actions, ...objects.actions];
   const { dynamicRevision, restartRevision } = clusterConfig(model);
   const wanted = {
     objects,

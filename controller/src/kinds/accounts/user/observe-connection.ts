@@ -1,11 +1,12 @@
 /** Reads the connection Secret of a MysqlUser, and what the cluster contributes to it. */
 import {
   anyServiceName,
+  authoritySecretName,
   type CompleteMysqlUser,
+  clientBundle,
   defaultConnectionSecretName,
   internalSecretName,
   primaryServiceName,
-  TLS_FILES,
   tlsSecretName,
 } from '@radondb/api';
 import { isNotFound, type KubeReader, unless } from '@radondb/kube';
@@ -43,8 +44,8 @@ export async function observeConnection(
   const secret = await deps.client
     .get(SECRETS, { namespace, name }, { signal })
     .catch(unless(isNotFound));
-  const tls = clusterSecret(deps.read, user, tlsSecretName);
-  const ca = secretText(tls, TLS_FILES.mysqlCa) ?? secretText(tls, TLS_FILES.ca);
+  const names = { tls: tlsSecretName, authority: authoritySecretName };
+  const ca = clientBundle((of, key) => secretText(clusterSecret(deps.read, user, names[of]), key));
   const endpoint = await endpointOf(deps, user);
   return {
     name,

@@ -60,7 +60,7 @@ function withoutRevision(model: ClusterModel): Omit<ClusterConfig, 'restartRevis
     ...haSettings(model),
     durability: model.durability,
     ...(model.backup && { backup: backupConfigOf(model.backup, model.namespace) }),
-    ...(model.sites && { sites: siteSettings(model.sites) }),
+    ...(model.sites && { sites: siteSettings(model.sites, model) }),
     ...(model.migrates && { migrates: true }),
     dynamicRevision: contentDigest({ config: dynamicConfig(model), ha: haSettings(model) }),
     mysql: {

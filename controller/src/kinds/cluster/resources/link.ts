@@ -35,7 +35,7 @@ export function linkPodParts({ sites }: ClusterModel) {
   };
 }
 
-export function siteSettings(sites: Sites): SiteSettings {
+export function siteSettings(sites: Sites, { extraNames = [] }: ClusterModel): SiteSettings {
   const { self, peer, active, term, token = '', force, discard } = sites;
   return {
     self,
@@ -45,5 +45,6 @@ export function siteSettings(sites: Sites): SiteSettings {
     ...(token.trim() !== '' && { token: token.trim() }),
     ...(force && { forceTerm: force.term }),
     ...(discard && { discardTerm: discard.term }),
+    ...(extraNames.length > 0 && { extraNames }),
   };
 }

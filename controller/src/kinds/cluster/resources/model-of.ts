@@ -109,7 +109,7 @@ export function modelOf(options: {
     initSql: spec.initSql,
     claims: spec.storage,
     ...(spec.backup && { backup: spec.backup }),
-    ...(spec.sites && { sites: spec.sites }),
+    ...(spec.sites && { sites: spec.sites, extraNames: spec.tls?.extraNames }),
     ...(spec.monitoring?.exporter?.enabled === true && { exporter: spec.monitoring.exporter }),
     pod: spec.pod,
     restart: metadata.annotations?.[RESTART_ANNOTATION] ?? '',

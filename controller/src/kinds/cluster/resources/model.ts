@@ -78,6 +78,8 @@ export interface ClusterModel {
   /** The user's labels and annotations for the claims. */
   readonly claims?: Pick<CompleteMysqlClusterSpec['storage'], 'labels' | 'annotations'>;
   readonly sites?: Sites;
+  /** `spec.tls.extraNames` */
+  readonly extraNames?: readonly string[] | undefined;
   /** The members report a standby, whatever `sites` asks for. */
   readonly isStandby?: boolean;
   readonly migrates?: boolean;

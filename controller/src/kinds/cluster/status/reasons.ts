@@ -81,4 +81,10 @@ export const CONTROLLER_REASONS = Object.freeze({
   draining: 'Draining',
   maximumReached: 'MaximumReached',
   loadUnknown: 'LoadUnknown',
+  /** SiteBackupsMatch. */
+  siteHasNoBackups: 'SiteHasNoBackups',
+  peerHasNoBackups: 'PeerHasNoBackups',
+  /** SiteCertificatesMatch. */
+  peerCaUnknown: 'PeerCaUnknown',
+  extraNamesDiffer: 'ExtraNamesDiffer',
 });

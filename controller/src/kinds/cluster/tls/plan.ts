@@ -3,6 +3,7 @@ import {
   authoritySecretName,
   type CompleteMysqlCluster,
   DEFAULT_CA_OVERLAP_MS,
+  PEER_CA_FILE,
   readRequest,
   serverSecretName,
   tlsSecretName,
@@ -31,6 +32,7 @@ import { rotationIdOf } from '../operations/rotate-ca.ts';
 import { podFacts } from '../pod-facts.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
 import { type TlsState, tlsStateOf } from '../tls-state.ts';
+import { peerCaOf } from './peer-ca.ts';
 import { planPublication } from './publish.ts';
 import { formatSettings, storedSettings } from './settings.ts';
 
@@ -81,6 +83,7 @@ export function planTls(
   const isLoaded = !decision.writeBundle && state.behind.length + state.unable.length === 0;
   const server = decideServer(state.authority, target, isLoaded);
   const owner = ownerOf(observation, cluster);
+  const peerCa = peerCaOf(observation, cluster, state.authority);
   const renewal: Action = {
     do: 'renew-certificates',
     owner,
@@ -88,13 +91,15 @@ export function planTls(
     decision,
     changes: {
       [STATE_KEYS.settings]: settingsText,
+      [PEER_CA_FILE]: peerCa,
       ...serverChanges(state.authority, target, server),
     },
     pods: podFacts(observation, members)
       .filter((pod) => observation.reports.get(pod.name)?.tls === undefined)
       .map(({ uid }) => uid),
   };
-  const isDue = !isNothing(decision) || !isStored || server !== 'keep';
+  const hasNewPeerCa = peerCa !== (state.authority[PEER_CA_FILE] ?? '');
+  const isDue = !isNothing(decision) || !isStored || server !== 'keep' || hasNewPeerCa;
   return {
     ...state,
     actions: isDue ? [renewal, ...eventsOf(decision, server)] : [],

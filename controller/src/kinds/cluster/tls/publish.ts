@@ -4,6 +4,7 @@ import {
   anyServiceName,
   caBundleName,
   certManagerName,
+  clientBundle,
   credentialsSecretName,
   TLS_FILES,
   tlsSecretName,
@@ -33,7 +34,8 @@ export function planPublication(
 ): readonly Action[] {
   const { objects, reports, serverSource } = observation;
   const files = secretTexts(observation, tlsSecretName(owner.name)) ?? {};
-  const bundle = { 'ca.crt': files[TLS_FILES.mysqlCa] ?? '' };
+  const secrets = { tls: files, authority: state.authority };
+  const bundle = { 'ca.crt': clientBundle((secret, key) => secrets[secret][key]) ?? '' };
   const name = caBundleName(owner.name);
   const configMap = objectOf({
     resource: CONFIG_MAPS,
