@@ -52,6 +52,8 @@ export interface EnsureAccountRequest {
   readonly user: string;
   readonly hosts: readonly string[];
   readonly password: string;
+  /** A generated password, encrypted for the other site. An older agent does not store it. */
+  readonly sealedPassword?: string;
   /** Seconds for which the password before is valid too, once it changes; 0: not at all. */
   readonly keepOldPasswordSeconds: number;
   readonly tls: AccountTls;
@@ -163,6 +165,7 @@ const ensureAccountSchema = Type.Object({
   user: text,
   hosts: Type.Array(text),
   password: text,
+  sealedPassword: Type.Optional(text),
   keepOldPasswordSeconds: count,
   tls: Type.Object({
     require: Type.Union([Type.Literal('none'), Type.Literal('ssl'), Type.Literal('x509')]),

@@ -4,7 +4,7 @@ import type { AccountOwner } from './accounts.ts';
 import { flag, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
-/** Asks a member of a standby whether a MysqlUser has the password that the active site has set. */
+/** Asks a member of a paired site whether a MysqlUser has the password that was last set. */
 export interface PasswordCheckRequest {
   readonly owner: AccountOwner;
   readonly user: string;
@@ -14,6 +14,10 @@ export interface PasswordCheckRequest {
 export interface PasswordCheckAnswer {
   /** False also if the active site has no MysqlUser of this namespace and name for that user. */
   readonly differs: boolean;
+  /** `EnsureAccountRequest.sealedPassword` as last stored. */
+  readonly sealedPassword?: string;
+  /** Another object of this name manages the account: that of the other site. */
+  readonly isInherited?: boolean;
 }
 
 /** @throws ProtocolError listing everything that is wrong. */
@@ -24,6 +28,6 @@ export const parsePasswordCheckRequest: (value: unknown) => PasswordCheckRequest
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parsePasswordCheckAnswer: (value: unknown) => PasswordCheckAnswer = makeParser(
-  Type.Object({ differs: flag }),
+  Type.Object({ differs: flag, sealedPassword: Type.Optional(text), isInherited: Type.Optional(flag) }),
   refusing('PasswordCheckAnswer'),
 );

@@ -61,6 +61,8 @@ export class World implements AsyncDisposable {
   answer: (member: string, request: AccountsRequest) => Answer = () => DONE;
   /** What the active site has set, on a standby. */
   replicatedPassword = '';
+  /** The rest of the answer to a password check. Null: the member does not answer. */
+  passwordMark: object | null = {};
   /** By member. One that has none does not answer. */
   reports: Record<string, object> = {};
   readonly #api: TestApi;
@@ -177,9 +179,10 @@ export class World implements AsyncDisposable {
       members: {
         status: async ({ member }: MemberTarget) =>
           this.reports[member] ?? Promise.reject(new MemberError(member, 'UNREACHABLE')),
-        checkPassword: async (_target: MemberTarget, { password }: { password: string }) => ({
-          differs: password !== this.replicatedPassword,
-        }),
+        checkPassword: async (_target: MemberTarget, { password }: { password: string }) => 
+          this.passwordMark === null
+            ? Promise.reject(new MemberError('no answer', 'UNREACHABLE'))
+            : { differs: password !== this.replicatedPassword, ...this.passwordMark },
         accounts: async ({ member }: MemberTarget, request: AccountsRequest) => {
           this.asked.push({ member, request });
           const answer = this.answer(member, request);

@@ -12,6 +12,9 @@ export async function checkPassword(
 ): Promise<PasswordCheckAnswer> {
   const accounts = await observeAccounts(session, { user, uid: owner.uid });
   const own = accounts.find(({ name, mark }) => name.user === user && mark?.owner === owner.name);
-  const fingerprint = own?.mark?.fingerprint ?? null;
-  return { differs: fingerprint !== null && !(await isPasswordOf(password, fingerprint)) };
+  const { fingerprint = null, sealed, uid, retained } = own?.mark ?? {};
+  const differs = fingerprint !== null && !(await isPasswordOf(password, fingerprint));
+  // After a restore, the uid is empty, and the account gets the password of its Secret again.
+  if (sealed === undefined || uid === '') return { differs };
+  return { differs, sealedPassword: sealed, isInherited: uid !== owner.uid && retained === false };
 }

@@ -15,6 +15,7 @@ export function desiredAccounts(
     owner,
     password,
     fingerprint,
+    ...(request.sealedPassword !== undefined && { sealed: request.sealedPassword }),
     keepOldPasswordMs: request.keepOldPasswordSeconds * 1_000,
     tls,
     limits,

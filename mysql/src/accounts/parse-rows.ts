@@ -69,6 +69,7 @@ function markOf(mark: Row): AccountMark | null {
     fingerprint: text(mark['fingerprint']),
     stored: text(mark['stored']),
     rotatedAtMs: typeof mark['rotatedAtMs'] === 'number' ? mark['rotatedAtMs'] : null,
+    ...(typeof mark['sealed'] === 'string' && { sealed: mark['sealed'] }),
     ...('sweep' in mark && {
       sweep: { cluster: text(cluster), keep: keep === true, suspendedUid: text(suspendedUid) },
     }),

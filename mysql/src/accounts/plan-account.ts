@@ -142,8 +142,8 @@ function conflictOf(
 
 /** Locked until it has its restrictions: nobody comes in before. */
 function planNew(desired: DesiredAccount): readonly Statement[] {
-  const { name, password, tls, limits, owner, fingerprint } = desired;
-  const mark = { owner: owner.name, uid: owner.uid, fingerprint };
+  const { name, password, tls, limits, owner, fingerprint, sealed } = desired;
+  const mark = { owner: owner.name, uid: owner.uid, fingerprint, ...(sealed && { sealed }) };
   return [
     { do: 'createUser', account: name, password, tls, limits, mark },
     ...planGrants(desired, []),
@@ -188,6 +188,8 @@ function planOptions(
   if (before.mark?.owner !== owner.name) change.mark = { ...change.mark, owner: owner.name };
   if (before.mark?.uid !== owner.uid) change.mark = { ...change.mark, uid: owner.uid };
   if (before.mark?.retained === true) change.mark = { ...change.mark, retained: null };
+  if (before.mark?.sealed !== desired.sealed)
+    change.mark = { ...change.mark, sealed: desired.sealed ?? null };
   const isNoted = password === null && before.mark?.stored === before.stored;
   if (password === null && !isNoted) change.mark = { ...change.mark, stored: before.stored };
   const statements: Statement[] = [];

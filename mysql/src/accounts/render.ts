@@ -152,7 +152,7 @@ function limitsClause(limits: AccountLimits): string {
 
 /** MySQL merges an attribute into the one that is there; null removes a field. */
 function markClause(mark: MarkChange, secrets: 'shown' | 'masked'): string {
-  const isSecret = (field: string): boolean => field === 'fingerprint' || field === 'stored';
+  const isSecret = (field: string): boolean => ['fingerprint', 'stored', 'sealed'].includes(field);
   const shown = Object.entries(mark).map(([field, value]) => [
     field,
     secrets === 'masked' && isSecret(field) && value !== null ? MASK : value,

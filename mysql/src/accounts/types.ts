@@ -49,6 +49,8 @@ export interface AccountMark {
   /** Unix milliseconds of the last rotation. */
   readonly rotatedAtMs: number | null;
   readonly sweep?: SweepNote;
+  /** A generated password, encrypted by the controller with a key that both sites have. */
+  readonly sealed?: string;
 }
 
 export interface ObservedAccount {
@@ -76,6 +78,7 @@ export interface DesiredAccount {
   readonly password: string;
   /** Salted hash of the password, for the mark. */
   readonly fingerprint: string;
+  readonly sealed?: string | undefined;
   readonly keepOldPasswordMs: number;
   readonly tls: AccountTls;
   readonly limits: AccountLimits;

@@ -20,3 +20,19 @@ test("only the password of the owner's own account is compared", async () => {
   assert.equal(await differs('shop/app', 'another'), true);
   assert.equal(await differs('other/app', 'another'), false);
 });
+
+test('an encrypted password is inherited only from an object that still manages the account', async () => {
+  const answer = async (mark: object, name = 'shop/app') => {
+    const radondb = { owner: 'shop/app', uid: 'east', sealed: 'text', ...mark };
+    const row = { User: 'app', Host: '%', User_attributes: { metadata: { radondb } } };
+    const rows = async (sql: string) => (sql.includes('FROM mysql.user ') ? [row] : []);
+    const request = { owner: { name, uid: 'west' }, user: 'app', password: '' };
+    const { sealedPassword, isInherited } = await checkPassword({ rows }, request);
+    return [sealedPassword, isInherited];
+  };
+  assert.deepEqual(await answer({}), ['text', true]);
+  assert.deepEqual(await answer({ uid: 'west' }), ['text', false]);
+  assert.deepEqual(await answer({ retained: true }), ['text', false]);
+  assert.deepEqual(await answer({ uid: '' }), [undefined, undefined]);
+  assert.deepEqual(await answer({}, 'other/app'), [undefined, undefined]);
+});

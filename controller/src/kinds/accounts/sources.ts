@@ -164,6 +164,9 @@ function whatMatters(cluster: KubeObject): unknown {
     paused,
     ...activeSiteOf(cluster),
     primary: recordOf(status)['primary'],
+    // Pairing gives the cluster a key to share passwords with.
+    link: recordOf(recordOf(status)['sites'])['link'],
+    lead: recordOf(recordOf(status)['sites'])['lead'],
     // A restore replaces the accounts, and can leave the same member as the primary.
     timeline: recordOf(status)['clusterId'],
   };

@@ -35,7 +35,9 @@ export async function publishConnection(
   const texts = isWritable ? connectionTexts(user, server, published) : {};
   const isNew = isWritable && published !== stored;
   if (stored === null && !isNew) return notYet(name, isAccepted);
-  const written = await write(deps, user, connection, { texts, isRotated: isNew }, signal).catch(
+  // The active site serves a request for a rotation. A promotion must not repeat it.
+  const isRotated = isNew || cluster?.activeSite !== undefined;
+  const written = await write(deps, user, connection, { texts, isRotated }, signal).catch(
     rejection,
   );
   if (written instanceof ApiError) {

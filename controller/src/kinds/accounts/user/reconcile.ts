@@ -1,8 +1,9 @@
 /** Keeps the accounts of MysqlUsers. */
 
-import type { Reconcile } from '@radondb/kube';
+import type { KubeObject, Reconcile } from '@radondb/kube';
 import { MYSQL_USERS } from '@radondb/kube/resources';
 import { RETRY_MS } from '../outcome.ts';
+import type { DeclaredPlan } from '../plan.ts';
 import { ACCOUNT_REASONS as R } from '../reasons.ts';
 import { type DeclaredDeps, reconcileDeclared } from '../reconcile-declared.ts';
 import {
@@ -10,9 +11,10 @@ import {
   RECHECK_AGENTS_MS,
   unenforcedHosts,
 } from './host-restriction.ts';
-import { type ObserveUserDeps, observeUser } from './observe.ts';
+import { type ObserveUserDeps, observeUser, type UserObservation } from './observe.ts';
 import { accountsOf, planUser } from './plan.ts';
 import { publishConnection } from './publish-connection.ts';
+import { observeSharing } from './shared-password.ts';
 import { COMPARE_EVERY_MS, comparePassword, type StandbyPasswordDeps } from './standby-password.ts';
 import { retainedCondition, retainedStatus, tenantGrants } from './tenancy.ts';
 
@@ -21,26 +23,28 @@ export type MysqlUserDeps = DeclaredDeps &
   HostRestrictionDeps &
   Pick<ObserveUserDeps, 'usersOf' | 'databasesIn' | 'operator'>;
 
+const FIRST_PASSWORD_MS = 5_000;
+
 export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
   return reconcileDeclared(
     {
       resource: MYSQL_USERS,
       plan: async (object, _deps, signal) => {
-        const observation = await observeUser(deps, object, signal);
+        const { observation, plan, isReplicated, isShared } = await planAtSite(deps, object, signal);
         const accounts = observation.user === null ? [] : accountsOf(observation.user);
         const { password } = observation;
         const tenant = tenantGrants(observation);
-        const plan = planUser(observation, tenant);
-        const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
-        const compared = isStandby ? await comparePassword(deps, observation, signal) : null;
-        const isReplicated = compared === 'equal';
         const unenforced = await unenforcedHosts(deps, observation, signal);
+        const isStandby = observation.cluster?.activeSite !== undefined;
+        // The account of a new object can arrive from the active site at any moment.
+        const compareMs = password.kind === 'new' ? FIRST_PASSWORD_MS : COMPARE_EVERY_MS;
         return {
+          ...(isShared && { requeueAfterMs: COMPARE_EVERY_MS }),
           ...(unenforced.length > 0 && { requeueAfterMs: RECHECK_AGENTS_MS }),
-          plan: compared === null || isReplicated ? plan : { do: 'say', verdict: compared },
+          plan,
           publish: (isApplied) =>
             publishConnection(deps, observation, isApplied || isReplicated, signal),
-          ...(isStandby && { requeueAfterMs: COMPARE_EVERY_MS }),
+          ...(isStandby && { requeueAfterMs: compareMs }),
           // No event tells that a local cluster has got its ports.
           ...(plan.do === 'say' &&
             plan.verdict.reason === R.primaryNotReachable && {
@@ -62,4 +66,43 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
     },
     deps,
   );
+}
+
+interface SitePlan {
+  readonly observation: UserObservation;
+  readonly plan: DeclaredPlan;
+  /** A standby has the observed password from the active site. */
+  readonly isReplicated: boolean;
+  /** No event tells that the key for a shared password has changed, or that an agent can store it. */
+  readonly isShared: boolean;
+}
+
+/** The plan of `planUser`, corrected by the password that the other site has set. */
+async function planAtSite(
+  deps: MysqlUserDeps,
+  object: KubeObject,
+  signal: AbortSignal,
+): Promise<SitePlan> {
+  let observation = await observeUser(deps, object, signal);
+  let plan = planUser(observation, tenantGrants(observation));
+  const isStandby = plan.do === 'say' && plan.verdict.reason === R.clusterIsStandby;
+  const sharing =
+    isStandby || plan.do === 'ensure' ? await observeSharing(deps, observation, signal) : null;
+  let obstacle = sharing?.obstacle;
+  if (sharing?.inherited !== undefined) {
+    // Once this site has changed the account, its own Secret counts. So the Secret is written first.
+    const password = { kind: 'new', password: sharing.inherited } as const;
+    obstacle = (await publishConnection(deps, { ...observation, password }, true, signal)).verdict;
+    observation = await observeUser(deps, object, signal);
+    plan = planUser(observation, tenantGrants(observation));
+  }
+  const compared =
+    isStandby && sharing === null ? await comparePassword(deps, observation, signal) : null;
+  if (compared !== null && compared !== 'equal') obstacle = compared;
+  if (obstacle !== undefined) plan = { do: 'say', verdict: obstacle };
+  if (plan.do === 'ensure' && plan.request.kind === 'ensureAccount' && sharing?.seal) {
+    const sealedPassword = sharing.seal.seal(plan.request.password);
+    plan = { ...plan, request: { ...plan.request, sealedPassword } };
+  }
+  return { observation, plan, isReplicated: compared === 'equal', isShared: sharing !== null };
 }
