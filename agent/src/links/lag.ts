@@ -16,6 +16,11 @@ export class LagMeter {
   #ahead: readonly Sample[] = [];
   #currentAtMs: number | null = null;
 
+  /** When the active site last had nothing that has not been applied. Null: not yet. */
+  get currentAtMs(): number | null {
+    return this.#currentAtMs;
+  }
+
   measure(latest: Sample, applied: GtidSet, nowMs: number): SiteLag {
     const samples = [...this.#ahead, latest];
     const reached = samples.findLastIndex(({ executed }) => containsGtids(applied, executed));

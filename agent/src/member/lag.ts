@@ -3,6 +3,7 @@ import { containsGtids, parseGtidSet } from '@radondb/api';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isLead, type MemberContext, servingEpoch } from './context.ts';
 import type { ToldByPrimary } from './memory.ts';
+import { isStaleStandby, noteSiteLag } from './site/freshness.ts';
 
 /** An applier that stopped for good (an error) serves ever older data; one that is restarted is back long before. */
 const APPLIER_MAY_REST_MS = 10_000;
@@ -21,7 +22,7 @@ export function noteReplicating(context: MemberContext): void {
   const latest = toldNow(context, nowMs);
   const primary = currentPrimaryship(context.cluster.state)?.primary;
   const told = memory.replica.toldByPrimary.filter((mark) => mark.primary === primary);
-  // The lag of a standby behind the active site is measured by the link.
+  if (seen !== null) noteSiteLag(context, seen.executed);
   const isPrimary = servingEpoch(context) !== null || isLead(context);
   if (isPrimary || (latest === null && told.length === 0 && replicates(context))) {
     memory.replica.toldByPrimary = [];
@@ -62,6 +63,7 @@ export function lagOf(context: MemberContext): number | null {
 /** Whether clients that ask for any replica may be sent here. */
 export function isFreshEnough(context: MemberContext): boolean {
   const { memory, config } = context;
+  if (isStaleStandby(context)) return false;
   const restsMs = restsForMs(context) ?? Number.POSITIVE_INFINITY;
   const hasStopped =
     memory.mysqld.observation?.applierRunning === false && restsMs > APPLIER_MAY_REST_MS;

@@ -448,7 +448,7 @@ class RoutedProxy implements TcpProxy {
     if (this.#isStandbyWrite())
       return `This cluster is a read-only standby. Send writes to the active site, ${activeSite}`;
     if (activeSite !== undefined)
-      return `No member of this standby is readable: it is starting, or too far behind ${activeSite}`;
+      return `No member of this standby is readable: it is starting, has diverged, or may be too far behind ${activeSite}`;
     const what = this.#options.kind === 'primary' ? 'primary' : 'replica or primary';
     if (open) return `no ${what} is reachable (epoch ${epoch})`;
     const who = primary === null ? 'one is being elected' : `${primary.member} is being promoted`;

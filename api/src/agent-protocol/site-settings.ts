@@ -1,6 +1,6 @@
 import { Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { count, orNull, text } from './parts.ts';
+import { count, flag, orNull, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /**
@@ -19,6 +19,8 @@ export interface SiteSettings {
   readonly discardTerm?: number;
   /** `spec.tls.extraNames`, which the other site compares with its own. */
   readonly extraNames?: readonly string[];
+  /** Absent: a standby serves reads however old its data is. */
+  readonly refusesStaleReads?: boolean;
 }
 
 /** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
@@ -35,6 +37,7 @@ export const siteSettingsSchema = Type.Object({
   forceTerm: Type.Optional(count),
   discardTerm: Type.Optional(count),
   extraNames: Type.Optional(Type.Array(text)),
+  refusesStaleReads: Type.Optional(flag),
 });
 
 /** @throws ProtocolError listing everything that is wrong. */

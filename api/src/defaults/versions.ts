@@ -15,6 +15,8 @@ export interface VersionedDefaults {
   readonly flowControl: boolean;
   /** The default of `spec.ha.warmReplicas`. */
   readonly warmReplicas: boolean;
+  /** The default of `spec.sites.staleReads`. */
+  readonly staleReads: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
   readonly openNetworkPolicy: boolean;
   /** Whether pods stay out of meshes, avoid each other's nodes and follow their limits. */
@@ -27,6 +29,7 @@ const FIRST: VersionedDefaults = {
   config: {},
   flowControl: false,
   warmReplicas: false,
+  staleReads: true,
   openNetworkPolicy: true,
   platformDefaults: false,
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
@@ -42,12 +45,13 @@ const SECOND: VersionedDefaults = {
   },
   flowControl: true,
   warmReplicas: false,
+  staleReads: true,
   openNetworkPolicy: false,
   platformDefaults: true,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 
-const THIRD: VersionedDefaults = { ...SECOND, warmReplicas: true };
+const THIRD: VersionedDefaults = { ...SECOND, warmReplicas: true, staleReads: false };
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD];
 

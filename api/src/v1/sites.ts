@@ -102,6 +102,12 @@ export const sitesSchema = Type.Object(
         'Allows this site to drop its diverged transactions and to clone the active site.',
       ),
     ),
+    staleReads: Type.Optional(
+      Type.Boolean({
+        description:
+          'Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default: false, except for clusters created before this field existed.',
+      }),
+    ),
     service: Type.Optional(serviceSchema),
   },
   {

@@ -51,6 +51,24 @@ suite('versioned defaults', () => {
     assert.deepEqual(configOf(world).mysql.config, config);
   });
 
+  test('only a new cluster refuses stale reads as a standby, unless the spec decides', async () => {
+    const sites = { self: 'a', peer: { name: 'b' }, secretName: 'link', active: 'a', term: 1 };
+    for (const [make, byDefault] of [
+      [aRunningCluster, true],
+      [anEarlierCluster, undefined],
+    ] as const) {
+      const world = await make();
+      world.spec({ sites });
+      await converge(world);
+      assert.equal(configOf(world).sites.refusesStaleReads, byDefault);
+      world.writes.length = 0;
+      world.spec({ sites: { ...sites, staleReads: byDefault === true } });
+      await converge(world);
+      assert.equal(configOf(world).sites.refusesStaleReads, byDefault ? undefined : true);
+      assert.deepEqual(restarts(world), []);
+    }
+  });
+
   test('only a new cluster warms its replicas, and changing that restarts nothing', async () => {
     for (const [make, byDefault] of [
       [aRunningCluster, true],

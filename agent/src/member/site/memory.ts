@@ -1,4 +1,5 @@
 import type { SiteStatus } from '@radondb/api/agent-protocol';
+import { LagMeter } from '../../links/lag.ts';
 import type { SiteLink } from '../../site-ports.ts';
 
 /** What a member knows about the other site. It is lost with the agent. */
@@ -10,6 +11,10 @@ export class SiteMemory {
   lastExecuted: { readonly gtids: string; readonly atMs: number } | null = null;
   /** Where this member saved the binlogs of a diverged GTID set. */
   evidence: { readonly gtids: string; readonly folder: string } | null = null;
+  /** How far this member is behind the active site. */
+  readonly lag = new LagMeter();
+  /** When this site was last active and heard that the other one was not. */
+  activeAtMs: number | null = null;
   /** The source has purged binlogs that this member needs. */
   lacksBinlogs = false;
 }

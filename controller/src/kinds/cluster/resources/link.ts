@@ -1,6 +1,6 @@
 /** What `spec.sites` adds to a cluster's resources. Without it, each function returns nothing. */
 
-import { LINK_PORT, linkServiceName } from '@radondb/api';
+import { LINK_PORT, linkServiceName, versionedDefaults } from '@radondb/api';
 import type { SiteSettings } from '@radondb/api/agent-protocol';
 import type { Sites } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
@@ -35,7 +35,9 @@ export function linkPodParts({ sites }: ClusterModel) {
   };
 }
 
-export function siteSettings(sites: Sites, { extraNames = [] }: ClusterModel): SiteSettings {
+export function siteSettings(sites: Sites, model: ClusterModel): SiteSettings {
+  const { extraNames = [], defaultsVersion } = model;
+  const { staleReads = versionedDefaults(defaultsVersion).staleReads } = sites;
   const { self, peer, active, term, token = '', force, discard } = sites;
   return {
     self,
@@ -46,5 +48,6 @@ export function siteSettings(sites: Sites, { extraNames = [] }: ClusterModel): S
     ...(force && { forceTerm: force.term }),
     ...(discard && { discardTerm: discard.term }),
     ...(extraNames.length > 0 && { extraNames }),
+    ...(!staleReads && { refusesStaleReads: true }),
   };
 }
