@@ -43,7 +43,10 @@ test('a target without a store or without a schedule is named', async () => {
 });
 
 test('MysqlUsers that the target lacks are named, as far as the user may list them', async () => {
-  const [orders, tenant] = [anObject('MysqlUser', 'orders'), anObject('MysqlUser', 'a', {}, 'team')];
+  const [orders, tenant] = [
+    anObject('MysqlUser', 'orders'),
+    anObject('MysqlUser', 'a', {}, 'team'),
+  ];
   const east = { objects: [orders, tenant] };
   assert.match(await warnings(east, { objects: [orders] }), /has no MysqlUser team\/a\. /);
   assert.equal(await warnings(east, { mayList: () => false }), '');

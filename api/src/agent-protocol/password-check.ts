@@ -28,6 +28,10 @@ export const parsePasswordCheckRequest: (value: unknown) => PasswordCheckRequest
 
 /** @throws ProtocolError listing everything that is wrong. */
 export const parsePasswordCheckAnswer: (value: unknown) => PasswordCheckAnswer = makeParser(
-  Type.Object({ differs: flag, sealedPassword: Type.Optional(text), isInherited: Type.Optional(flag) }),
+  Type.Object({
+    differs: flag,
+    sealedPassword: Type.Optional(text),
+    isInherited: Type.Optional(flag),
+  }),
   refusing('PasswordCheckAnswer'),
 );

@@ -179,7 +179,7 @@ export class World implements AsyncDisposable {
       members: {
         status: async ({ member }: MemberTarget) =>
           this.reports[member] ?? Promise.reject(new MemberError(member, 'UNREACHABLE')),
-        checkPassword: async (_target: MemberTarget, { password }: { password: string }) => 
+        checkPassword: async (_target: MemberTarget, { password }: { password: string }) =>
           this.passwordMark === null
             ? Promise.reject(new MemberError('no answer', 'UNREACHABLE'))
             : { differs: password !== this.replicatedPassword, ...this.passwordMark },

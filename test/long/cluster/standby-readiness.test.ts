@@ -22,7 +22,9 @@ import { type Site, TwoSites } from '../../support/two-sites.ts';
 const found = await findRealMysqld();
 const NAME = 'db.example.com';
 
-describe('a standby that may become production', { skip: 'reason' in found && found.reason }, () => {
+describe('a standby that may become production', {
+  skip: 'reason' in found && found.reason,
+}, () => {
   let sites: TwoSites;
   let east: Site;
   let west: Site;
@@ -66,7 +68,10 @@ describe('a standby that may become production', { skip: 'reason' in found && fo
     (await fetch(`http://${(await firstMember(site)).host}:9104/readyz`)).ok;
   async function servesReads(site: Site, expected: boolean): Promise<void> {
     await eventually(`readiness is ${expected}`, async () => (await isReady(site)) === expected);
-    await eventually(`reads: ${expected}`, async () => ((await read(site)).code === 0) === expected);
+    await eventually(
+      `reads: ${expected}`,
+      async () => ((await read(site)).code === 0) === expected,
+    );
   }
 
   before(async () => {
@@ -99,7 +104,9 @@ describe('a standby that may become production', { skip: 'reason' in found && fo
   it('has the connection Secret of a generated password', async () => {
     await declare(west, 'both');
     for (const name of ['both', 'late', 'absent']) await declare(east, name);
-    await eventually('it works at east', async () => logIn(east, await secretOf(west, 'both-mysql')));
+    await eventually('it works at east', async () =>
+      logIn(east, await secretOf(west, 'both-mysql')),
+    );
     await logIn(west, await secretOf(east, 'both-mysql'));
   });
 
@@ -135,7 +142,10 @@ describe('a standby that may become production', { skip: 'reason' in found && fo
   });
 
   it('keeps every password after a promotion, with or without the MysqlUser', async () => {
-    assert.match(await command(west, 'site', 'promote', 'west', '--accept-data-loss'), /no spec.backup/);
+    assert.match(
+      await command(west, 'site', 'promote', 'west', '--accept-data-loss'),
+      /no spec.backup/,
+    );
     [sites.active, sites.standby] = [west, east];
     await servesReads(west, true);
     await declare(west, 'late');

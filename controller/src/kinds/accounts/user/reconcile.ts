@@ -30,7 +30,11 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
     {
       resource: MYSQL_USERS,
       plan: async (object, _deps, signal) => {
-        const { observation, plan, isReplicated, isShared } = await planAtSite(deps, object, signal);
+        const { observation, plan, isReplicated, isShared } = await planAtSite(
+          deps,
+          object,
+          signal,
+        );
         const accounts = observation.user === null ? [] : accountsOf(observation.user);
         const { password } = observation;
         const tenant = tenantGrants(observation);

@@ -63,8 +63,9 @@ function certificateGap(
       `The CA bundle does not follow the CAs of site ${peer}, so clients that verify TLS can fail there. The agents of one site are too old to exchange them: upgrade the operator and run radondb restart at both sites.`,
     );
   // An IP address usually belongs to one site. It is the DNS name that moves.
-  const names = [...new Set(tls?.extraNames).symmetricDifference(new Set(theirs))]
-    .filter((name) => isIP(name) === 0)
+  const ours = tls?.extraNames ?? [];
+  const names = [...new Set([...ours, ...theirs])]
+    .filter((name) => isIP(name) === 0 && ours.includes(name) !== theirs.includes(name))
     .sort();
   if (names.length === 0) return [];
   return say(
