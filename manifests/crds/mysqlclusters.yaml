@@ -2552,6 +2552,9 @@ spec:
                           minimum: 1
                           maximum: 2147483647
                           description: The request applies only while spec.sites.term has this value.
+                    staleReads:
+                      type: boolean
+                      description: "Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default: false, except for clusters created before this field existed."
                     service:
                       type: object
                       description: The Service NAME-link, which the other site connects to.

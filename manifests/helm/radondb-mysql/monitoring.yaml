@@ -373,6 +373,24 @@ rules:
                 summary: The two sites of {{ $labels.namespace }}/{{ $labels.cluster }} have different application passwords
                 description: A promotion would change the password. Run kubectl radondb site pair --secrets-only at the active site.
                 runbook: docs/runbook/sites.md#radondbsitecredentialsdiffer
+            - alert: RadonDBSiteWithoutBackups
+              expr: max by (namespace, cluster, reason) (radondb_automation_condition{condition="SiteBackupsMatch"}) == 1
+              for: 15m
+              labels:
+                severity: warning
+              annotations:
+                summary: "Only one site of {{ $labels.namespace }}/{{ $labels.cluster }} has backups: {{ $labels.reason }}"
+                description: While the other site is active, no backups are taken and no binlogs are archived. Set spec.backup and create a BackupSchedule at both sites.
+                runbook: docs/runbook/sites.md#radondbsitewithoutbackups
+            - alert: RadonDBSiteCertificatesDiffer
+              expr: max by (namespace, cluster, reason) (radondb_automation_condition{condition="SiteCertificatesMatch"}) == 1
+              for: 15m
+              labels:
+                severity: warning
+              annotations:
+                summary: "Clients of {{ $labels.namespace }}/{{ $labels.cluster }} that verify TLS can fail after a site switch: {{ $labels.reason }}"
+                description: The condition SiteCertificatesMatch says what to do.
+                runbook: docs/runbook/sites.md#radondbsitecertificatesdiffer
         - name: radondb-storage
           rules:
             - alert: RadonDBVolumeCannotGrow
