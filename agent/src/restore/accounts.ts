@@ -1,6 +1,6 @@
 /** Decides who owns the accounts and schemas of restored data. Nothing here adds a GTID. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { RESERVED_USER_PREFIXES, type Restored } from '@radondb/api/v1';
+import { hasReservedPrefix, type Restored } from '@radondb/api/v1';
 import {
   CLAIMS_TABLE,
   describeAccount,
@@ -83,7 +83,7 @@ async function readOwners(session: Session): Promise<Owners> {
 function ofUsers(accounts: readonly ListedAccount[], applicationUser: string): ListedAccount[] {
   return accounts.filter(
     ({ name: { user } }) =>
-      user !== applicationUser && !RESERVED_USER_PREFIXES.some((it) => user.startsWith(it)),
+      user !== applicationUser && !hasReservedPrefix(user),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Measures the load of a replica while the cluster has `spec.readers.autoscale`. */
+import { isNotOperatorSql } from '@radondb/api/v1';
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { only } from '@radondb/mysql/client';
@@ -13,7 +14,7 @@ const QUERY_MS = 30_000;
 const SESSIONS = `SELECT COUNT(*) AS connections,
   COUNT(IF(p.COMMAND IN ('Query', 'Execute', 'Fetch'), 1, NULL)) AS active
   FROM performance_schema.processlist p
-  WHERE ${isClient(['unauthenticated user'])} AND LEFT(p.USER, 8) <> 'radondb_'
+  WHERE ${isClient(['unauthenticated user'])} AND ${isNotOperatorSql('p.USER')}
   AND p.COMMAND NOT LIKE 'Binlog Dump%'`;
 
 export const measureLoad: BackgroundTask = {

@@ -2,6 +2,7 @@
  * Reads what a buffer pool holds. These queries open no user table: INNODB_INDEXES and
  * INNODB_TABLES would open all of them, and INNODB_BUFFER_PAGE would lock the pool.
  */
+import { isNotOperatorSql } from '@radondb/api/v1';
 import type { HotTable, HotTablesAnswer } from '@radondb/api/agent-protocol';
 import { isUserSchema } from '@radondb/mysql/sql';
 import type { Clock } from '@radondb/runtime';
@@ -47,7 +48,7 @@ const POOL = `SELECT SUM(POOL_SIZE) AS pages, SUM(DATABASE_PAGES) AS used, SUM(N
 
 /** The operator's own accounts, such as the exporter's, read no tables. */
 const READER = `SELECT 1 FROM performance_schema.processlist p
-  WHERE ${isClient(['unauthenticated user'])} AND LEFT(p.USER, 8) <> 'radondb_' LIMIT 1`;
+  WHERE ${isClient(['unauthenticated user'])} AND ${isNotOperatorSql('p.USER')} LIMIT 1`;
 
 export interface PoolReading {
   readonly pages: number;

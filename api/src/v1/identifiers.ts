@@ -44,6 +44,18 @@ export function isReservedSchema(name: string): boolean {
 /** Accounts of the server, beside all that begin with `mysql.` and `radondb_`. */
 export const RESERVED_USERS = ['root', 'event_scheduler', 'system user'] as const;
 export const RESERVED_USER_PREFIXES = ['mysql.', 'radondb_'] as const;
+/** The default application account of the earlier RadonDB operator is an ordinary account. */
+export const RADONDB_USER = 'radondb_usr';
+
+export function hasReservedPrefix(user: string): boolean {
+  const lower = user.toLowerCase();
+  return user !== RADONDB_USER && RESERVED_USER_PREFIXES.some((it) => lower.startsWith(it));
+}
+
+/** SQL: whether the user name in a column is not one of the operator's. */
+export function isNotOperatorSql(column: string): string {
+  return `(LEFT(${column}, 8) <> 'radondb_' OR ${column} = '${RADONDB_USER}')`;
+}
 
 /**
  * CEL: whether a text is a protected schema. Only the webhook and the controller refuse
@@ -57,5 +69,5 @@ export function isProtectedSchemaCel(text: string): string {
 export function isReservedUserCel(text: string): string {
   const names = RESERVED_USERS.map((name) => `'${name}'`).join(', ');
   const prefixes = RESERVED_USER_PREFIXES.map((it) => `${text}.lowerAscii().startsWith('${it}')`);
-  return `(${text}.lowerAscii() in [${names}] || ${prefixes.join(' || ')})`;
+  return `(${text} != '${RADONDB_USER}' && (${text}.lowerAscii() in [${names}] || ${prefixes.join(' || ')}))`;
 }

@@ -1,6 +1,6 @@
 import type { CompleteMysqlUser } from '../defaults/mysql-user.ts';
 import {
-  RESERVED_USER_PREFIXES,
+  hasReservedPrefix,
   RESERVED_USERS,
   USER_LENGTH,
   USER_PATTERN,
@@ -16,7 +16,7 @@ export const checkUserName: UserRule = ({ spec: { user } }) => {
   const lower = user.toLowerCase();
   if (
     RESERVED_USERS.some((name) => name === lower) ||
-    RESERVED_USER_PREFIXES.some((prefix) => lower.startsWith(prefix))
+    hasReservedPrefix(user)
   ) {
     return [
       {

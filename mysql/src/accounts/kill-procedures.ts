@@ -3,6 +3,7 @@
  * CONNECTION_ADMIN for that, because that privilege also bypasses offline_mode, which is the fence.
  * KILL does not end the wait of a commit for its acknowledgement, so I1 holds.
  */
+import { isNotOperatorSql } from '@radondb/api/v1';
 import { randomBytes } from 'node:crypto';
 import { quote, quoteAccount } from '../client/quote.ts';
 import type { WriteSession } from './observe.ts';
@@ -47,7 +48,7 @@ BEGIN
   DECLARE is_client BOOLEAN DEFAULT (
     SELECT NAME = 'thread/sql/event_worker' OR (NAME = 'thread/sql/one_connection'
       AND PROCESSLIST_USER NOT IN (${ownUsers.map(quote).join(', ')})
-      AND LEFT(PROCESSLIST_USER, 8) <> 'radondb_') IS TRUE
+      AND ${isNotOperatorSql('PROCESSLIST_USER')}) IS TRUE
     FROM performance_schema.threads WHERE PROCESSLIST_ID = session_id);
   IF is_client IS NULL THEN
     SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1094, MESSAGE_TEXT = 'Unknown session ID';

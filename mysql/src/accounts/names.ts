@@ -2,7 +2,7 @@
 import {
   IDENTIFIER_LENGTH,
   isReservedSchema,
-  RESERVED_USER_PREFIXES,
+  hasReservedPrefix,
   RESERVED_USERS,
   USER_LENGTH,
 } from '@radondb/api/v1';
@@ -21,7 +21,7 @@ export function userProblem(user: string, ownUsers: readonly string[]): string |
   if (
     RESERVED_USERS.some((name) => name === lower) ||
     ownUsers.includes(user) ||
-    RESERVED_USER_PREFIXES.some((prefix) => lower.startsWith(prefix))
+    hasReservedPrefix(user)
   )
     return 'belongs to the server or the operator: choose another';
   if (/^'.*'$/su.test(user))

@@ -57,7 +57,7 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
   },
   {
     name: "the agents' account",
-    good: user({ user: 'radon' }),
+    good: user({ user: 'radondb_usr' }),
     bad: user({ user: 'radondb_agent' }),
     refused: [{ field: 'spec.user', message: 'is a reserved account name' }],
   },
