@@ -21,6 +21,8 @@ test('convert --migrate makes a second cluster that follows the leader of the ol
   assert.deepEqual(cluster.spec.bootstrap, {
     migrate: { host: 'shop-leader', credentialsSecret: 'shop-migration', tls: 'Required' },
   });
+  assert.equal(cluster.spec.mysql.version, '8.4');
+  assert.equal(cluster.spec.mysql.config.mysql_native_password, 'ON');
   assert.deepEqual(
     others.map((it) => it.spec.clusterRef.name),
     ['shop-new', 'shop-new'],

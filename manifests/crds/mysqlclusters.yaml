@@ -2390,7 +2390,7 @@ spec:
                       required:
                         - host
                         - credentialsSecret
-                      description: Copies a running MySQL server and replicates from it until spec.migration.cutOver. The source is never written to.
+                      description: Copies a running MySQL server and replicates from it until spec.migration.cutOver. Afterwards the cluster watches it for writes until this field is removed. The source is never written to.
                       properties:
                         host:
                           type: string
@@ -5049,6 +5049,13 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                       description: What is not migrated as it is. At most 20 are listed.
+                      items:
+                        type: string
+                        description: One message.
+                    accountsWithoutLogin:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: Accounts of the source that cannot log in after the cutover unless a MysqlUser declares them. At most 20 are named.
                       items:
                         type: string
                         description: One message.

@@ -73,7 +73,7 @@ spec:
               message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
               fieldPath: .spec.user
-            - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
+            - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name) != 'radondb_usr' && ((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_')))"
               message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
               fieldPath: .spec.user

@@ -16,7 +16,7 @@ function planWithDefiners(...definers: { user: string; host: string }[]) {
     defaultRoles: [],
   }));
   const source = { accounts, definers, schemas: [], objects: new Set() };
-  return planSourceAccounts(source, ['app', 'radondb_agent']);
+  return planSourceAccounts(source, { reservedUsers: ['app', 'radondb_agent'] });
 }
 
 test('a definer that has the name of the application account and another host is listed', () => {

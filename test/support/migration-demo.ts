@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
+import { EVENTS, MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import { connectKube } from '../../cli/src/kube/connect.ts';
 import { saveLogs } from '../chaos/save-logs.ts';
 import { MIGRATOR, query } from './migration-source.ts';
@@ -87,6 +87,29 @@ export class MigrationDemo extends DemoCluster {
 
   blocked(reason: string) {
     return this.until(reason, ({ migration }) => migration?.reason === reason);
+  }
+
+  /** Waits for the reason of the condition SourceInUse, or for its absence. */
+  sourceInUse(reason: string | undefined, name = 'demo') {
+    const holds = ({ conditions }) =>
+      conditions.find(({ type }) => type === 'SourceInUse')?.reason === reason;
+    return this.until(`SourceInUse: ${reason}`, holds, name);
+  }
+
+  /** Waits for the primary's two gauges about the source: `writable 0, written 0`. */
+  async sourceGauges(expected: string, name = 'demo'): Promise<void> {
+    const { primary } = await this.until('a primary', (it) => it.primary, name);
+    const { host } = addressOf((await this.members(name)).find((it) => it.name === primary).local);
+    await this.eventually(`the gauges ${expected}`, async () => {
+      const text = await (await fetch(`http://${host}:9104/metrics`)).text();
+      const found = [...text.matchAll(/^radondb_migration_source_(\w+)\{.*\} (\d)$/gm)];
+      return found.map(([, gauge, value]) => `${gauge} ${value}`).join(', ') === expected;
+    });
+  }
+
+  async events() {
+    const { client, call } = this.#access;
+    return (await client.list(EVENTS, { namespace: 'default' }, call)).items;
   }
 
   ready(name = 'demo') {

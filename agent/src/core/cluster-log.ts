@@ -353,7 +353,10 @@ function afterMigration(opened: ClusterState): ClusterState {
   const gtids = site.cutOver?.gtids ?? lastOpened(state)?.base ?? '';
   // The entry of the cutover contains password hashes, which no snapshot needs to keep.
   const { site: _change, ...revoke } = state.revoke as RevokeEntry;
-  return { ...state, revoke, migrated: { gtids, atMs: site.sinceMs, verified: site.verified } };
+  const migrated = { gtids, atMs: site.sinceMs, verified: site.verified };
+  const accountsWithoutLogin = site.cutOver?.accountsWithoutLogin;
+  const lost = accountsWithoutLogin && { accountsWithoutLogin };
+  return { ...state, revoke, migrated: { ...migrated, ...lost } };
 }
 
 function ledBy(site: SiteState | undefined): Pick<Primaryship, 'writer'> {

@@ -2,7 +2,14 @@
  * A migration is a standby whose writer is a server outside the cluster (docs/design/migration.md).
  * Pure.
  */
-import { equalGtids, formatGtidSet, type GtidSet, isEmptyGtids } from '@radondb/api';
+import {
+  containsGtids,
+  formatGtidSet,
+  type GtidSet,
+  isEmptyGtids,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol';
 import type { MigrationVerification } from '@radondb/api/v1';
 import { ANY_SERVER } from './history.ts';
@@ -36,16 +43,24 @@ export interface Verified {
 /** Part of a `revoke`. */
 export interface CutOver {
   readonly kind: 'cut-over';
-  /** Everything that the source has executed. */
+  /** Everything that the source has executed, except for later heartbeats. */
   readonly gtids: string;
   /** They bring the copied accounts up to date before the first primary opens (M3). */
   readonly accountStatements: readonly string[];
+  /** It is only reported. */
+  readonly accountsWithoutLogin?: readonly string[] | undefined;
 }
 
 export interface Migrated {
   readonly gtids: string;
   readonly atMs: number;
   readonly verified?: Verified | undefined;
+  readonly accountsWithoutLogin?: readonly string[];
+}
+
+export interface BinlogPlace {
+  readonly file: string;
+  readonly offset: number;
 }
 
 /** What the lead has read from the source. */
@@ -64,6 +79,10 @@ export interface SourceFacts {
   readonly isDurable: boolean;
   /** Its binlog omits changes. */
   readonly filtersBinlog: boolean;
+  /** Its global binlog_format is not ROW. */
+  readonly logsStatements: boolean;
+  /** Read before the GTID sets. */
+  readonly binlogEnd: BinlogPlace;
 }
 
 /** The start time is derived from two clocks that tick separately. */
@@ -105,19 +124,26 @@ export interface FinalCheck {
   readonly after: SourceFacts;
   /** What the lead has executed or received, with its receiver stopped. */
   readonly held: GtidSet;
+  /** Transactions after `before` that are known to change neither data nor accounts. */
+  readonly heartbeats: GtidSet;
   readonly acceptReadOnly: boolean;
 }
 
 /** M4: the last check before the cutover is proposed. Null: it may be. */
-export function whyNotFinal({ before, after, held, acceptReadOnly }: FinalCheck): string | null {
-  const changing = [before, after].map((source) => whyStillChanging(source, acceptReadOnly));
+export function whyNotFinal(check: FinalCheck): string | null {
+  const { before, after, held, heartbeats, acceptReadOnly } = check;
+  const later = { ...after, owned: subtractGtids(after.owned, heartbeats) };
+  const changing = [before, later].map((source) => whyStillChanging(source, acceptReadOnly));
   const why = changing.find((it) => it !== null);
   if (why !== undefined) return why;
   if (before.uuid !== after.uuid || !isSameStart(before.startedAt, after.startedAt))
     return 'the source has just restarted or failed over';
-  if (!equalGtids(before.executed, after.executed))
+  const hasSameData = (set: GtidSet): boolean =>
+    containsGtids(set, before.executed) &&
+    containsGtids(unionGtids(before.executed, heartbeats), set);
+  if (!hasSameData(after.executed))
     return 'the source is read-only, but it still executes transactions';
-  if (!equalGtids(held, after.executed))
+  if (!hasSameData(held))
     return `this cluster has ${formatGtidSet(held)}, and the source has ${formatGtidSet(after.executed)}`;
   return null;
 }

@@ -4,6 +4,9 @@ import { Gauge, type Registry } from 'prom-client';
 
 type Reading = (report: MigrationReport) => number | undefined;
 
+const numberOf = (is: boolean | undefined): number | undefined =>
+  is === undefined ? undefined : Number(is);
+
 const GAUGES: readonly { name: string; help: string; read: Reading }[] = [
   {
     name: 'radondb_migration_progress_ratio',
@@ -18,17 +21,27 @@ const GAUGES: readonly { name: string; help: string; read: Reading }[] = [
   {
     name: 'radondb_migration_verified',
     help: '1 if the latest comparison with the source found equal rows.',
-    read: ({ verification }) => Number(verification?.equal === true),
+    read: ({ activity, verification }) => activity && Number(verification?.equal === true),
+  },
+  {
+    name: 'radondb_migration_source_writable',
+    help: '1 if the source of a completed migration is writable. Absent while it does not answer.',
+    read: ({ source }) => numberOf(source?.isWritable),
+  },
+  {
+    name: 'radondb_migration_source_written',
+    help: '1 if the source has taken writes since the cutover that this cluster lacks.',
+    read: ({ source }) => numberOf(source?.isWritten),
   },
 ];
 
-/** @returns the function that updates the gauges. They have series only on a migration's lead. */
+/** @returns the function that updates the gauges. Only a lead or a primary has series. */
 export function createMigrationMetrics(registry: Registry): (report: MemberReport) => void {
   const updates = GAUGES.map(({ name, help, read }) => {
     const gauge = new Gauge({ name, help, labelNames: ['stage'], registers: [registry] });
     return (migration: MigrationReport | undefined): void => {
       gauge.reset();
-      if (migration?.activity === undefined) return;
+      if (migration === undefined) return;
       const value = read(migration);
       if (value !== undefined) gauge.set({ stage: migration.stage }, value);
     };

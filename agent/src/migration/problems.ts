@@ -1,5 +1,12 @@
 /** What blocks a migration, and what to do about it (I10). Pure. */
-import { countGtids, formatGtidSet, type GtidSet, isEmptyGtids, subtractGtids } from '@radondb/api';
+import {
+  countGtids,
+  type Finding,
+  formatGtidSet,
+  type GtidSet,
+  isEmptyGtids,
+  subtractGtids,
+} from '@radondb/api';
 import type {
   Comparison,
   MigrationProblem,
@@ -37,6 +44,32 @@ export function problemOfHistory(
       message: `The source does not log all changes: it has binlog-do-db or binlog-ignore-db, or it is a replica without log_replica_updates. Correct that. If rows have changed meanwhile, ${START_AGAIN}.`,
     };
   return null;
+}
+
+/** @param hasApplied the lead has just applied a statement instead of rows */
+export function problemOfFormat(source: SourceFacts, hasApplied: boolean): MigrationProblem | null {
+  if (!source.logsStatements && !hasApplied) return null;
+  const cause = source.logsStatements
+    ? 'The binlog_format of the source is no longer ROW. Run SET GLOBAL binlog_format=ROW there, add it to my.cnf, and let the application reconnect.'
+    : 'A session of the source has logged statements instead of rows. Find the client that sets binlog_format, or that connected while it was not ROW.';
+  const message = `${cause} Statements can produce different rows in the cluster, so all rows are compared again.`;
+  return { reason: 'BinlogNotRowFormat', message };
+}
+
+/** After the cutover. @param written transactions of the source that the cluster lacks */
+export function findingOfUse(
+  address: string,
+  isWritable: boolean,
+  written: GtidSet,
+): Finding | null {
+  const source = `The source of the migration at ${address}`;
+  const inUse = { type: 'SourceInUse', status: 'True' } as const;
+  if (!isEmptyGtids(written)) {
+    const message = `${source} has taken writes since the cutover, and this cluster lacks them. The first are ${shorten(formatGtidSet(written))}. Stop its clients, make it read-only, and recover the writes from its binlog.`;
+    return { ...inUse, reason: 'SourceWritten', message };
+  }
+  const message = `${source} is writable again, and this cluster would not get its writes. Stop whatever has reopened it, and run SET GLOBAL super_read_only=ON there.`;
+  return isWritable ? { ...inUse, reason: 'SourceWritable', message } : null;
 }
 
 export function problemOfChannel({

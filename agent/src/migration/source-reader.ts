@@ -1,4 +1,5 @@
-/** The lead's own read-only session on the source (M1). It reconnects after any failure. */
+/** A member's own read-only session on the source (M1). It reconnects after any failure. */
+import { isDeepStrictEqual } from 'node:util';
 import { containsGtids, parseGtidSet } from '@radondb/api';
 import { readAccounts, type SourceAccount } from '@radondb/migration/accounts';
 import type { ByteConnection, ServerLogin } from '@radondb/mysql/client';
@@ -14,7 +15,7 @@ const ACCOUNTS_MS = 120_000;
 const OWNED = 'SELECT @@GLOBAL.gtid_owned';
 const FACTS = `SELECT @@server_uuid, @@GLOBAL.read_only, @@GLOBAL.super_read_only,
   @@GLOBAL.sync_binlog = 1 AND @@GLOBAL.innodb_flush_log_at_trx_commit = 1, UNIX_TIMESTAMP(),
-  @@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed,
+  @@GLOBAL.binlog_format, @@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed,
   (SELECT COUNT(*) FROM performance_schema.replication_applier_status WHERE SERVICE_STATE = 'ON')`;
 
 interface Session {
@@ -22,7 +23,6 @@ interface Session {
   readonly ended: AbortController;
   /** These change only with a restart, which ends the session. */
   readonly version: string;
-  readonly hasFilters: boolean;
   readonly logsReplicaUpdates: boolean;
 }
 
@@ -34,8 +34,16 @@ export class SourceReader {
     this.login = login;
   }
 
-  /** One call at a time. */
   async facts(signal: AbortSignal): Promise<SourceFacts> {
+    return await this.#use(readFacts, signal);
+  }
+
+  async use<T>(work: (source: ByteConnection) => Promise<T>, signal: AbortSignal): Promise<T> {
+    return await this.#use(({ connection }) => work(connection), signal);
+  }
+
+  /** One call at a time. */
+  async #use<T>(work: (session: Session) => Promise<T>, signal: AbortSignal): Promise<T> {
     const ended = this.#session?.ended ?? new AbortController();
     const end = (): void => ended.abort();
     let isLate = false;
@@ -47,7 +55,7 @@ export class SourceReader {
     try {
       signal.throwIfAborted();
       this.#session ??= await openSession(this.login, ended);
-      return await readFacts(this.#session);
+      return await work(this.#session);
     } catch (error) {
       end();
       this.#session = null;
@@ -72,32 +80,34 @@ export class SourceReader {
   }
 }
 
+/** Keeps `current` if it has that login, and closes it otherwise. */
+export function readerOf(login: ServerLogin, current: SourceReader | null): SourceReader {
+  if (current !== null && isDeepStrictEqual(current.login, login)) return current;
+  current?.close();
+  return new SourceReader(login);
+}
+
 async function openSession(login: ServerLogin, ended: AbortController): Promise<Session> {
   const connection = await openReader(login, ended.signal);
   const version = await connection.value('SELECT @@version');
-  const show = seriesOf(version) > MYSQL_8 + 1 ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
-  const [, , included = '', ignored = ''] = (await connection.rows(show))[0] ?? [];
-  const ignoresData = ignored.split(',').some((it) => it !== '' && !isSystemSchema(it));
   const logs = await connection.rows("SHOW GLOBAL VARIABLES LIKE 'log\\_%\\_updates'");
   const logsReplicaUpdates = logs.some(([, value]) => value === 'ON');
-  return {
-    connection,
-    ended,
-    version,
-    hasFilters: included !== '' || ignoresData,
-    logsReplicaUpdates,
-  };
+  return { connection, ended, version, logsReplicaUpdates };
 }
 
 async function readFacts(session: Session): Promise<SourceFacts> {
-  const { connection, version, hasFilters, logsReplicaUpdates } = session;
+  const { connection, version, logsReplicaUpdates } = session;
+  const show = seriesOf(version) > MYSQL_8 + 1 ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
+  const [file = '', offset, included = '', ignored = ''] = (await connection.rows(show))[0] ?? [];
+  const ignoresData = ignored.split(',').some((it) => it !== '' && !isSystemSchema(it));
   const owned = parseOwned(await connection.value(OWNED));
   const channels = await connection.records(
     seriesOf(version) > MYSQL_8 ? 'SHOW REPLICA STATUS' : 'SHOW SLAVE STATUS',
   );
   const [[, uptime] = []] = await connection.rows("SHOW GLOBAL STATUS LIKE 'Uptime'");
   const [row = []] = await connection.rows(FACTS);
-  const [uuid = '', readOnly, superReadOnly, durable, now, purged = '', gtids = '', appliers] = row;
+  const [uuid = '', readOnly, superReadOnly, durable, now, format, ...rest] = row;
+  const [purged = '', gtids = '', appliers] = rest;
   const executed = parseGtidSet(gtids);
   // Group Replication's channels are only in performance_schema, which can also be switched off.
   const isActive = (channel: Readonly<Record<string, string | null>>): boolean =>
@@ -114,6 +124,8 @@ async function readFacts(session: Session): Promise<SourceFacts> {
     superReadOnly: superReadOnly === '1',
     replicates,
     isDurable: durable === '1',
-    filtersBinlog: hasFilters || (replicates && !logsReplicaUpdates),
+    filtersBinlog: included !== '' || ignoresData || (replicates && !logsReplicaUpdates),
+    logsStatements: format !== 'ROW',
+    binlogEnd: { file, offset: Number(offset) },
   };
 }

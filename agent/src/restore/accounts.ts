@@ -82,8 +82,7 @@ async function readOwners(session: Session): Promise<Owners> {
 /** Leaves out the accounts that the server and the cluster maintain themselves. */
 function ofUsers(accounts: readonly ListedAccount[], applicationUser: string): ListedAccount[] {
   return accounts.filter(
-    ({ name: { user } }) =>
-      user !== applicationUser && !hasReservedPrefix(user),
+    ({ name: { user } }) => user !== applicationUser && !hasReservedPrefix(user),
   );
 }
 

@@ -1,7 +1,8 @@
 /** Measures the load of a replica while the cluster has `spec.readers.autoscale`. */
-import { isNotOperatorSql } from '@radondb/api/v1';
+
 import { readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isNotOperatorSql } from '@radondb/api/v1';
 import { only } from '@radondb/mysql/client';
 import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../core/load.ts';
 import { isClient } from '../mysqld/observe.ts';

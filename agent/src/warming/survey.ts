@@ -2,8 +2,9 @@
  * Reads what a buffer pool holds. These queries open no user table: INNODB_INDEXES and
  * INNODB_TABLES would open all of them, and INNODB_BUFFER_PAGE would lock the pool.
  */
-import { isNotOperatorSql } from '@radondb/api/v1';
+
 import type { HotTable, HotTablesAnswer } from '@radondb/api/agent-protocol';
+import { isNotOperatorSql } from '@radondb/api/v1';
 import { isUserSchema } from '@radondb/mysql/sql';
 import type { Clock } from '@radondb/runtime';
 import { type CachedTable, hotTablesOf, surveyPauseMs } from '../core/warming.ts';

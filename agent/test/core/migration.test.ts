@@ -25,7 +25,10 @@ const verifiedAs = (equal: boolean) => ({ result: { request: 'a', equal }, sourc
 
 test('a cutover needs the same read-only source before and after, and exactly its transactions', () => {
   const why = (after, more = {}) =>
-    whyNotFinal({ before: aSource(), after: aSource(after), held: gtids('1-9'), ...more });
+    whyNotFinal({
+      ...{ before: aSource(), after: aSource(after) },
+      ...{ held: gtids('1-9'), heartbeats: gtids(''), ...more },
+    });
   assert.equal(why({ startedAt: 101 }), null);
   assert.equal(why({ superReadOnly: false }, { acceptReadOnly: true }), null);
   assert.match(why({ superReadOnly: false }), /administrators can still write/);
@@ -36,6 +39,12 @@ test('a cutover needs the same read-only source before and after, and exactly it
   assert.match(why({ startedAt: 200 }), /restarted or failed over/);
   assert.match(why({ uuid: 'other' }), /restarted or failed over/);
   assert.match(why({}, { held: gtids('1-10') }), /this cluster has/);
+
+  const beating = { executed: gtids('1-11'), owned: gtids('12') };
+  assert.equal(why(beating, { held: gtids('1-10'), heartbeats: gtids('10-12') }), null);
+  assert.match(why(beating, { heartbeats: gtids('10:12') }), /still executes/);
+  assert.match(why(beating, { heartbeats: gtids('10-11') }), /still committing/);
+  assert.match(why(beating, { held: gtids('1-8'), heartbeats: gtids('9-12') }), /this cluster has/);
 });
 
 test('a verification ends with another request, or when a source that is not durable restarts', () => {

@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { EMPTY_GTIDS } from '@radondb/api';
 import { choosePrimary } from '../../src/core/choose.ts';
 import { applyEntry } from '../../src/core/cluster-log.ts';
 import { nextMemberStep } from '../../src/core/member-step.ts';
@@ -123,8 +124,26 @@ const MUTATIONS: readonly {
   {
     what: 'M4: the source is not read again before the cutover is proposed',
     noticed: /while the source accepts writes|have the writes of the source|lacks acknowledged/,
-    pinned: 12,
+    pinned: 16,
     world: { rules: { whyNotFinal: (check) => whyNotFinal({ ...check, after: check.before }) } },
+  },
+  {
+    what: 'M4: every transaction during the cutover counts as a heartbeat',
+    noticed: /have the writes of the source|lacks acknowledged/,
+    pinned: 75,
+    world: {
+      rules: {
+        whyNotFinal: (check) => whyNotFinal({ ...check, heartbeats: check.after.executed }),
+      },
+    },
+  },
+  {
+    what: 'M4: a heartbeat counts as a write',
+    noticed: /no cutover in peace/,
+    pinned: 2,
+    world: {
+      rules: { whyNotFinal: (check) => whyNotFinal({ ...check, heartbeats: EMPTY_GTIDS }) },
+    },
   },
   {
     what: 'I1: the cutover does not wait for a majority',

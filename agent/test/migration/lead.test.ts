@@ -11,7 +11,7 @@ import { SourceReader } from '../../src/migration/source-reader.ts';
 const gtids = (numbers: string) => parseGtidSet(`00000000-0000-4000-8000-000000000001:${numbers}`);
 
 /** One round of a verified lead that has the transactions 1-9. @returns its problem and the log */
-async function lookAt(t, source) {
+async function lookAt(t, source, statements = []) {
   const cluster = {
     state: EMPTY_CLUSTER,
     subscribe: () => () => {},
@@ -31,7 +31,13 @@ async function lookAt(t, source) {
   ])
     assert.ok((await cluster.propose(entry)).applied);
 
-  const held = { executed: gtids('1-9'), retrieved: EMPTY_GTIDS, receiver: 'OFF' };
+  const held = {
+    executed: gtids('1-9'),
+    retrieved: EMPTY_GTIDS,
+    receiver: 'OFF',
+    applierError: null,
+    receiverError: null,
+  };
   const facts = { executed: held.executed, purged: EMPTY_GTIDS, owned: EMPTY_GTIDS, ...source };
   t.mock.method(SourceReader.prototype, 'facts', async () => facts);
   const done = new AbortController();
@@ -46,16 +52,20 @@ async function lookAt(t, source) {
     cluster,
     config: { member: 'a' },
     file: { record: { promise: 1 } },
-    memory: { migration, primary: { prepared: { epoch: 1, generation: 1 }, refused: null } },
+    memory: {
+      migration,
+      findings: new Map(),
+      primary: { prepared: { epoch: 1, generation: 1 }, refused: null },
+    },
     server: {
       state: 'up',
       generation: 1,
-      sql: { content: async () => held, observe: async () => held },
+      sql: { content: async () => held, observe: async () => held, rows: async () => statements },
     },
     clock: { monotonicMs: () => 0 },
     log: { warn() {} },
   };
-  await leadMigration(context, { inTurn: (work) => work() }, done.signal);
+  await leadMigration(context, { inTurn: async () => {} }, done.signal);
   return [reason, cluster.state.site.verified !== undefined];
 }
 
@@ -65,6 +75,14 @@ test('a source that has lost transactions, and can reuse their GTIDs, is compare
 
 test('a source that has filtered its binlog is compared again', async (t) => {
   assert.deepEqual(await lookAt(t, { filtersBinlog: true }), ['SourceBinlogIncomplete', false]);
+});
+
+test('a source that has left the row format is compared again', async (t) => {
+  assert.deepEqual(await lookAt(t, { logsStatements: true }), ['BinlogNotRowFormat', false]);
+});
+
+test('a statement that one session has logged ends the verification', async (t) => {
+  assert.deepEqual(await lookAt(t, {}, [{ mark: 'insert' }]), ['BinlogNotRowFormat', false]);
 });
 
 test('purged binlogs leave the verification in place', async (t) => {

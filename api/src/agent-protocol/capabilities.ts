@@ -11,6 +11,7 @@ export const CAPABILITIES = [
   ...BASE_CAPABILITIES,
   'cluster-log-v2',
   'migration-v1',
+  'source-watch-v1',
   'logs-v1',
   'roles-v1',
   'load-v1',

@@ -35,6 +35,8 @@ const settingsSchema = Type.Object({
   verifyRequest: text,
   cutOver: flag,
   acceptReadOnly: flag,
+  /** The primary watches the source after the cutover. Otherwise the agent then forgets the settings. */
+  watch: Type.Optional(flag),
 });
 
 /** What only the lead knows. */
@@ -46,6 +48,7 @@ const activitySchema = Type.Object({
   lagTransactions: Type.Optional(count),
   progress: Type.Optional(migrationProgressSchema),
   warnings: Type.Optional(Type.Array(text)),
+  accountsWithoutLogin: Type.Optional(Type.Array(text)),
 });
 
 /** `MemberReport.migration`. */
@@ -56,7 +59,11 @@ export const migrationReportSchema = Type.Object({
   stage: Type.Enum(['copying', 'following', 'cutting-over', 'completed'], { type: 'string' }),
   verification: Type.Optional(verificationSchema),
   completed: Type.Optional(completedSchema),
+  /** As they were at the cutover. */
+  accountsWithoutLogin: Type.Optional(Type.Array(text)),
   activity: Type.Optional(activitySchema),
+  /** What the primary sees after the cutover. `isWritable` is absent while the source does not answer. */
+  source: Type.Optional(Type.Object({ isWritable: Type.Optional(flag), isWritten: flag })),
 });
 
 /** The lead reports it as the finding `MigrationBlocked`. */

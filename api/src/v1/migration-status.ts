@@ -64,6 +64,11 @@ export const migrationStatusSchema = Type.Object(
     lagTransactions: Type.Optional(count('Transactions that the lead has not applied.')),
     progress: Type.Optional(migrationProgressSchema),
     warnings: Type.Optional(texts('What is not migrated as it is. At most 20 are listed.')),
+    accountsWithoutLogin: Type.Optional(
+      texts(
+        'Accounts of the source that cannot log in after the cutover unless a MysqlUser declares them. At most 20 are named.',
+      ),
+    ),
     verification: Type.Optional(verificationSchema),
     completed: Type.Optional(completedSchema),
   },

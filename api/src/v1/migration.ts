@@ -44,7 +44,7 @@ export const migrateSchema = Type.Object(
   {
     ...closed,
     description:
-      'Copies a running MySQL server and replicates from it until spec.migration.cutOver. The source is never written to.',
+      'Copies a running MySQL server and replicates from it until spec.migration.cutOver. Afterwards the cluster watches it for writes until this field is removed. The source is never written to.',
   },
 );
 

@@ -14,10 +14,7 @@ const pattern = new RegExp(USER_PATTERN, 'u');
 /** The object's name stands in for `spec.user`, and need not be a good one. */
 export const checkUserName: UserRule = ({ spec: { user } }) => {
   const lower = user.toLowerCase();
-  if (
-    RESERVED_USERS.some((name) => name === lower) ||
-    hasReservedPrefix(user)
-  ) {
+  if (RESERVED_USERS.some((name) => name === lower) || hasReservedPrefix(user)) {
     return [
       {
         field: FIELD,

@@ -19,6 +19,7 @@ import { toYaml } from '../yaml-documents.ts';
 const DAY_MS = 86_400_000;
 
 type Waiting = KubeOptions & { readonly timeout: number };
+type CutOverOptions = Waiting & { acceptReadOnly?: true; yes?: true; cancel?: true };
 
 export function migrateCommand(context: Context): Command {
   return new Command('migrate')
@@ -97,12 +98,13 @@ function verifyCommand(context: Context): Command {
 function cutOverCommand(context: Context): Command {
   return onCluster('cutover', 'Start to accept writes as soon as the source is read-only', 300_000)
     .option('--accept-read-only', 'accept read_only without super_read_only on the source')
+    .option('-y, --yes', 'do not ask about accounts that could not log in')
     .option('--cancel', 'withdraw the request, if the cluster has not cut over yet')
-    .action(async (name: string, options: Waiting & { acceptReadOnly?: true; cancel?: true }) => {
+    .action(async (name: string, options: CutOverOptions) => {
       const { terminal } = context;
       const done = await withAccess(context, options, (access) => {
         const call = { access, terminal, name, waitMs: options.timeout };
-        return options.cancel ? cancelCutOver(call) : cutOver(call, options.acceptReadOnly);
+        return options.cancel ? cancelCutOver(call) : cutOver(call, options);
       });
       terminal.out(`${name}: ${done}\n`);
     });

@@ -16,6 +16,7 @@ export function withMigration({ objects, notes }: Conversion): Conversion {
   const cluster = objects.find(({ kind }) => kind === 'MysqlCluster');
   const name = textOf(recordOf(cluster?.['metadata'])['name']);
   const steps = [
+    'spec.mysql.version is 8.4 with mysql_native_password, so that the accounts come along with their passwords. MySQL 9.7 lacks that plugin',
     `the new cluster is ${name}${SUFFIX}, and migrates from the Service ${name}-leader. Create the account and the Secret ${name}-migration first: see docs/guides/migrate-from-radondb.md`,
     'spec.bootstrap.migrate.tls is Required: set it to Disabled if the source has no TLS',
   ].map((message) => ({ field: '', message }));
@@ -33,10 +34,14 @@ function migrating(cluster: Plain, name: string): Plain {
     credentialsSecret: `${name}-migration`,
     tls: 'Required',
   };
+  const spec = recordOf(cluster['spec']);
+  const old = recordOf(spec['mysql']);
+  const config = { ...recordOf(old['config']), mysql_native_password: 'ON' };
+  const mysql = { version: '8.4', ...old, config };
   return {
     ...cluster,
     metadata: { ...recordOf(cluster['metadata']), name: `${name}${SUFFIX}` },
-    spec: { ...recordOf(cluster['spec']), bootstrap: { migrate }, migration: { cutOver: false } },
+    spec: { ...spec, mysql, bootstrap: { migrate }, migration: { cutOver: false } },
   };
 }
 

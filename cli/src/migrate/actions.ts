@@ -17,6 +17,7 @@ import { mergePatch } from '../kube/field-manager.ts';
 import { patientLook } from '../kube/patient-look.ts';
 import { verificationLines } from '../output/migration-lines.ts';
 import type { Terminal } from '../terminal.ts';
+import { confirmLoss, lostAccountLines, undeclared } from './lost-accounts.ts';
 
 const LOOK_MS = { soon: 100, later: 1_000 };
 const PROGRESS_EVERY_MS = 5_000;
@@ -57,7 +58,10 @@ export async function verifyRows(call: Call): Promise<string> {
   return text;
 }
 
-export async function cutOver(call: Call, acceptReadOnly: true | undefined): Promise<string> {
+export async function cutOver(
+  call: Call,
+  { acceptReadOnly, yes }: { readonly acceptReadOnly?: true; readonly yes?: true },
+): Promise<string> {
   const { name, access } = call;
   const before = await getMigration(call);
   if (isMigrationOver(before)) return before.message;
@@ -66,6 +70,8 @@ export async function cutOver(call: Call, acceptReadOnly: true | undefined): Pro
     throw new NotDoneError(
       `Cannot cut over: the rows of ${name} are not verified. ${printable(before.message)} Keep the source writable, and wait with ${access.command} migrate status ${name} --wait${access.place}`,
     );
+  const named = await nameLostAccounts(call, before, []);
+  if (named.length > 0 && yes !== true) await confirmLoss();
   await patch(call, {
     spec: { migration: { cutOver: true, ...(acceptReadOnly && { acceptReadOnly }) } },
   });
@@ -75,10 +81,23 @@ export async function cutOver(call: Call, acceptReadOnly: true | undefined): Pro
       migration.reason === 'RowsDiffer' ||
       (isMigrationOver(migration) && conditionOf(cluster, 'Available')?.status === 'True'),
   );
-  if (!isMigrationOver(done ?? undefined))
+  if (done === null || !isMigrationOver(done))
     // A forgotten request would cut over whenever somebody makes the source read-only.
     throw new NotDoneError(`${name} has not cut over: ${await cancelCutOver(call)}`);
+  await nameLostAccounts(call, done, named);
   return 'cut over. The cluster accepts writes: point your applications at it, and keep the source read-only';
+}
+
+/** Prints those that are not named yet, and returns them. */
+async function nameLostAccounts(
+  { access, terminal, name }: Call,
+  { accountsWithoutLogin }: MigrationStatus,
+  named: readonly string[],
+): Promise<readonly string[]> {
+  const all = await undeclared(access, name, accountsWithoutLogin);
+  const lost = all.filter((account) => !named.includes(account));
+  for (const line of lostAccountLines(name, lost)) terminal.err(`${line}\n`);
+  return lost;
 }
 
 export async function cancelCutOver(call: Call): Promise<string> {

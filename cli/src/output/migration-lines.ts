@@ -7,7 +7,7 @@ import { renderTable } from './table.ts';
 
 export function migrationLines(name: string, status: MigrationStatus): readonly string[] {
   const { phase, reason, message, lead, progress, verification, warnings = [] } = status;
-  const { lagSeconds, lagTransactions } = status;
+  const { lagSeconds, lagTransactions, accountsWithoutLogin = [] } = status;
   const tables = (progress?.tables ?? []).map(({ name: table, rowsDone, rowsTotal }) => [
     printable(table),
     ...[rowsDone, rowsTotal].map((rows) => rows.toLocaleString('en-US')),
@@ -21,6 +21,9 @@ export function migrationLines(name: string, status: MigrationStatus): readonly 
     ...(tables.length === 0 ? [] : renderTable(['TABLE', 'ROWS', 'OF ABOUT'], tables)),
     ...(verification === undefined ? [] : verificationLines(verification)),
     ...warnings.map((warning) => `warning: ${warning}`),
+    ...accountsWithoutLogin.map(
+      (account) => `account that is not migrated with its login: ${account}`,
+    ),
   ];
   return lines.map(printable);
 }

@@ -113,3 +113,34 @@ test('a cluster is Ready only while it could cut over', () => {
     'MigrationBlocked:SourceDiverged',
   ]);
 });
+
+const COMPLETED = { stage: 'completed', completed: { at: '', gtids: '' } };
+const WATCHING = { capabilities: ['migration-v1', 'source-watch-v1'] };
+
+test('the cutover names the accounts that cannot log in, once', () => {
+  const accountsWithoutLogin = ["'late'@'%' (mysql_native_password)"];
+  const reports = [aReport('demo-0', { ...COMPLETED, accountsWithoutLogin })];
+  const notes = ({ actions }) =>
+    actions.flatMap(({ event }) => (event?.reason === 'AccountsNotMigrated' ? event.note : []));
+  const first = plan(reports);
+  assert.match(notes(first).join(), /: 'late'@'%' \(mysql_native_password\)$/);
+  assert.deepEqual(first.status.accountsWithoutLogin, accountsWithoutLogin);
+  assert.deepEqual(notes(plan(reports, aCluster({ status: { migration: first.status } }))), []);
+});
+
+test('members watch the source until the field is removed, and then forget its password', () => {
+  const reports = [
+    aReport('demo-0', COMPLETED, WATCHING),
+    aReport('demo-1', { ...COMPLETED, revision: null }, WATCHING),
+    aReport('demo-2', { ...COMPLETED, revision: null }),
+  ];
+  const cluster = aCluster({ status: { migration: { phase: 'Completed' } } });
+  const told = (migration) => {
+    const observation = { cluster, reports: new Map(reports.map((it) => [it.member, it])) };
+    const { actions, conditions } = planMigration({ ...observation, migration }, cluster);
+    return [...actions.flatMap((it) => it.members), ...conditions.map((it) => it.type)];
+  };
+  assert.deepEqual(told(SETTINGS), ['demo-1']);
+  assert.deepEqual(told(undefined), ['demo-0']);
+  assert.deepEqual(told(migrationSettings(cluster, null)), ['SourceWatched']);
+});

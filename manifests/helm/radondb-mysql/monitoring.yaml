@@ -191,7 +191,7 @@ rules:
                 description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers.
                 runbook: docs/runbook/availability.md#radondbreplicalags
             - alert: RadonDBNeedsAttention
-              expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+              expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
               for: 10m
               labels:
                 severity: warning
@@ -267,6 +267,14 @@ rules:
                 summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is more than five minutes behind the source of its migration"
                 description: A cutover would have to wait for that. Run kubectl radondb migrate status, and check that the lag falls.
                 runbook: docs/runbook/migration.md#radondbmigrationlags
+            - alert: RadonDBMigrationSourceInUse
+              expr: max by (namespace, cluster) (radondb_migration_source_writable > 0 or radondb_migration_source_written > 0)
+              labels:
+                severity: critical
+              annotations:
+                summary: The server that {{ $labels.namespace }}/{{ $labels.cluster }} has replaced is writable or has taken writes
+                description: "Writes to that server do not reach the cluster. See the condition SourceInUse: kubectl describe myc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+                runbook: docs/runbook/migration.md#radondbmigrationsourceinuse
         - name: radondb-server
           rules:
             - alert: RadonDBConnectionsNearLimit

@@ -57,7 +57,7 @@ groups:
           summary: "{{ $labels.namespace }}/{{ $labels.pod }} is more than a minute behind"
           description: "The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers."
       - alert: RadonDBNeedsAttention
-        expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+        expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:

@@ -16,3 +16,9 @@ groups:
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is more than five minutes behind the source of its migration"
           description: "A cutover would have to wait for that. Run kubectl radondb migrate status, and check that the lag falls."
+      - alert: RadonDBMigrationSourceInUse
+        expr: max by (namespace, cluster) (radondb_migration_source_writable > 0 or radondb_migration_source_written > 0)
+        labels: { severity: critical }
+        annotations:
+          summary: "The server that {{ $labels.namespace }}/{{ $labels.cluster }} has replaced is writable or has taken writes"
+          description: "Writes to that server do not reach the cluster. See the condition SourceInUse: kubectl describe myc {{ $labels.cluster }} -n {{ $labels.namespace }}."

@@ -10,8 +10,8 @@ const DECLARE =
 
 const TEXTS = {
   NativePasswords: [
-    'These accounts use mysql_native_password, which the cluster does not support, so they cannot log in after the cutover',
-    `Set the same password again on the source, so that the account is migrated (on MySQL 5.7, use sha256_password):\nALTER USER 'user'@'host' IDENTIFIED WITH caching_sha2_password BY 'password';\nOtherwise: ${DECLARE}`,
+    'These accounts use mysql_native_password, which the cluster has not enabled, so they cannot log in after the cutover',
+    `They come along if the cluster has spec.mysql.version: "8.4" and mysql_native_password: "ON" in spec.mysql.config. MySQL 9.7 lacks the plugin. Or set the same password again on the source (on MySQL 5.7, use sha256_password):\nALTER USER 'user'@'host' IDENTIFIED WITH caching_sha2_password BY 'password';\nOtherwise: ${DECLARE}`,
   ],
   AuthenticationPlugins: [
     'These accounts use an authentication plugin that the cluster does not have, so they cannot log in after the cutover',

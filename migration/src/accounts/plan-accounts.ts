@@ -1,7 +1,8 @@
 /** The statements that create a source's accounts on the target, and what is left out. Pure. */
 import { hash } from 'node:crypto';
 import type { SourceFinding } from '@radondb/api/agent-protocol';
-import { HOST_PATTERN, RESERVED_USER_PREFIXES } from '@radondb/api/v1';
+import { type Config, configText, readVariableName } from '@radondb/api/my-cnf';
+import { HOST_PATTERN, hasReservedPrefix } from '@radondb/api/v1';
 import {
   type AccountName,
   GRANT_OPTION,
@@ -16,6 +17,13 @@ import { type AccountNote, accountFindings } from './account-findings.ts';
 import { allowedGrants } from './allowed-grants.ts';
 import { accountKey, type SourceAccount, type SourceAccounts } from './source-accounts.ts';
 
+export interface AccountTarget {
+  /** The users that the target's agent manages itself, for every host. */
+  readonly reservedUsers?: readonly string[] | undefined;
+  /** Its server settings. */
+  readonly config?: Config | undefined;
+}
+
 export interface PlannedAccount extends AccountName {
   /** They can be repeated. They contain the hash of the password, so they must not be logged. */
   readonly statements: readonly string[];
@@ -27,21 +35,23 @@ export interface AccountPlan {
   readonly findings: readonly SourceFinding[];
 }
 
+type Login = Pick<SourceAccount, 'name' | 'plugin'>;
+
+const NATIVE = 'mysql_native_password';
 const PLUGINS = ['caching_sha2_password', 'sha256_password'];
 /** Every server has these accounts. */
 const BUILT_IN = /^(root|mysql\.(sys|session|infoschema))$/;
+/** The accounts of this operator and of the earlier RadonDB operator. No application uses them. */
+const OPERATOR =
+  /^radondb_(admin|agent|backup|exporter|metrics|operator|probe|repl|replication\w*|verify)$/;
 const ADDRESS = new RegExp(HOST_PATTERN);
 /** The form of a caching_sha2_password hash, which no password produces. */
 const NO_PASSWORD = Buffer.from(`$A$005$${'noPasswordMatchesThis'.padEnd(63, '0')}`).toString(
   'hex',
 );
 
-/** @param reservedUsers the users that the target's agent manages itself, for every host */
-export function planSourceAccounts(
-  source: SourceAccounts,
-  reservedUsers: readonly string[],
-): AccountPlan {
-  const { chosen, notes } = choose(source, reservedUsers);
+export function planSourceAccounts(source: SourceAccounts, target: AccountTarget): AccountPlan {
+  const { chosen, notes } = choose(source, target);
   const planned = new Map<string, PlannedAccount>();
   const order = inDependencyOrder([...chosen.values()], ({ account }) =>
     rolesOf(account.grants).flatMap((role) => chosen.get(accountKey(role)) ?? []),
@@ -64,8 +74,18 @@ export function planSourceAccounts(
   return { accounts: [...planned.values()], findings: accountFindings(notes) };
 }
 
+/** Null: the account can log in to the target, or no application uses it. */
+export function whyNoLogin(account: Login, target: AccountTarget): string | null {
+  const { user, host } = account.name;
+  const obstacle = obstacleOf(account, target);
+  if (obstacle === 'internal' || OPERATOR.test(user)) return null;
+  if (obstacle === null) return ADDRESS.test(host) ? null : 'host name';
+  return obstacle === 'AccountsReserved' ? 'reserved name' : account.plugin;
+}
+
 /** An account that cannot log in still comes along if it is a definer or a role. */
-function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
+function choose(source: SourceAccounts, target: AccountTarget) {
+  const { reservedUsers = [] } = target;
   const notes: AccountNote[] = [];
   const definers = new Set(source.definers.map(accountKey));
   const roles = new Set(source.accounts.flatMap(({ grants }) => rolesOf(grants).map(accountKey)));
@@ -73,7 +93,7 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
   for (const account of source.accounts) {
     const { name } = account;
     const key = accountKey(name);
-    const obstacle = obstacleOf(account, reservedUsers);
+    const obstacle = obstacleOf(account, target);
     const isReserved = reservedUsers.includes(name.user);
     const isOnTarget = isReserved || (BUILT_IN.test(name.user) && name.host === 'localhost');
     const isNeeded = (definers.has(key) || roles.has(key)) && !isOnTarget;
@@ -91,17 +111,22 @@ function choose(source: SourceAccounts, reservedUsers: readonly string[]) {
   return { chosen, notes };
 }
 
-function obstacleOf({ name: { user, host }, plugin }: SourceAccount, reserved: readonly string[]) {
+function obstacleOf({ name: { user, host }, plugin }: Login, target: AccountTarget) {
+  const { reservedUsers: reserved = [] } = target;
   if (user.startsWith('mysql.') || isProviderUser(user)) return 'internal';
   if (isLocalRoot({ user, host })) return 'internal';
   if (['', 'root', ...reserved].includes(user) || hasReservedPrefix(user))
     return 'AccountsReserved';
-  if (plugin === 'mysql_native_password') return 'NativePasswords';
+  if (plugin === NATIVE) return hasNativePasswords(target) ? null : 'NativePasswords';
   return PLUGINS.includes(plugin) ? null : 'AuthenticationPlugins';
 }
 
-function hasReservedPrefix(user: string): boolean {
-  return RESERVED_USER_PREFIXES.some((prefix) => user.toLowerCase().startsWith(prefix));
+/** Only MySQL 8.4 accepts this setting, and it loads the plugin only with it. */
+function hasNativePasswords({ config = {} }: AccountTarget): boolean {
+  return Object.entries(config).some(
+    ([name, value]) =>
+      readVariableName(name).base === NATIVE && /^(ON|TRUE|1)$/i.test(configText(value)),
+  );
 }
 
 /** An account that cannot log in exists for its stored programs. A MysqlUser can take it over. */

@@ -74,7 +74,7 @@ async function check(source: ByteConnection, target: TargetFacts): Promise<Sourc
     ...checkEvents(schema, facts.variables.get('event_scheduler') ?? 'ON'),
     ...checkRowSize(schema, packetBytes, packetLimit),
     ...checkReadOnly(accounts.accounts, facts.provider),
-    ...planSourceAccounts(accounts, target.reservedUsers ?? []).findings,
+    ...planSourceAccounts(accounts, target).findings,
   );
   return { version, tables: schema.tables.length, bytes, findings };
 }

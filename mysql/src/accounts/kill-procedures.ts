@@ -3,8 +3,9 @@
  * CONNECTION_ADMIN for that, because that privilege also bypasses offline_mode, which is the fence.
  * KILL does not end the wait of a commit for its acknowledgement, so I1 holds.
  */
-import { isNotOperatorSql } from '@radondb/api/v1';
+
 import { randomBytes } from 'node:crypto';
+import { isNotOperatorSql } from '@radondb/api/v1';
 import { quote, quoteAccount } from '../client/quote.ts';
 import type { WriteSession } from './observe.ts';
 import type { Grant } from './types.ts';

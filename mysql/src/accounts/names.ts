@@ -1,8 +1,8 @@
 /** Which names and values may be said to MySQL. Each function returns what is wrong, or null; a secret is never repeated. */
 import {
+  hasReservedPrefix,
   IDENTIFIER_LENGTH,
   isReservedSchema,
-  hasReservedPrefix,
   RESERVED_USERS,
   USER_LENGTH,
 } from '@radondb/api/v1';

@@ -1,9 +1,10 @@
 /** The lead ends the migration once the source's data can no longer change (M4). */
-import { formatGtidSet, unionGtids } from '@radondb/api';
+import { EMPTY_GTIDS, formatGtidSet, type GtidSet, subtractGtids, unionGtids } from '@radondb/api';
 import type { MigrationSettings } from '@radondb/api/agent-protocol';
 import { cutOverStatements, readImported } from '@radondb/migration/accounts';
 import { messageOf } from '@radondb/runtime';
 import { type SourceFacts, whyNotFinal, whyStillChanging } from '../../core/migration.ts';
+import { SourceBinlog } from '../../migration/source-binlog.ts';
 import type { SourceReader } from '../../migration/source-reader.ts';
 import type { MemberContext } from '../context.ts';
 import { proposeChange } from '../site/change.ts';
@@ -12,6 +13,7 @@ import { targetFacts } from './target.ts';
 
 const APPLY_MS = 1_000;
 const STATEMENT_MS = 5_000;
+const NOT_APPLIED = 'a majority of the voters has not applied all transactions of the source yet';
 
 export interface CutOverRequest {
   readonly epoch: number;
@@ -19,6 +21,8 @@ export interface CutOverRequest {
   readonly reader: SourceReader;
   /** The source as it was just read. */
   readonly before: SourceFacts;
+  /** Whether the lead has applied statements instead of rows, which ends the verification. */
+  readonly hasAppliedStatements: () => Promise<boolean>;
   /** Runs `work` in the member's turn, unless this member has stopped leading. */
   readonly inTurn: <T>(work: () => Promise<T>) => Promise<T>;
 }
@@ -26,9 +30,10 @@ export interface CutOverRequest {
 /** The caller has checked the verification. @returns what it waits for; null once it is proposed */
 export async function cutOver(
   context: MemberContext,
-  { epoch, settings, reader, before, inTurn }: CutOverRequest,
+  request: CutOverRequest,
   signal: AbortSignal,
 ): Promise<string | null> {
+  const { epoch, settings, reader, before, inTurn } = request;
   const { server, memory, file, config, clock } = context;
   const noticedAtMs = clock.unixMs();
   const { acceptReadOnly } = settings;
@@ -36,14 +41,11 @@ export async function cutOver(
   if (changing !== null) return changing;
   if (file.record.unsound)
     return `the data of ${config.member} may be inconsistent: switch over to another member`;
-  const gtids = formatGtidSet(before.executed);
-  const [isApplied, isRedundant, accounts] = await Promise.all([
-    server.sql.waitExecuted(before.executed, { deadlineMs: APPLY_MS, signal }),
-    majorityExecutes(context, { gtids, timeoutMs: APPLY_MS }, signal),
+  const [isApplied, accounts] = await Promise.all([
+    isRedundant(context, before.executed, signal),
     reader.accounts(await targetFacts(context, settings.series), signal),
   ]);
-  if (!isApplied || !isRedundant)
-    return 'a majority of the voters has not applied all transactions of the source yet';
+  if (!isApplied) return NOT_APPLIED;
   const use = { what: 'prepare the cutover', deadlineMs: STATEMENT_MS, signal };
   const { prepared, imported } = await server.sql.write(use, async (session) => ({
     prepared: await session.rows('XA RECOVER'),
@@ -55,11 +57,16 @@ export async function cutOver(
     if (!(await server.sql.stopReceiver(STATEMENT_MS))) return 'the receiver did not stop';
     const { executed, retrieved } = await server.sql.content();
     const held = unionGtids(executed, retrieved);
-    const why = whyNotFinal({ before, after: await reader.facts(signal), held, acceptReadOnly });
+    // It can have received heartbeats meanwhile. They become part of the cluster's history.
+    if (!(await isRedundant(context, held, signal))) return NOT_APPLIED;
+    if (await request.hasAppliedStatements()) return 'the source has logged statements';
+    const why = await whyNotNow(request, held, signal);
     if (why !== null) return why;
     if (memory.migration.settings?.cutOver !== true) return 'the request was withdrawn';
     const accountStatements = cutOverStatements(imported, accounts, settings.namespace);
-    const change = { kind: 'cut-over', gtids, accountStatements } as const;
+    const { accountsWithoutLogin } = memory.migration.activity;
+    const gtids = formatGtidSet(held);
+    const change = { kind: 'cut-over', gtids, accountStatements, accountsWithoutLogin } as const;
     const entry = { epoch, change, cause: 'cutover of the migration' };
     try {
       return (await proposeChange(context, entry, noticedAtMs)) ? null : 'the lead has changed';
@@ -70,4 +77,34 @@ export async function cutOver(
       return null;
     }
   });
+}
+
+/** Whether the lead and a majority of the voters execute these transactions within a second. */
+async function isRedundant(
+  context: MemberContext,
+  set: GtidSet,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const both = await Promise.all([
+    context.server.sql.waitExecuted(set, { deadlineMs: APPLY_MS, signal }),
+    majorityExecutes(context, { gtids: formatGtidSet(set), timeoutMs: APPLY_MS }, signal),
+  ]);
+  return both.every(Boolean);
+}
+
+/** Reads the source again, and what it has logged since `before`. */
+async function whyNotNow(
+  { settings: { acceptReadOnly }, reader, before }: CutOverRequest,
+  held: GtidSet,
+  signal: AbortSignal,
+): Promise<string | null> {
+  const after = await reader.facts(signal);
+  const check = { before, after, held, acceptReadOnly };
+  const why = whyNotFinal({ ...check, heartbeats: EMPTY_GTIDS });
+  if (why === null) return null;
+  const later = subtractGtids(unionGtids(after.executed, after.owned, held), before.executed);
+  return await new SourceBinlog(reader, signal).read(before.binlogEnd, later).then(
+    ({ heartbeats }) => whyNotFinal({ ...check, heartbeats }),
+    (error: unknown) => `${why}, and its binlog cannot be read: ${messageOf(error)}`,
+  );
 }

@@ -6,21 +6,26 @@ import type { ServerLogin } from '@radondb/mysql/client';
 import { Bell, messageOf } from '@radondb/runtime';
 import { isCurrent, type SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
+import { readAppliedStatements } from '../../migration/applied-statements.ts';
 import { addressOf } from '../../migration/channel.ts';
-import { problemOfChannel, problemOfHistory } from '../../migration/problems.ts';
+import { problemOfChannel, problemOfFormat, problemOfHistory } from '../../migration/problems.ts';
 import { SourceLag } from '../../migration/source-lag.ts';
-import { SourceReader } from '../../migration/source-reader.ts';
+import { readerOf, type SourceReader } from '../../migration/source-reader.ts';
 import { isLeading, type MemberContext } from '../context.ts';
 import type { Member } from '../member.ts';
 import { SupersededError } from '../superseded-error.ts';
 import { cutOver } from './cut-over.ts';
+import { SourceReview } from './review.ts';
 import { pointAtSource, receiveFromSource } from './source-channel.ts';
 import { dropVerification, verify } from './verify.ts';
+import { SourceWatch } from './watch.ts';
 
 const LOOK_MS = { following: 1_000, cuttingOver: 100, idle: 5_000 };
 const STOP_MS = 5_000;
 /** A comparison waits for the applier, so it starts only when that is close. */
 const VERIFY_WITHIN_SECONDS = 10;
+/** A comparison would be in vain while statements keep arriving. */
+const WITHOUT_STATEMENTS_MS = 10_000;
 const VERIFY_AGAIN_MS = { first: 5_000, most: 600_000 };
 
 /** Runs on every member, for as long as the agent does. */
@@ -31,6 +36,7 @@ export async function leadMigration(
 ): Promise<void> {
   const { cluster, memory } = context;
   const bell = new Bell();
+  const watch = new SourceWatch(context);
   let ended = new AbortController();
   const leads = (): boolean => isMigrating(cluster.state) && isLeading(context);
   const unsubscribe = cluster.subscribe(() => {
@@ -43,12 +49,13 @@ export async function leadMigration(
         ended = new AbortController();
         await new Lead(context, member).run(AbortSignal.any([signal, ended.signal]));
       }
-      // The password is not kept longer than it is needed.
-      if (cluster.state.migrated !== undefined) memory.migration.settings = null;
-      await bell.wait(isMigrating(cluster.state) ? LOOK_MS.following : LOOK_MS.idle, signal);
+      await watch.look(signal);
+      const isBusy = isMigrating(cluster.state) || memory.migration.settings !== null;
+      await bell.wait(isBusy ? LOOK_MS.following : LOOK_MS.idle, signal);
     }
   } finally {
     unsubscribe();
+    watch.stop();
   }
 }
 
@@ -57,7 +64,10 @@ class Lead {
   readonly #member: Pick<Member, 'inTurn'>;
   readonly #epoch: number;
   readonly #lag = new SourceLag();
+  readonly #review: SourceReview;
   #reader: SourceReader | null = null;
+  #statements = { marks: [] as readonly string[], untilMs: 0 };
+  #comparison = new AbortController();
   /** What the channel was created for, and what its receiver was last started with. */
   #channel: unknown = null;
   #receiver: ServerLogin | null = null;
@@ -67,6 +77,7 @@ class Lead {
   constructor(context: MemberContext, member: Pick<Member, 'inTurn'>) {
     this.#context = context;
     this.#member = member;
+    this.#review = new SourceReview(context);
     this.#epoch = context.cluster.state.epoch;
   }
 
@@ -105,7 +116,9 @@ class Lead {
   async #round(settings: MigrationSettings, signal: AbortSignal): Promise<MigrationProblem | null> {
     const { server, memory, clock } = this.#context;
     const { activity } = memory.migration;
-    const reader = this.#readerOf(settings.source);
+    this.#reader = readerOf(settings.source, this.#reader);
+    const reader = this.#reader;
+    const hasStatements = await this.#hasAppliedStatements(signal);
     const { executed, retrieved } = await server.sql.content();
     const atMs = clock.monotonicMs();
     const source = await reader.facts(signal).catch((error: unknown) => {
@@ -122,18 +135,37 @@ class Lead {
     const broken = problemOfHistory(source, held, unionGtids(seen.executed, seen.retrieved));
     if (broken?.reason === 'SourceDiverged' && seen.receiver !== 'OFF')
       await this.#inTurn(() => server.sql.stopReceiver(STOP_MS));
-    if (broken?.reason === 'SourceDiverged' || source.filtersBinlog)
-      await dropVerification(this.#context, this.#epoch, signal);
+    if (broken?.reason === 'SourceDiverged' || source.filtersBinlog || source.logsStatements)
+      await this.#distrust(signal);
     if (broken !== null) return broken;
     await this.#replicate(settings.source, seen, signal);
-    return problemOfChannel(seen) ?? (await this.#advance({ settings, reader, source }, signal));
+    const isFinal = settings.cutOver && source.readOnly;
+    return (
+      problemOfChannel(seen) ??
+      problemOfFormat(source, hasStatements) ??
+      (await this.#review.look({ settings, reader, isFinal }, signal)) ??
+      (await this.#advance({ settings, reader, source }, signal))
+    );
   }
 
-  #readerOf(source: ServerLogin): SourceReader {
-    if (this.#reader !== null && isDeepStrictEqual(this.#reader.login, source)) return this.#reader;
-    this.#reader?.close();
-    this.#reader = new SourceReader(source);
-    return this.#reader;
+  /** Drops the verification, and ends a comparison that has begun. */
+  async #distrust(signal: AbortSignal): Promise<void> {
+    this.#comparison.abort();
+    await this.#verifying;
+    this.#comparison = new AbortController();
+    this.#failure = null;
+    await dropVerification(this.#context, this.#epoch, signal);
+  }
+
+  /** Whether that has happened lately. Each new statement drops the verification (M4). */
+  async #hasAppliedStatements(signal: AbortSignal): Promise<boolean> {
+    const { server, clock } = this.#context;
+    const marks = await readAppliedStatements(server.sql, signal);
+    if (marks.some((mark) => !this.#statements.marks.includes(mark))) {
+      await this.#distrust(signal);
+      this.#statements = { marks, untilMs: clock.monotonicMs() + WITHOUT_STATEMENTS_MS };
+    }
+    return clock.monotonicMs() < this.#statements.untilMs;
   }
 
   async #replicate(
@@ -173,7 +205,9 @@ class Lead {
     }
     if (!verified.result.equal) return differing(verified.result.differences);
     const inTurn = <T>(work: () => Promise<T>): Promise<T> => this.#inTurn(work);
-    const request = { epoch: this.#epoch, settings, reader, before: source, inTurn };
+    const hasAppliedStatements = (): Promise<boolean> => this.#hasAppliedStatements(signal);
+    const epoch = this.#epoch;
+    const request = { epoch, settings, reader, before: source, inTurn, hasAppliedStatements };
     const waitingFor = settings.cutOver ? await cutOver(this.#context, request, signal) : null;
     activity.waitingFor = waitingFor ?? undefined;
     return null;
@@ -186,7 +220,11 @@ class Lead {
     const isDue = clock.monotonicMs() >= (this.#failure?.untilMs ?? 0);
     if (this.#verifying !== null || !isClose || !isDue) return;
     const request = { epoch: this.#epoch, settings, sourceStartedAt: source.startedAt };
-    this.#verifying = verify(this.#context, request, signal)
+    this.#verifying = verify(
+      this.#context,
+      request,
+      AbortSignal.any([signal, this.#comparison.signal]),
+    )
       .then(
         () => (this.#failure = null),
         (error: unknown) => {

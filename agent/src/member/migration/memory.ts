@@ -1,6 +1,7 @@
 import type {
   MigrationActivity,
   MigrationProblem,
+  MigrationReport,
   MigrationSettings,
 } from '@radondb/api/agent-protocol';
 import { Bell } from '@radondb/runtime';
@@ -15,6 +16,8 @@ export class MigrationMemory {
   activity: { -readonly [Key in keyof MigrationActivity]?: MigrationActivity[Key] | undefined } =
     {};
   problem: MigrationProblem | null = null;
+  /** Only a primary that watches the source has one. */
+  source: NonNullable<MigrationReport['source']> | null = null;
 
   reset(): void {
     this.activity = {};

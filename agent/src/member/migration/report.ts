@@ -9,18 +9,21 @@ export function migrationField(context: MemberContext): { readonly migration?: M
   const { site, migrated } = cluster.state;
   const stage = stageOf(cluster.state, config.migrates === true);
   if (stage === null) return {};
-  const { settings, activity } = memory.migration;
+  const { settings, activity, source } = memory.migration;
   const verification = (site ?? migrated)?.verified?.result;
   const completed = migrated && {
     at: new Date(migrated.atMs).toISOString(),
     gtids: migrated.gtids,
   };
+  const lost = migrated?.accountsWithoutLogin;
   return {
     migration: {
       revision: settings?.revision ?? null,
       stage,
       ...(verification && { verification }),
       ...(completed && { completed }),
+      ...(lost && { accountsWithoutLogin: [...lost] }),
+      ...(source && { source }),
       ...(isLead(context) && { activity: activity as MigrationReport['activity'] & object }),
     },
   };

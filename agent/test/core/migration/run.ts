@@ -60,6 +60,8 @@ function happen(world: MigrationWorld): void {
   const fate = random.next();
   if (fate < 0.15) world.sourceWrites();
   else if (fate < 0.25) world.verify(node);
+  else if (fate < 0.45 && world.hasBegun(node)) world.sourceBeats();
+  else if (fate < 0.55 && world.hasBegun(node)) world.administratorWrites();
   else if (fate < 0.87) world.cutOver(node);
   else if (fate < 0.89) world.sourceFailsOver();
   else if (fate < 0.93) world.isReachable = random.chance(0.8);
@@ -74,7 +76,10 @@ function finish(world: MigrationWorld): void {
   for (let round = 0; round < PEACE_ROUNDS; round += 1) {
     for (const node of world.nodes) {
       world.verify(node);
+      const hadBegun = world.hasBegun(node);
       if (node.state.site?.verified !== undefined) world.cutOver(node);
+      // The source never has the same GTID set in both moves of a cutover.
+      if (!hadBegun && world.hasBegun(node)) world.sourceBeats();
     }
     calmRound(world, round);
     world.dropSourceRelayLogs();

@@ -1,5 +1,5 @@
 /** A cluster that migrates: an ordinary world, a source that it does not control, and the cutover. */
-import { collectGtids, containsGtids, formatGtidSet, unionGtids } from '@radondb/api';
+import { collectGtids, containsGtids, formatGtidSet, type GtidSet, unionGtids } from '@radondb/api';
 import { type ClusterEntry, currentPrimaryship, quorumOf } from '../../../src/core/cluster-log.ts';
 import {
   MIGRATING,
@@ -30,6 +30,7 @@ export const SOUND_MIGRATION: MigrationRules = {
 export class MigrationWorld extends World {
   declare readonly rules: MigrationRules;
   readonly source = new Node('source', this.newUuid());
+  readonly #heartbeats = new Set<Tx>();
   isReachable = true;
   isReadOnly = false;
   /** From then on the user leaves the source read-only, as the guide demands. */
@@ -54,12 +55,30 @@ export class MigrationWorld extends World {
   protected override begin(): void {}
 
   sourceWrites(): void {
-    if (this.isReadOnly) return;
+    if (!this.isReadOnly) this.#commit();
+  }
+
+  /** As on a managed service, where read_only does not stop an administrator. */
+  administratorWrites(): void {
+    if (!this.isProposed) this.#commit();
+  }
+
+  /** A provider writes it despite read_only. It may be left behind. */
+  sourceBeats(): void {
+    this.#heartbeats.add(this.#commit());
+  }
+
+  #commit(): Tx {
     const { mysql } = this.source;
     const tx = { id: 0, uuid: mysql.uuid, number: mysql.nextNumber(), epoch: 0, client: true };
     mysql.binlog.push(tx);
     mysql.committed.add(tx);
     this.say(() => `the source commits ${nameOf(tx)}`);
+    return tx;
+  }
+
+  #writes(): Tx[] {
+    return [...this.source.mysql.committed].filter((tx) => !this.#heartbeats.has(tx));
   }
 
   sourceFailsOver(): void {
@@ -79,6 +98,8 @@ export class MigrationWorld extends World {
       replicates: false,
       isDurable: true,
       filtersBinlog: false,
+      logsStatements: false,
+      binlogEnd: { file: '', offset: 0 },
     };
   }
 
@@ -107,13 +128,15 @@ export class MigrationWorld extends World {
     const before = this.#begun.get(memory.prepared!);
     if (before === undefined) {
       const facts = this.#facts();
-      if (this.rules.whyStillChanging(facts, false) === null && this.#majorityHolds(facts))
+      if (this.rules.whyStillChanging(facts, false) === null && this.#majorityHolds(facts.executed))
         this.#begun.set(memory.prepared!, facts);
       return;
     }
-    this.#begun.delete(memory.prepared!);
     const held = unionGtids(mysql.executed, mysql.retrieved);
-    const check = { before, after: this.#facts(), held, acceptReadOnly: false };
+    if (!this.#majorityHolds(held)) return;
+    this.#begun.delete(memory.prepared!);
+    const heartbeats = collectGtids(this.#heartbeats);
+    const check = { before, after: this.#facts(), held, heartbeats, acceptReadOnly: false };
     if (this.rules.whyNotFinal(check) !== null) return;
     mysql.receiver = null;
     memory.refused = state.epoch;
@@ -125,11 +148,15 @@ export class MigrationWorld extends World {
       planned: { from: node.name, to: node.name },
       noticedAtMs: 0,
       atMs: this.now,
-      site: { kind: 'cut-over', gtids: formatGtidSet(before.executed), accountStatements: [] },
+      site: { kind: 'cut-over', gtids: formatGtidSet(held), accountStatements: [] },
     });
   }
 
-  #majorityHolds({ executed }: SourceFacts): boolean {
+  hasBegun({ memory }: Node): boolean {
+    return this.#begun.has(memory.prepared!);
+  }
+
+  #majorityHolds(executed: GtidSet): boolean {
     if (!this.rules.aCutOverAwaitsAMajority) return true;
     const holders = this.nodes.filter(
       ({ mysql }) => mysql.up && containsGtids(mysql.executed, executed),
@@ -179,7 +206,7 @@ export class MigrationWorld extends World {
     if (this.#verifiedCopy !== this.copies)
       throw new Violation('cuts over to a copy that was not verified');
     if (!this.isReadOnly) throw new Violation('cuts over while the source accepts writes');
-    for (const tx of this.source.mysql.committed) this.acknowledged.add(tx);
+    for (const tx of this.#writes()) this.acknowledged.add(tx);
     this.#checkRedundant();
   }
 
@@ -194,7 +221,7 @@ export class MigrationWorld extends World {
 
   /** I1: from the cutover on, the source's writes are this cluster's acknowledged writes. */
   #checkRedundant(): void {
-    const all = this.source.mysql.executed;
+    const all = collectGtids(this.#writes());
     const holders = this.nodes.filter(({ mysql }) => containsGtids(mysql.executed, all));
     if (holders.length + this.destroyed < quorumOf(this.nodes.length))
       throw new Violation(`only ${holders.length} voter(s) have the writes of the source`);

@@ -67,6 +67,8 @@ export const EVENT_REASONS = Object.freeze({
   migrationProgress: 'MigrationProgress',
   /** A migration cannot continue: the note says why and what to do. */
   migrationBlocked: 'MigrationBlocked',
+  /** A migration has cut over: the note names the source's accounts that cannot log in. */
+  accountsNotMigrated: 'AccountsNotMigrated',
   /** An upgrade of MySQL has entered a phase that needs no action. */
   upgrading: 'Upgrading',
   /** The precheck or the backup keeps an upgrade from starting. */

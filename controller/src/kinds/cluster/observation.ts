@@ -39,7 +39,7 @@ export interface Observation {
   readonly upgrade?: UpgradeObservation;
   /** Only while `spec.bootstrap.restore` has not been carried out. */
   readonly bootstrapSource?: ResolvedSource | SourceError;
-  /** Only while `spec.bootstrap.migrate` has not cut over. It contains a password. */
+  /** Only while `spec.bootstrap.migrate` is set. It contains a password. */
   readonly migration?: MigrationSettings | MigrationProblem;
 }
 

@@ -2394,7 +2394,7 @@ spec:
                       required:
                         - host
                         - credentialsSecret
-                      description: Copies a running MySQL server and replicates from it until spec.migration.cutOver. The source is never written to.
+                      description: Copies a running MySQL server and replicates from it until spec.migration.cutOver. Afterwards the cluster watches it for writes until this field is removed. The source is never written to.
                       properties:
                         host:
                           type: string
@@ -5056,6 +5056,13 @@ spec:
                       items:
                         type: string
                         description: One message.
+                    accountsWithoutLogin:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      description: Accounts of the source that cannot log in after the cutover unless a MysqlUser declares them. At most 20 are named.
+                      items:
+                        type: string
+                        description: One message.
                     verification:
                       type: object
                       required:
@@ -5659,7 +5666,7 @@ spec:
               message: 'must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_": the object name is too long, so set spec.user'
               reason: FieldValueInvalid
               fieldPath: .spec.user
-            - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_'))"
+            - rule: "!((has(self.spec.user) ? self.spec.user : self.metadata.name) != 'radondb_usr' && ((has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii() in ['root', 'event_scheduler', 'system user'] || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('mysql.') || (has(self.spec.user) ? self.spec.user : self.metadata.name).lowerAscii().startsWith('radondb_')))"
               message: "is a reserved account name (root, mysql.…, radondb_…): choose another name"
               reason: FieldValueForbidden
               fieldPath: .spec.user

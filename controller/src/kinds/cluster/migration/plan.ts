@@ -37,6 +37,10 @@ export function planMigration(
   if (cluster === null) return { fields };
   const events = eventsOf(before, status);
   const { migration: settings, reports } = observation;
+  if (status.phase === 'Completed') {
+    const { actions = [], conditions = [] } = planWatch(observation);
+    return { fields, actions: [...actions, ...events], conditions };
+  }
   if (settings === undefined || 'reason' in settings || isMigrationOver(status))
     return { fields, actions: events };
   const members = [...reports]
@@ -49,6 +53,23 @@ export function planMigration(
     actions: members.length === 0 ? events : [{ do: 'set-migration', members }, ...events],
     ...((status.phase === 'CuttingOver' || isDue) && { busyRequeueMs: CUTTING_OVER_MS }),
   };
+}
+
+/** The primary watches the source while the spec names it. Any member can become the primary. */
+function planWatch({ migration: settings, reports }: Observation): FeaturePlan {
+  if (settings !== undefined && 'reason' in settings) {
+    const message = `Cannot watch the source of the migration. ${settings.message} If the source is retired, remove spec.bootstrap and spec.migration.`;
+    const { reason } = settings;
+    return { conditions: [{ type: 'SourceWatched', status: 'False', reason, message }] };
+  }
+  const wanted = settings?.revision ?? null;
+  const members = [...reports]
+    .filter(
+      ([name, report]) => membersLacking('source-watch-v1', [name], () => report).length === 0,
+    )
+    .filter(([, it]) => it?.migration?.stage === 'completed' && it.migration.revision !== wanted)
+    .map(([name]) => name);
+  return members.length === 0 ? {} : { actions: [{ do: 'set-migration', members }] };
 }
 
 /** No member has data yet, so a restart endangers nothing. */
@@ -64,7 +85,7 @@ function statusOf(
   const { migration: settings, reports } = observation;
   const latest = latestReport(observation);
   const told = latest?.migration;
-  const kept = { ...(before?.warnings && { warnings: before.warnings }) };
+  const kept = listsOf(before);
   const own = settings !== undefined && 'reason' in settings ? settings : undefined;
   if (latest === undefined || told === undefined)
     return settings === undefined ? before : { ...kept, ...withoutReport(observation, before) };
@@ -72,7 +93,7 @@ function statusOf(
   const known = { ...kept, ...(verification && { verification }) };
   if (completed !== undefined) {
     const message = 'The cluster has taken over from the source and accepts writes.';
-    return { phase: 'Completed', message, ...known, completed };
+    return { phase: 'Completed', message, ...known, ...listsOf(told), completed };
   }
   if (told.stage === 'cutting-over')
     return { phase: 'CuttingOver', message: 'Electing the first primary.', ...known };
@@ -92,6 +113,13 @@ function statusOf(
     ...figures,
     ...(problem && { reason: problem.reason, message: problem.message }),
   };
+}
+
+type Lists = Pick<MigrationStatus, 'warnings' | 'accountsWithoutLogin'>;
+
+/** They stay in the status while no lead reports them. */
+function listsOf({ warnings, accountsWithoutLogin }: Lists = {}): Lists {
+  return { ...(warnings && { warnings }), ...(accountsWithoutLogin && { accountsWithoutLogin }) };
 }
 
 function withoutReport(
@@ -144,7 +172,7 @@ function describe(
 }
 
 function eventsOf(before: MigrationStatus | undefined, now: MigrationStatus): readonly Action[] {
-  const { migrationProgress, migrationBlocked } = EVENT_REASONS;
+  const { migrationProgress, migrationBlocked, accountsNotMigrated } = EVENT_REASONS;
   const action = 'Migrate';
   if (now.reason !== undefined) {
     const note = now.message.slice(0, 1_000);
@@ -152,5 +180,10 @@ function eventsOf(before: MigrationStatus | undefined, now: MigrationStatus): re
     return now.reason === before?.reason ? [] : [{ do: 'event', event }];
   }
   const event = { type: 'Normal', reason: migrationProgress, action, note: now.message } as const;
-  return now.phase === before?.phase ? [] : [{ do: 'event', event }];
+  if (now.phase === before?.phase) return [];
+  const lost = now.phase === 'Completed' ? (now.accountsWithoutLogin ?? []) : [];
+  const note = `These accounts of the source cannot log in unless a MysqlUser declares them: ${lost.join(', ')}`;
+  const loss = { type: 'Warning', reason: accountsNotMigrated, action } as const;
+  const events = [event, ...(lost.length === 0 ? [] : [{ ...loss, note: note.slice(0, 1_000) }])];
+  return events.map((it) => ({ do: 'event', event: it }));
 }

@@ -1,8 +1,17 @@
 import type { MemberClient } from '@radondb/agent-client';
+import type { MigrationSettings } from '@radondb/api/agent-protocol';
 import { targetOf } from '@radondb/kube/clusters';
 import type { Observation } from '../observation.ts';
 
 const ANSWER_MS = 2_000;
+
+/** After the cutover, an agent drops settings without `watch`, and with them the password. */
+const FORGET: MigrationSettings = {
+  ...{ revision: '', namespace: '', series: '', verifyRequest: '' },
+  source: { host: '', port: 3306, user: '', password: '', tls: { mode: 'Required' } },
+  cutOver: false,
+  acceptReadOnly: false,
+};
 
 /** Any member can become the lead. One that does not answer is told by the next plan. */
 export async function sendMigration(
@@ -11,8 +20,8 @@ export async function sendMigration(
   members: readonly string[],
   signal: AbortSignal,
 ): Promise<void> {
-  const { migration } = observation;
-  if (migration === undefined || 'reason' in migration) return;
+  const { migration = FORGET } = observation;
+  if ('reason' in migration) return;
   const targets = members.flatMap((member) => targetOf(observation, member) ?? []);
   const options = { signal, timeoutMs: ANSWER_MS };
   await Promise.allSettled(targets.map((it) => client.setMigration(it, migration, options)));

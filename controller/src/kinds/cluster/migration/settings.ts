@@ -2,12 +2,7 @@
 
 import { type MysqlCluster, recordOf } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
-import {
-  isMigrationOver,
-  MYSQL_VERSIONS,
-  SOURCE_DEFAULTS,
-  VERIFY_MIGRATION_ANNOTATION,
-} from '@radondb/api/v1';
+import { MYSQL_VERSIONS, SOURCE_DEFAULTS, VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1';
 import { isNotFound, type KubeObject, type KubeReader } from '@radondb/kube';
 import { decodeSecretValue } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
@@ -17,7 +12,7 @@ import type { Observation } from '../observation.ts';
 /** A replica cuts a longer password off. */
 const MOST_PASSWORD_BYTES = 32;
 
-/** The user's Secret is not in the cache, so it is read at each reconcile until the cutover. */
+/** The user's Secret is not in the cache, so it is read at each reconcile while the spec names it. */
 export async function observeMigration(
   client: Pick<KubeReader, 'get'> | undefined,
   object: KubeObject,
@@ -26,7 +21,7 @@ export async function observeMigration(
   const cluster = object as unknown as MysqlCluster;
   const { metadata, spec, status } = cluster as Partial<MysqlCluster>;
   const name = spec?.bootstrap?.migrate?.credentialsSecret;
-  if (typeof name !== 'string' || client === undefined || isMigrationOver(status?.migration))
+  if (typeof name !== 'string' || client === undefined || status?.migration?.phase === 'Skipped')
     return {};
   const secret = await client
     .get(SECRETS, { namespace: metadata?.namespace ?? 'default', name }, { signal })
@@ -75,5 +70,6 @@ export function migrationSettings(
     namespace: metadata.namespace ?? 'default',
     series: spec.mysql?.version ?? MYSQL_VERSIONS[0],
     ...wishes,
+    watch: true,
   };
 }

@@ -1,0 +1,79 @@
+/** After the cutover, the primary watches the source for as long as the spec names it. */
+import { type GtidSet, isEmptyGtids, parseGtidSet } from '@radondb/api';
+import type { ServerLogin } from '@radondb/mysql/client';
+import { messageOf } from '@radondb/runtime';
+import { addressOf } from '../../migration/channel.ts';
+import { findingOfUse } from '../../migration/problems.ts';
+import { SourceBinlog } from '../../migration/source-binlog.ts';
+import { readerOf, type SourceReader } from '../../migration/source-reader.ts';
+import { SourceWrites } from '../../migration/source-writes.ts';
+import { type MemberContext, report, servingEpoch, settle } from '../context.ts';
+
+/** The server runs, but not for this account. Shutdown (1053) and offline_mode (3032) are no alarm. */
+const REFUSED = /MySQL error (?!1053|3032)/;
+
+export class SourceWatch {
+  readonly #context: MemberContext;
+  readonly #writes = new SourceWrites();
+  #reader: SourceReader | null = null;
+
+  constructor(context: MemberContext) {
+    this.#context = context;
+  }
+
+  async look(signal: AbortSignal): Promise<void> {
+    const context = this.#context;
+    const { migration } = context.memory;
+    const { migrated } = context.cluster.state;
+    if (migrated === undefined) return;
+    // The password is not kept longer than it is needed.
+    if (migration.settings?.watch !== true) migration.settings = null;
+    if (migration.settings === null || servingEpoch(context) === null) return this.stop();
+    const { source } = migration.settings;
+    const address = addressOf(source);
+    const state: { isWritable?: boolean } = {};
+    try {
+      await this.#read(source, { migrated: parseGtidSet(migrated.gtids), state }, signal);
+      settle(context, 'SourceWatched');
+    } catch (error) {
+      const message = `Cannot watch the source of the migration at ${address}: ${messageOf(error)}. Correct that, or remove spec.bootstrap and spec.migration if the source is retired.`;
+      if (!REFUSED.test(message)) settle(context, 'SourceWatched');
+      else
+        report(context, {
+          type: 'SourceWatched',
+          status: 'False',
+          reason: 'SourceUnreadable',
+          message,
+        });
+    }
+    const { found } = this.#writes;
+    migration.source = { ...state, isWritten: !isEmptyGtids(found) };
+    const finding = findingOfUse(address, state.isWritable === true, found);
+    if (finding === null) settle(context, 'SourceInUse');
+    else report(context, finding);
+  }
+
+  stop(): void {
+    this.#reader?.close();
+    this.#reader = null;
+    this.#context.memory.migration.source = null;
+    settle(this.#context, 'SourceInUse');
+    settle(this.#context, 'SourceWatched');
+  }
+
+  /** `state` is set even if the binlog cannot be read. */
+  async #read(
+    login: ServerLogin,
+    { migrated, state }: { readonly migrated: GtidSet; readonly state: { isWritable?: boolean } },
+    signal: AbortSignal,
+  ): Promise<void> {
+    this.#reader = readerOf(login, this.#reader);
+    const source = await this.#reader.facts(signal);
+    const { executed, serverUuid: uuid } = await this.#context.server.sql.content();
+    // The source's name has been pointed at this cluster.
+    if (source.uuid === uuid) return;
+    state.isWritable = !source.readOnly;
+    const binlog = new SourceBinlog(this.#reader, signal);
+    await this.#writes.look(source, { migrated, executed, uuid }, binlog);
+  }
+}

@@ -1,0 +1,52 @@
+/** Finds the writes that the source of a completed migration has taken since the cutover. */
+import {
+  EMPTY_GTIDS,
+  type GtidSet,
+  gtidsOfUuid,
+  isEmptyGtids,
+  subtractGtids,
+  unionGtids,
+} from '@radondb/api';
+import type { BinlogPlace, SourceFacts } from '../core/migration.ts';
+import type { SourceBinlog } from './source-binlog.ts';
+
+export interface OwnHistory {
+  /** The source's GTID set at the cutover. */
+  readonly migrated: GtidSet;
+  /** Of the primary, read after the source. */
+  readonly executed: GtidSet;
+  readonly uuid: string;
+}
+
+/** Remembers the writes that it has found, because their binlog can be purged. */
+export class SourceWrites {
+  #heartbeats = EMPTY_GTIDS;
+  #found = EMPTY_GTIDS;
+  #reached: { readonly uuid: string; readonly place: BinlogPlace } | null = null;
+
+  /** Transactions on data or accounts that this cluster lacks. There may be later ones. */
+  get found(): GtidSet {
+    return this.#found;
+  }
+
+  async look(source: SourceFacts, own: OwnHistory, binlog: SourceBinlog): Promise<void> {
+    // A source that replicates from this cluster can commit a transaction before the primary does.
+    const ours = unionGtids(own.migrated, own.executed, gtidsOfUuid(source.executed, own.uuid));
+    this.#found = subtractGtids(this.#found, ours);
+    if (!isEmptyGtids(this.#found)) return;
+    const unknown = subtractGtids(source.executed, unionGtids(ours, this.#heartbeats));
+    if (isEmptyGtids(unknown)) return;
+    const reached = this.#reached;
+    // After a failure, for example because the file has been purged, the place is found again.
+    this.#reached = null;
+    const isContinued = reached?.uuid === source.uuid;
+    const from = isContinued ? reached.place : await binlog.find(unknown, own.migrated);
+    const { heartbeats, changes, next } = await binlog.read(from, unknown);
+    this.#heartbeats = unionGtids(this.#heartbeats, heartbeats);
+    // Purged transactions cannot be read. On a source with heartbeats they are nothing unusual.
+    if (!isEmptyGtids(this.#heartbeats))
+      this.#heartbeats = unionGtids(this.#heartbeats, source.purged);
+    this.#found = isEmptyGtids(changes) ? subtractGtids(unknown, this.#heartbeats) : changes;
+    if (isEmptyGtids(this.#found)) this.#reached = { uuid: source.uuid, place: next };
+  }
+}

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EMPTY_GTIDS, parseGtidSet } from '@radondb/api';
+import { cutOver } from '../../src/member/migration/cut-over.ts';
+import { MigrationMemory } from '../../src/member/migration/memory.ts';
+import { SourceWatch } from '../../src/member/migration/watch.ts';
+import { SourceBinlog } from '../../src/migration/source-binlog.ts';
+import { SourceReader } from '../../src/migration/source-reader.ts';
+
+const UUID = '00000000-0000-4000-8000-000000000001';
+const gtids = (numbers: string) => parseGtidSet(numbers === '' ? '' : `${UUID}:${numbers}`);
+const aSource = (numbers: string, change = {}) => ({
+  ...{ uuid: UUID, startedAt: 0, readOnly: true, superReadOnly: true, replicates: false },
+  ...{ executed: gtids(numbers), owned: EMPTY_GTIDS, purged: EMPTY_GTIDS, ...change },
+});
+
+/** A single member that has the transactions 1-10. The source's binlog has these heartbeats. */
+function aMember(t, heartbeats: string) {
+  const reading = { heartbeats: gtids(heartbeats), changes: EMPTY_GTIDS };
+  t.mock.method(SourceBinlog.prototype, 'read', async () => reading);
+  t.mock.method(SourceBinlog.prototype, 'find', async () => ({}));
+  const migration = new MigrationMemory();
+  migration.settings = { source: { host: 'db', port: 1 }, namespace: 'n', cutOver: true };
+  const proposed = [];
+  return {
+    proposed,
+    cluster: {
+      state: { config: { voters: ['a'] }, lineage: [] },
+      propose: async (entry) => ({ applied: proposed.push(entry.site) > 0 }),
+    },
+    config: { member: 'a', mysqld: { configFile: import.meta.filename } },
+    credentials: { agent: {}, replication: {}, application: {} },
+    file: { record: {} },
+    memory: { migration, findings: new Map(), primary: { serving: { epoch: 2, generation: 1 } } },
+    server: {
+      state: 'up',
+      generation: 1,
+      sql: {
+        waitExecuted: async () => true,
+        stopReceiver: async () => true,
+        content: async () => ({ executed: gtids('1-10'), retrieved: EMPTY_GTIDS, serverUuid: 'a' }),
+        write: (_use, work) => work({ rows: async () => [] }),
+      },
+    },
+    clock: { unixMs: () => 0 },
+    log: { warn() {} },
+  };
+}
+
+async function cutOverAt(t, heartbeats: string, hasApplied = false) {
+  const context = aMember(t, heartbeats);
+  const request = {
+    ...{ epoch: 1, settings: context.memory.migration.settings, before: aSource('1-9') },
+    reader: { facts: async () => aSource('1-11'), accounts: async () => [] },
+    inTurn: (work) => work(),
+    hasAppliedStatements: async () => hasApplied,
+  };
+  return (await cutOver(context, request, t.signal)) ?? context.proposed[0].gtids;
+}
+
+test('the cutover keeps the heartbeats that the lead has received, and waits for all else', async (t) => {
+  assert.equal(await cutOverAt(t, '10-11'), `${UUID}:1-10`);
+  assert.match(await cutOverAt(t, '10'), /still executes transactions/);
+  assert.match(await cutOverAt(t, '10-11', true), /has logged statements/);
+});
+
+test('the primary reports a source that is in use, until it is told to forget it', async (t) => {
+  const context = aMember(t, '11');
+  const { migration, findings } = context.memory;
+  context.file.record.promise = 2;
+  context.cluster.state.migrated = { gtids: `${UUID}:1-9` };
+  migration.settings.watch = true;
+  const watch = new SourceWatch(context);
+  const reasons = async (source) => {
+    const facts = () => (source instanceof Error ? Promise.reject(source) : source);
+    t.mock.method(SourceReader.prototype, 'facts', facts);
+    await watch.look(t.signal);
+    return [...findings.values()].map(({ reason }) => reason).join();
+  };
+  assert.equal(await reasons(aSource('1-11')), '');
+  assert.equal(await reasons(aSource('1-11', { readOnly: false })), 'SourceWritable');
+  assert.equal(await reasons(new Error('connect ECONNREFUSED')), '');
+  assert.equal(await reasons(aSource('1-10', { uuid: 'a', readOnly: false })), '');
+  assert.equal(await reasons(new Error('MySQL error 1045: Access denied')), 'SourceUnreadable');
+  assert.equal(await reasons(aSource('1-12')), 'SourceWritten');
+  assert.equal(await reasons(new Error('connect ECONNREFUSED')), 'SourceWritten');
+  migration.settings.watch = undefined;
+  assert.equal(await reasons(aSource('1-12')), '');
+  assert.equal(migration.settings, null);
+});
