@@ -158,7 +158,7 @@ export interface MysqldServer {
       readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
     },
   ): Promise<string | null>;
-  /** Like `clone`, but the new data is what `loader` writes to an empty server. */
+  /** Like `clone`, but the new data is what `loader` writes to a new server. It resumes. */
   load(loader: Loader, signal: AbortSignal): Promise<void>;
   /** Removes folders that clone() kept. */
   dropPrevious(): Promise<void>;
@@ -190,8 +190,12 @@ export interface MysqldServer {
   readonly sql: MysqldSql;
 }
 
-/** Writes to a server on the member's own ports. @returns the GTID set that the data stands for */
-export type Loader = (sql: MysqldSql) => Promise<GtidSet>;
+/** Writes to a server on the member's own ports. Each step continues what an earlier call began. */
+export interface Loader {
+  /** It is not called again once it has returned the GTID set that the data stands for. */
+  copy(): Promise<GtidSet>;
+  finish(sql: MysqldSql): Promise<void>;
+}
 
 /** What a start has cost the data. */
 export interface RecoveryFindings {

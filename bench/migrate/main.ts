@@ -43,7 +43,11 @@ async function fill(megabytes: number): Promise<void> {
 }
 
 async function timed<T>(load: () => Promise<T>) {
-  await target.sql('SET sql_log_bin = 0', 'DROP DATABASE IF EXISTS shop');
+  await target.sql(
+    'SET sql_log_bin = 0',
+    'DROP DATABASE IF EXISTS shop',
+    'DROP DATABASE IF EXISTS radondb',
+  );
   const startedMs = performance.now();
   const result = await load();
   return { seconds: (performance.now() - startedMs) / 1000, ...result };

@@ -12,7 +12,7 @@ export type MigrationInput = { readonly source: ServerLogin } & (
   | { readonly kind: 'compare'; readonly target: ServerLogin }
 );
 
-/** `copy` and `compare` send their progress as messages. */
+/** `copy` and `compare` send their progress as messages. `copy` also sends `{ note }`. */
 export async function main(input: MigrationInput, context: WorkerContext): Promise<unknown> {
   const options = { signal: context.signal, onProgress: context.send };
   switch (input.kind) {
@@ -22,6 +22,7 @@ export async function main(input: MigrationInput, context: WorkerContext): Promi
       const { maxBytesPerSecond } = input;
       return await copySource(input, {
         ...options,
+        onNote: (note) => context.send({ note }),
         ...(maxBytesPerSecond && { maxBytesPerSecond }),
       });
     }

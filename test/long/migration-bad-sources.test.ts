@@ -175,7 +175,7 @@ for (const series of ['5.7', '8.4'] as const) {
       await assertEqualAfter(await copy());
     });
 
-    it('keeps to its rate, lets DDL run, and refuses a copy that DDL has overtaken', async () => {
+    it('keeps to its rate, lets DDL run, and copies a table again that DDL has overtaken', async () => {
       const rows = Array.from({ length: 300 }, (_, id) => `(${id}, REPEAT('x', 1000))`);
       await source.sql(
         'USE ledger',
@@ -195,21 +195,22 @@ for (const series of ['5.7', '8.4'] as const) {
         'RENAME TABLE wide TO wider',
         'TRUNCATE wider',
       ]) {
+        await target.forgetTransactions();
         let changed: Promise<number> | undefined;
         let copiedRows = 0;
         const onProgress = ({ phase, active }) => {
           copiedRows = active.find(({ table }) => table.includes('wide'))?.rows ?? copiedRows;
-          if (phase === 'rows') changed ??= source.sql(ddl).then(() => copiedRows);
+          if (phase === 'rows' && copiedRows > 0)
+            changed ??= source.sql(ddl).then(() => copiedRows);
         };
-        await assert.rejects(
-          copy({ maxBytesPerSecond: 30_000, onProgress }),
-          { code: 'SOURCE_CHANGED' },
-          ddl,
-        );
+        const notes = [];
+        const onNote = (note) => notes.push(note);
+        const copied = await copy({ maxBytesPerSecond: 100_000, onProgress, onNote });
+        assert.match(notes[0], /ledger.wider? needs another snapshot/, ddl);
+        await assertEqualAfter(copied);
         const rowsBefore = await changed;
-        assert.ok(rowsBefore < rows.length / 2, `${ddl} waited for ${rowsBefore} rows`);
+        assert.ok(rowsBefore < rows.length, `${ddl} waited for ${rowsBefore} rows`);
       }
-      await assertEqualAfter(await copy());
       await assert.rejects(copy(), { code: 'TARGET_NOT_EMPTY' });
       await target.sql('STOP REPLICA');
       await source.sql('DROP TABLE wider');

@@ -10,6 +10,7 @@ import type { ServerLogin } from '@radondb/mysql/client';
 import type { MysqlInstallation } from '@radondb/tools';
 import mysql, { type Connection } from 'mysql2/promise';
 import { SOURCE_PRIVILEGES } from '../../migration/src/check/server-rules.ts';
+import { DROP_CHECKPOINTS } from '../../migration/src/copy/checkpoints.ts';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
 
@@ -48,14 +49,12 @@ export async function startBareServer(installation: MysqlInstallation, options: 
     `--log-error=${log}`,
   ];
   const local = ['--bind-address=127.0.0.1', '--socket=mysql.sock', '--pid-file=mysqld.pid'];
-  const child = spawn(
-    installation.mysqld.file,
-    [...base, ...place, ...local, ...GTIDS, ...options],
-    {
+  const start = () =>
+    spawn(installation.mysqld.file, [...base, ...place, ...local, ...GTIDS, ...options], {
       stdio: 'ignore',
-    },
-  );
-  const exited = once(child, 'exit');
+    });
+  let child = start();
+  let exited = once(child, 'exit');
   const root: ServerLogin = {
     host: '127.0.0.1',
     port,
@@ -79,10 +78,13 @@ export async function startBareServer(installation: MysqlInstallation, options: 
     connections.push(connection.on('error', () => {}));
     return connection;
   };
-  const close = async () => {
-    for (const connection of connections) connection.destroy();
+  const kill = async () => {
     child.kill('SIGKILL');
     await exited;
+    for (const connection of connections.splice(0)) connection.destroy();
+  };
+  const close = async () => {
+    await kill();
     await rm(directory, { recursive: true, force: true });
   };
   const answers = async () => {
@@ -93,7 +95,7 @@ export async function startBareServer(installation: MysqlInstallation, options: 
     await close();
     throw error;
   });
-  const [session] = connections;
+  let [session] = connections;
   /** As root. Returns the rows of the last statement. */
   const sql = async (...statements: string[]) => {
     let rows: unknown;
@@ -105,7 +107,17 @@ export async function startBareServer(installation: MysqlInstallation, options: 
   const reset = isOld ? 'RESET MASTER' : 'RESET BINARY LOGS AND GTIDS';
   return {
     root,
-    session,
+    get session() {
+      return session;
+    },
+    kill,
+    /** After `kill`, on the same data and port. */
+    async restart() {
+      child = start();
+      exited = once(child, 'exit');
+      await eventually('mysqld answers again', answers, 300_000);
+      [session] = connections;
+    },
     is57,
     connect,
     sql,
@@ -121,7 +133,8 @@ export async function startBareServer(installation: MysqlInstallation, options: 
       );
       return login;
     },
-    forgetTransactions: () => sql('STOP REPLICA', 'RESET REPLICA ALL', reset),
+    /** Also the checkpoints of a copy, so that the next one starts from nothing. */
+    forgetTransactions: () => sql('STOP REPLICA', 'RESET REPLICA ALL', DROP_CHECKPOINTS, reset),
     /** Replicates what follows `gtids`, except for accounts. */
     follow: (source: ServerLogin, gtids: string) =>
       sql(

@@ -117,6 +117,12 @@ export function choosePrimary(
   return last && last.priority >= 0 && !isTried && !isSlower ? live : choice;
 }
 
+/** The member that was copying the source of a migration when its epoch ended. It can continue. */
+export function copierOf({ site, lineage }: ClusterState): string | null {
+  const last = lineage.at(-1);
+  return site?.migrates && last?.base === '' && last.barrier === null ? last.primary : null;
+}
+
 function chooseOnStandby(
   { state, site }: { readonly state: ClusterState; readonly site: SiteState },
   promises: readonly Promised[],
@@ -127,7 +133,9 @@ function chooseOnStandby(
   if (voters.length < quorum) return noFenceQuorum(state, voters, quorum);
   const able = voters.filter((p) => p.candidate && (preferences.only ?? p.member) === p.member);
   const ordered = order(able, voters, { state, preferences });
-  const lead = chooseLead(site, ordered, (member) => electedInVain(state, member));
+  const isCopier = (p: Promised): number => Number(p.member === copierOf(state));
+  const candidates = ordered.toSorted((a, b) => isCopier(b) - isCopier(a));
+  const lead = chooseLead(site, candidates, (member) => electedInVain(state, member));
   if (lead === null) {
     const message = `no available member has this site's data, and ${peerOf(state)} cannot provide it`;
     return { kind: 'wait', reason: 'NoCandidate', message };

@@ -6,7 +6,7 @@
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
 import { drainTimeMs, type ElectionSettings } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
-import { type Choice, choosePrimary, type Promised } from './choose.ts';
+import { type Choice, choosePrimary, copierOf, type Promised } from './choose.ts';
 import {
   type ClusterState,
   currentPrimaryship,
@@ -103,6 +103,8 @@ export const COORDINATION_TIMES: CoordinationTimes = Object.freeze({
 
 /** The longest wait for a faster candidate: a former primary may have to stop mysqld to answer. */
 const SLOW_PATIENCE_MS = 5_000;
+/** Long enough for a pod to move to another node. The cluster serves nothing yet. */
+const COPIER_PATIENCE_MS = 600_000;
 /** In one outage, a member is replaced by a faster one at most this often. */
 const MAX_OVERTAKES = 3;
 
@@ -165,6 +167,11 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
   // What a switchover prepared is ready; whoever has not promised yet follows it all the same.
   if (choice.member === planned?.to) return { do: 'elect', choice };
   const waited = view.choosableForMs ?? 0;
+  const copier = absentCopier(view);
+  if (copier !== null && waited < COPIER_PATIENCE_MS) {
+    const message = `waiting up to ${COPIER_PATIENCE_MS / 60_000} minutes for ${copier}, which can continue its copy of the source`;
+    return { do: 'wait', reason: 'MoreAnswers', message };
+  }
   const chosen = promises.find((p) => p.member === choice.member);
   const drainMs = (chosen?.live === true ? timeToOpenMs(chosen) : null) ?? 0;
   // Its applier keeps running meanwhile, so waiting for a faster candidate costs nothing.
@@ -185,6 +192,11 @@ function chooseNow(view: LeaderView, times: CoordinationTimes): LeaderDecision {
     };
   }
   return { do: 'elect', choice };
+}
+
+function absentCopier({ state, promises }: LeaderView): string | null {
+  const copier = state.config.voters.find((voter) => voter === copierOf(state));
+  return promises.some(({ member }) => member === copier) ? null : (copier ?? null);
 }
 
 /** Voters that are alive and have not answered. The old primary counts only with `withOld`. */

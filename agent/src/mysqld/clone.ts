@@ -11,7 +11,7 @@ import {
   runServer,
 } from '@radondb/mysql/server';
 import { messageOf } from '@radondb/runtime';
-import { removeDurably, syncTree } from '@radondb/runtime/files';
+import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { ReplicationSource } from '../ports.ts';
@@ -19,7 +19,7 @@ import { recordBase } from './disk-content.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { recordEmptiedTables } from './emptied-tables.ts';
 import { createEmptyServer, writeSecret } from './initialise.ts';
-import type { MysqldLayout } from './layout.ts';
+import { LOAD_FILE, type MysqldLayout } from './layout.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 import { startArgs } from './server-args.ts';
 import { adoptionFileContent } from './site-accounts.ts';
@@ -47,6 +47,9 @@ export interface CloneContext {
 export async function removeUnfinished(layout: MysqldLayout): Promise<void> {
   const folders = [layout.scratch, layout.incoming, layout.initialising];
   await killServersOf(folders, KILL_MS);
+  // First, so that a folder that is partly removed is never continued.
+  const loadFile = path.join(layout.incoming, LOAD_FILE);
+  if (await exists(loadFile)) await removeDurably(loadFile);
   for (const folder of folders) {
     await removeDurably(folder);
     await rm(`${folder}.sql`, { force: true });
@@ -175,10 +178,12 @@ export async function withServer<T>(
     readonly mode: 'closed' | 'scratch';
     readonly end: 'kill' | 'stop';
     readonly args?: readonly string[];
+    readonly patienceMs?: number;
   },
   work: (sql: MysqldSqlAdapter) => Promise<T>,
 ): Promise<T> {
   const { config, layout, signal } = context;
+  const { patienceMs = PATIENCE_MS[server.mode] } = server;
   const sql = context.connection(server.folder);
   let child: MysqldProcess | null = null;
   const onAbort = () => child?.signal('SIGKILL');
@@ -188,14 +193,14 @@ export async function withServer<T>(
       config,
       args: [...startArgs(config, server.folder, server.mode), ...(server.args ?? [])],
       logFile: layout.log,
-      deadlineMs: PATIENCE_MS[server.mode],
+      deadlineMs: patienceMs,
       signal,
       connect: async (deadlineMs) => await sql.connect(deadlineMs),
     });
     const result = await work(sql);
     if (server.end === 'stop') {
       await sql.partBeforeEnd();
-      await endCleanly(child, PATIENCE_MS[server.mode]);
+      await endCleanly(child, patienceMs);
     }
     return result;
   } finally {

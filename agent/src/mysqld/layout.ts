@@ -23,6 +23,8 @@ export interface MysqldLayout {
 export const BASE_FILE = 'radondb-base.json';
 /** A rewind that was begun and is not yet verified; beside the binlog that it cuts, so that it moves with the data. */
 export const REWIND_FILE = 'radondb-rewind.json';
+/** Inside `incoming`: it is an unfinished load, which can be continued. */
+export const LOAD_FILE = 'radondb-load.json';
 /** Folders of earlier data are `mysql.old-N`. */
 export const PREVIOUS_PREFIX = 'mysql.old-';
 /** Inside a data folder; written by mysqld. */

@@ -26,25 +26,27 @@ export interface SourceAccount {
 /** The digest of each imported account, by its quoted name. */
 export type Imported = ReadonlyMap<string, string>;
 
+/** It can be repeated after an interruption. */
 export async function importAccounts(
   session: WriteSession,
   accounts: readonly SourceAccount[],
   namespace: string,
 ): Promise<void> {
   await session.execute(renderStatement({ do: 'createClaims' }, 'shown'));
-  await session.execute(`CREATE TABLE ${TABLE} (
+  await session.execute(`CREATE TABLE IF NOT EXISTS ${TABLE} (
     account VARBINARY(1024) PRIMARY KEY, digest VARCHAR(64) NOT NULL
   ) ENGINE=InnoDB COMMENT='the accounts that the migration has copied; dropped at the cutover'`);
   for (const account of accounts) {
-    let digest = digestOf(account);
+    const record = (digest: string) =>
+      session.execute(`REPLACE INTO ${TABLE} VALUES (${quote(nameOf(account))}, '${digest}')`);
+    await record('');
     try {
       for (const statement of statementsOf(account, namespace)) await session.execute(statement);
+      await record(digestOf(account));
     } catch (error) {
       if (!(error instanceof MysqlStatementError && NOT_THERE_YET.includes(error.errno)))
         throw error;
-      digest = '';
     }
-    await session.execute(`INSERT INTO ${TABLE} VALUES (${quote(nameOf(account))}, '${digest}')`);
   }
 }
 

@@ -1,4 +1,4 @@
-/** SOURCE_CHANGED and NO_SNAPSHOT are temporary: the copy can simply be started again. */
+/** SOURCE_CHANGED and NO_SNAPSHOT are temporary: the copy can simply be continued later. */
 export class CopyError extends Error {
   override readonly name = 'CopyError';
   readonly code: 'SOURCE_CHANGED' | 'NO_SNAPSHOT' | 'TARGET_NOT_EMPTY' | 'COPY_FAILED';
@@ -7,11 +7,4 @@ export class CopyError extends Error {
     super(message);
     this.code = code;
   }
-}
-
-export function sourceChanged(what: string): CopyError {
-  return new CopyError(
-    'SOURCE_CHANGED',
-    `${what} changed on the source during the copy, so the copy has to start again. Do not run DDL on the source until the copy has finished.`,
-  );
 }

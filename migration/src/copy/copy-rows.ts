@@ -1,23 +1,12 @@
-/** Copies ranges of rows from a snapshot to the target. */
+/** Moves rows from a snapshot to the target, within the rate limit. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
-import {
-  displayName,
-  showCreateTable,
-  type TableScan,
-  type Visitor,
-  withoutCounter,
-} from '@radondb/mysql/rows';
-import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/mysql/sql';
-import { CopyError, sourceChanged } from './copy-error.ts';
-import type { SourceTable } from './source-schema.ts';
-import type { WasTruncated } from './truncation.ts';
+import { displayName, type Table } from '@radondb/mysql/rows';
+import { noteGarbage, rowCodec, toBytes } from '@radondb/mysql/sql';
+import { CopyError } from './copy-error.ts';
 
 const RANGE_BYTES = 512 * 1024;
-/** The statistics may understate the size of a row, so the first range only measures it. */
-const FIRST_RANGE_ROWS = 16;
-/** An unknown database, column, table or index, and a table that was rebuilt after the snapshot. */
-const DEFINITION_CHANGED = [1049, 1054, 1146, 1176, 1412];
+const DEADLOCK = 1213;
 
 export interface CopyLimits {
   readonly signal: AbortSignal;
@@ -25,114 +14,107 @@ export interface CopyLimits {
   readonly rangeBytes?: number | undefined;
 }
 
+export interface Thread {
+  /** A session in the snapshot, which has set the savepoint `unlocked`. */
+  readonly reader: ByteConnection;
+  readonly loader: ByteConnection;
+}
+
+export interface Transfer {
+  readonly table: Table;
+  /** `table WHERE condition` on the source. */
+  readonly from: string;
+  /** `INSERT INTO table` or `REPLACE INTO table` on the target. */
+  readonly into: string;
+  onLoaded(rows: number, bytes: number): void;
+}
+
 export class RowCopy {
   bytes = 0;
-  readonly #control: ByteConnection;
-  readonly #wasTruncated: WasTruncated;
+  readonly rangeBytes: number;
   readonly #limits: CopyLimits;
-  readonly #rangeBytes: number;
   readonly #maxStatementBytes: number;
   /** When the rate limit allows the next statement. */
   #dueMs = 0;
 
-  /** `control` is a session on the source that is not in the snapshot. */
-  constructor(
-    { control, wasTruncated }: { control: ByteConnection; wasTruncated: WasTruncated },
-    limits: CopyLimits,
-    maxAllowedPacket: number,
-  ) {
-    this.#control = control;
-    this.#wasTruncated = wasTruncated;
+  constructor(limits: CopyLimits, maxAllowedPacket: number) {
     this.#limits = limits;
     this.#maxStatementBytes = maxAllowedPacket - 1024;
     const perQuarterSecond = (limits.maxBytesPerSecond ?? Number.POSITIVE_INFINITY) / 4;
     const wanted = limits.rangeBytes ?? RANGE_BYTES;
-    this.#rangeBytes = Math.min(wanted, perQuarterSecond, maxAllowedPacket / 4);
+    this.rangeBytes = Math.min(wanted, perQuarterSecond, maxAllowedPacket / 4);
   }
 
-  /** @param reader a session in the snapshot, which has set the savepoint `unlocked` */
-  thread(reader: ByteConnection, loader: ByteConnection): Visitor {
-    return {
-      visit: (scan) => this.#copyRange(reader, loader, scan).catch(explain(scan)),
-      finish: (scan) => this.#assertUnchanged(scan.table as SourceTable).catch(explain(scan)),
-    };
-  }
-
-  async #copyRange(reader: ByteConnection, loader: ByteConnection, scan: TableScan): Promise<void> {
-    const { schema, name, columns } = scan.table;
-    const codec = rowCodec(columns.filter(({ generated }) => generated === 'no'));
-    const head = toBytes(`INSERT INTO ${quoteName(schema, name)} (${codec.names}) VALUES `);
+  async transfer({ reader, loader }: Thread, transfer: Transfer): Promise<void> {
+    const { table, from, into, onLoaded } = transfer;
+    const codec = rowCodec(table.columns.filter(({ generated }) => generated === 'no'));
+    const head = toBytes(`${into} (${codec.names}) VALUES `);
     let tuples: string[] = [];
     let bytes = 0;
     const flush = (): Promise<void> => {
       const statement = head + tuples.join(',');
-      const rows = tuples.length;
-      scan.rowBytes = bytes / rows;
+      const size = [tuples.length, bytes] as const;
       tuples = [];
       bytes = 0;
-      return this.#load(loader, scan, statement, rows);
+      return this.#load(loader, table, statement).then(() => onLoaded(...size));
     };
-    const maxRows = scan.rows === 0 ? FIRST_RANGE_ROWS : undefined;
-    const range = await scan.nextRange(reader, this.#rangeBytes, maxRows);
-    if (range !== null)
-      await reader.run(toBytes(`SELECT ${codec.select} FROM ${range}`), (row) => {
-        const tuple = codec.tuple(row);
-        const isFull = bytes > 0 && bytes + tuple.length > 2 * this.#rangeBytes;
-        const loaded = isFull ? flush() : undefined;
-        tuples.push(tuple);
-        bytes += tuple.length + 1;
-        return loaded;
-      });
-    // This releases the metadata lock before any wait for the target or the rate limit. DDL that
-    // waits for that lock would make the source's clients wait too.
-    await reader.run('ROLLBACK TO SAVEPOINT unlocked');
+    await reader.run(toBytes(`SELECT ${codec.select} FROM ${from}`), (row) => {
+      const tuple = codec.tuple(row);
+      const isFull = bytes > 0 && bytes + tuple.length > 2 * this.rangeBytes;
+      const loaded = isFull ? flush() : undefined;
+      tuples.push(tuple);
+      bytes += tuple.length + 1;
+      return loaded;
+    });
+    await unlock(reader);
     if (tuples.length > 0) await flush();
   }
 
-  async #load(loader: ByteConnection, scan: TableScan, statement: string, rows: number) {
+  /** Waits until the rate limit allows this many more bytes. */
+  async pace(bytes: number): Promise<void> {
     const { maxBytesPerSecond, signal } = this.#limits;
+    if (maxBytesPerSecond === undefined) return;
+    const nowMs = performance.now();
+    this.#dueMs = Math.max(this.#dueMs, nowMs) + (1000 * bytes) / maxBytesPerSecond;
+    await delay(this.#dueMs - nowMs, undefined, { signal });
+  }
+
+  async #load(loader: ByteConnection, table: Table, statement: string): Promise<void> {
     if (statement.length > this.#maxStatementBytes)
       throw new CopyError(
         'COPY_FAILED',
-        `A row of ${displayName(scan.table)} needs a statement of ${statement.length} bytes. Raise spec.mysql.config.max_allowed_packet above that.`,
+        `A row of ${displayName(table)} needs a statement of ${statement.length} bytes. Raise spec.mysql.config.max_allowed_packet above that.`,
       );
-    if (maxBytesPerSecond !== undefined) {
-      const nowMs = performance.now();
-      this.#dueMs = Math.max(this.#dueMs, nowMs) + (1000 * statement.length) / maxBytesPerSecond;
-      await delay(this.#dueMs - nowMs, undefined, { signal });
-    }
-    await loader.run(statement).catch((error: Error) => {
-      const what = `Cannot load rows into ${displayName(scan.table)} on the target`;
-      throw new CopyError('COPY_FAILED', `${what}: ${withoutValues(error.message)}.`);
-    });
-    scan.rows += rows;
+    await this.pace(statement.length);
+    await onTarget(table, () => loader.run(statement));
     this.bytes += statement.length;
     noteGarbage(statement.length);
   }
+}
 
-  /** A snapshot does not cover definitions, and the copy does not block DDL. */
-  async #assertUnchanged(table: SourceTable): Promise<void> {
-    const create = await showCreateTable(this.#control, table);
-    const createdAt = await this.#control.value(
-      `SELECT CREATE_TIME FROM information_schema.TABLES WHERE TABLE_SCHEMA = ${textLiteral(table.schema)} AND TABLE_NAME = ${textLiteral(table.name)}`,
-    );
-    const isSame = withoutCounter(create) === withoutCounter(table.create);
-    if (!isSame || createdAt !== table.createdAt || (await this.#wasTruncated(table)))
-      throw sourceChanged(`The table ${displayName(table)}`);
+/**
+ * Releases the metadata lock, before any wait for the target or the rate limit. DDL that waits for
+ * that lock would make the source's clients wait too.
+ */
+export async function unlock(reader: ByteConnection): Promise<void> {
+  await reader.run('ROLLBACK TO SAVEPOINT unlocked');
+}
+
+/** Runs one statement. Those that insert where rows were deleted can deadlock, and are repeated. */
+export async function onTarget<T>(table: Table, run: () => Promise<T>): Promise<T> {
+  for (;;) {
+    try {
+      return await run();
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error;
+      if (error.errno === DEADLOCK) continue;
+      const what = `Cannot load rows into ${displayName(table)} on the target`;
+      throw new CopyError('COPY_FAILED', `${what}: ${withoutValues(error.message)}.`);
+    }
   }
 }
 
 /** The message reaches the cluster's status, whose readers may not be allowed to see the data. */
-function withoutValues(message: string): string {
+export function withoutValues(message: string): string {
   return message.replace(/(entry|value:?|near) '.*'(?= for | at line)/s, '$1 (not shown)');
-}
-
-function explain({ table }: TableScan): (error: unknown) => never {
-  return (error) => {
-    if (!(error instanceof SqlError)) throw error;
-    if (DEFINITION_CHANGED.includes(error.errno ?? 0))
-      throw sourceChanged(`The table ${displayName(table)}`);
-    const what = `Cannot read ${displayName(table)} from the source`;
-    throw new CopyError('COPY_FAILED', `${what}: ${error.message}.`);
-  };
 }

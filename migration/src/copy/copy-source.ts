@@ -1,36 +1,22 @@
 /**
- * Copies all user schemas of a live server into an empty one, as of one GTID set. It only reads
- * from the source. Run it in a worker process. See docs/design/row-copy.md.
+ * Copies all user schemas of a live server, as of one GTID set. It only reads from the source. Run
+ * it in a worker process. See docs/design/row-copy.md.
  */
-import type { CopyProgress } from '@radondb/api/agent-protocol';
-import {
-  type ByteConnection,
-  findCorrections,
-  type ServerLogin,
-  SqlError,
-} from '@radondb/mysql/client';
-import { isDropped, openReader, TableWalk, withSessions } from '@radondb/mysql/rows';
-import { limitGarbage, quoteName } from '@radondb/mysql/sql';
-import { CopyError, sourceChanged } from './copy-error.ts';
-import { type CopyLimits, RowCopy } from './copy-rows.ts';
-import { openSnapshot } from './snapshot.ts';
-import { fingerprint, readDefiners, readSourceSchema } from './source-schema.ts';
-import {
-  clearTarget,
-  createPrograms,
-  createTables,
-  createViews,
-  openLoader,
-  withDefiners,
-} from './target.ts';
-import { watchTruncation } from './truncation.ts';
+import { type ServerLogin, SqlError } from '@radondb/mysql/client';
+import { openReader, withSessions } from '@radondb/mysql/rows';
+import { limitGarbage } from '@radondb/mysql/sql';
+import { nameList } from '@radondb/runtime';
+import { CopyError } from './copy-error.ts';
+import { copyPass, type PassOptions } from './copy-pass.ts';
+import { RowCopy } from './copy-rows.ts';
+import { assertNoTransactions, createPrograms, openLoader } from './target.ts';
 
-export interface CopyOptions extends CopyLimits {
+/** A source that overtakes every snapshot must not be kept busy without a pause. */
+const MOST_PASSES = 5;
+
+export interface CopyOptions extends PassOptions {
   /** Each has a session on both servers. Default: 4. */
   readonly threads?: number | undefined;
-  /** How long to wait for a moment in which a snapshot is possible. Default: 10 minutes. */
-  readonly snapshotTimeoutMs?: number | undefined;
-  readonly onProgress?: ((progress: CopyProgress) => void) | undefined;
 }
 
 export interface CopyResult {
@@ -38,6 +24,7 @@ export interface CopyResult {
   readonly gtids: string;
   readonly tables: number;
   readonly rows: number;
+  /** Only what this call has loaded. */
   readonly bytes: number;
 }
 
@@ -47,8 +34,9 @@ interface Logins {
 }
 
 /**
- * The target must be writable for its account and have no GTIDs. Its user schemas are dropped
- * first, so a failed copy can be repeated.
+ * The target must be writable for its account and have no GTIDs. The copy continues from the
+ * checkpoints that it finds there, and drops everything else in the user schemas. The caller drops
+ * the checkpoints before anything else writes to the tables.
  *
  * @throws CopyError, or the reason of the signal
  */
@@ -63,67 +51,32 @@ export async function copySource(logins: Logins, options: CopyOptions): Promise<
 }
 
 async function copy(logins: Logins, options: CopyOptions): Promise<CopyResult> {
-  const { signal, threads = 4, onProgress = () => {} } = options;
+  const { signal } = options;
   const control = await openReader(logins.source, signal);
-  const target = await openLoader(logins.target, signal);
-  await clearTarget(target);
-  const sessions = await Promise.all(
-    Array.from({ length: threads }, async () => ({
+  const target = await openLoader(logins.target, 0, signal);
+  await assertNoTransactions(target);
+  const threads = await Promise.all(
+    Array.from({ length: options.threads ?? 4 }, async (_, at) => ({
       reader: await openReader(logins.source, signal),
-      loader: await openLoader(logins.target, signal),
+      loader: await openLoader(logins.target, at + 1, signal),
     })),
   );
-  const readers = sessions.map(({ reader }) => reader);
-  const snapshot = await takeSnapshot(logins.source, control, readers, options);
-  const { schema, definers, gtids, wasTruncated } = snapshot;
-  onProgress({ ...new TableWalk(schema.tables).progress(), phase: 'definitions', bytes: 0 });
-  await createTables(target, schema, snapshot.corrections);
-  // Everything is created before the rows, so that a definition that fails does so at once.
-  await withDefiners(target, definers, async () => {
-    await createPrograms(target, schema, schema.programs);
-    await createViews(target, schema.views);
-  });
-  const triggers = schema.programs.filter(({ kind }) => kind === 'TRIGGER');
-  for (const { schema: database, name } of triggers)
-    await target.rows(`DROP TRIGGER ${quoteName(database, name)}`);
-  const maxAllowedPacket = Number(await target.value('SELECT @@max_allowed_packet'));
-  const rows = new RowCopy({ control, wasTruncated }, options, maxAllowedPacket);
-  const walk = new TableWalk(schema.tables);
-  await walk.run(
-    sessions.map(({ reader, loader }) => rows.thread(reader, loader)),
-    (progress) => onProgress({ ...progress, phase: 'rows', bytes: rows.bytes }),
-  );
-  await Promise.all([control, ...readers].map((session) => session.end()));
-  onProgress({ ...walk.progress(), phase: 'programs', bytes: rows.bytes });
-  await createPrograms(target, schema, triggers);
-  await Promise.all([target, ...sessions.map(({ loader }) => loader)].map((it) => it.end()));
-  return { gtids, tables: schema.tables.length, rows: walk.progress().rows, bytes: rows.bytes };
-}
-
-/** Definitions that are the same before and after the snapshot began are those of the snapshot. */
-async function takeSnapshot(
-  login: ServerLogin,
-  control: ByteConnection,
-  readers: readonly ByteConnection[],
-  { signal, snapshotTimeoutMs: timeoutMs = 600_000, onProgress = () => {} }: CopyOptions,
-) {
-  try {
-    const before = await readSourceSchema(control);
-    const { tables } = before;
-    const waiting = { ...new TableWalk(tables).progress(), phase: 'snapshot', bytes: 0 } as const;
-    onProgress(waiting);
-    const everything = new Map([...before.databases.keys()].map((name) => [name, null]));
-    const corrections = await findCorrections(control, everything, 'read-only');
-    const definers = await readDefiners(control);
-    const onWait = (waitingFor: string): void => onProgress({ ...waiting, waitingFor });
-    const request = { login, control, readers, tables, signal, timeoutMs, onWait };
-    const wasTruncated = await watchTruncation(control, before.series);
-    const gtids = await openSnapshot(request);
-    await Promise.all(readers.map((reader) => reader.run('SAVEPOINT unlocked')));
-    const schema = await readSourceSchema(control);
-    if (fingerprint(schema) !== fingerprint(before)) throw sourceChanged('A definition');
-    return { schema, corrections, definers, gtids, wasTruncated };
-  } catch (error) {
-    throw error instanceof SqlError && isDropped(error.errno) ? sourceChanged('A table') : error;
+  const rows = new RowCopy(options, Number(await target.value('SELECT @@max_allowed_packet')));
+  const sessions = { login: logins.source, control, target, threads, rows };
+  let pass = await copyPass(sessions, options);
+  for (let passes = 1; pass.obstacles.length > 0; passes += 1) {
+    if (passes === MOST_PASSES)
+      throw new CopyError(
+        'SOURCE_CHANGED',
+        `The source has overtaken ${passes} snapshots in a row: ${nameList(pass.obstacles)}. Prevent that until the copy has finished.`,
+      );
+    pass = await copyPass(sessions, options);
   }
+  const { gtids, wanted, progress } = pass;
+  await Promise.all([control, ...threads.map(({ reader }) => reader)].map((it) => it.end()));
+  options.onProgress?.({ ...progress, phase: 'programs', bytes: rows.bytes });
+  const triggers = wanted.programs.filter(({ kind }) => kind === 'TRIGGER');
+  await createPrograms(target, wanted, triggers);
+  await Promise.all([target, ...threads.map(({ loader }) => loader)].map((it) => it.end()));
+  return { gtids, tables: wanted.tables.length, rows: progress.rows, bytes: rows.bytes };
 }

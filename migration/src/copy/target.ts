@@ -2,16 +2,15 @@
 import type { AccountName } from '@radondb/mysql/accounts';
 import {
   ByteConnection,
-  type Correction,
   quote,
   quoteAccount,
   type ServerLogin,
   SqlError,
 } from '@radondb/mysql/client';
 import { displayName, executedGtids } from '@radondb/mysql/rows';
-import { isUserSchema, type Named, quoteName, withoutObsoleteModes } from '@radondb/mysql/sql';
+import { type Named, quoteName, withoutObsoleteModes } from '@radondb/mysql/sql';
 import { CopyError } from './copy-error.ts';
-import type { Program, SourceSchema, View } from './source-schema.ts';
+import type { Program, SourceSchema, SourceTable, View } from './source-schema.ts';
 import { createProgram, createTable } from './target-statements.ts';
 
 /** Not strict, so that zero and invalid dates load; 0 stays 0 in an AUTO_INCREMENT column. */
@@ -20,41 +19,34 @@ const LOAD_SETTINGS = `SET NAMES utf8mb4, sql_log_bin = 0, transaction_read_only
   foreign_key_checks = 0, innodb_strict_mode = 0, explicit_defaults_for_timestamp = 1,
   sql_require_primary_key = 0, sql_generate_invisible_primary_key = 0,
   restrict_fk_on_non_standard_key = 0, long_query_time = 3600`;
+const STAND_IN = 'stands in for a definer during the copy';
 
-export async function openLoader(login: ServerLogin, signal: AbortSignal): Promise<ByteConnection> {
+/**
+ * Waits until the session with this number of an earlier attempt has ended: the server may still
+ * be running its last statement.
+ */
+export async function openLoader(login: ServerLogin, number: number, signal: AbortSignal) {
   const connection = await ByteConnection.open(login, signal);
   await connection.run(LOAD_SETTINGS);
+  // Without gap locks, threads that delete rows rarely wait for each other.
+  await connection.run('SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED');
+  await connection.run(`DO GET_LOCK('radondb copy ${number}', -1)`);
   return connection;
 }
 
-/** Removes what an earlier attempt has left. A server with transactions is never emptied. */
-export async function clearTarget(target: ByteConnection): Promise<void> {
+/** A server with transactions is never overwritten. */
+export async function assertNoTransactions(target: ByteConnection): Promise<void> {
   const gtids = await executedGtids(target);
   if (gtids !== '')
     throw new CopyError(
       'TARGET_NOT_EMPTY',
       `Cannot copy into a server that has executed transactions (${gtids}).`,
     );
-  for (const [name = ''] of await target.rows(
-    `SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')}`,
-  ))
-    await target.rows(`DROP DATABASE ${quoteName(name)}`);
 }
 
-export async function createTables(
-  target: ByteConnection,
-  { databases, tables, series }: SourceSchema,
-  corrections: readonly Correction[],
-): Promise<void> {
-  for (const [name, collation] of databases)
-    await target.rows(`CREATE DATABASE ${quoteName(name)} COLLATE ${quote(collation)}`);
-  for (const table of tables) {
-    const create = corrections
-      .filter((it) => it.table === quoteName(table.schema, table.name))
-      .reduce((sql, { apply }) => apply(sql), table.create);
-    await target.rows(`USE ${quoteName(table.schema)}`);
-    await target.run(createTable(create, series)).catch(failure('table', table));
-  }
+export async function createTableOn(target: ByteConnection, table: SourceTable, series: number) {
+  await target.rows(`USE ${quoteName(table.schema)}`);
+  await target.run(createTable(table.create, series)).catch(failure('table', table));
 }
 
 export async function createPrograms(
@@ -95,17 +87,26 @@ export async function withDefiners(
   definers: readonly AccountName[],
   work: () => Promise<void>,
 ): Promise<void> {
+  // An interrupted attempt may have left some.
+  await dropStandIns(target);
   const existing = (await target.rows('SELECT User, Host FROM mysql.user')).map(String);
   const missing = definers
     .filter(({ user, host }) => !existing.includes(String([user, host])))
     .map(({ user, host }) => quoteAccount(user, host));
   for (const account of missing) {
-    const unusable = `IDENTIFIED BY ${quote(`${crypto.randomUUID()}Aa`)} ACCOUNT LOCK`;
+    const unusable = `IDENTIFIED BY ${quote(`${crypto.randomUUID()}Aa`)} ACCOUNT LOCK COMMENT '${STAND_IN}'`;
     await target.rows(`CREATE USER ${account} ${unusable}`);
     await target.rows(`GRANT SELECT, EXECUTE ON *.* TO ${account}`);
   }
   await work();
-  for (const account of missing) await target.rows(`DROP USER ${account}`);
+  await dropStandIns(target);
+}
+
+async function dropStandIns(target: ByteConnection): Promise<void> {
+  for (const [user = '', host = ''] of await target.rows(
+    `SELECT User, Host FROM mysql.user WHERE User_attributes->>'$.metadata.comment' = '${STAND_IN}'`,
+  ))
+    await target.rows(`DROP USER ${quoteAccount(user, host)}`);
 }
 
 /** Runs a statement in the schema and the character set that it was first run in. */

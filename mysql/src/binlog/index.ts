@@ -3,6 +3,7 @@
 export * from './binlog-files.ts';
 export { BinlogTail } from './binlog-tail.ts';
 export * from './changes.ts';
+export * from './dump.ts';
 export { BinlogCorruptError, BinlogEncryptedError } from './errors.ts';
 export * from './event-reader.ts';
 export { EVENT_TYPE } from './event-types.ts';
@@ -12,8 +13,10 @@ export * from './long-transactions.ts';
 export { xaInPayload } from './payload.ts';
 export { queryLayout } from './query-event.ts';
 export { readEvents } from './read-events.ts';
+export * from './row-images.ts';
 export { type BinlogScan, scanBinlog, scanRelayLogs } from './scan.ts';
 export { readPreviousGtids, scanLogFile } from './scan-file.ts';
+export { decodeTableMap, type TableMap } from './table-map.ts';
 export { BinlogTailCollector, type BinlogTailSummary } from './tail.ts';
 export * from './transaction-scanner.ts';
 export { type BinlogTransaction, TransactionTracker } from './transactions.ts';

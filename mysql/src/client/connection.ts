@@ -1,6 +1,7 @@
 /** A MySQL session that sends and receives bytes without converting them. */
 import { addAbortListener } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import mysql, {
   type Connection,
   type FieldPacket,
@@ -30,6 +31,20 @@ export class SqlError extends Error {
     super(message);
     this.errno = errno;
   }
+}
+
+/** What the driver needs to run a command that it does not implement. Its types omit this. */
+interface DriverInternals {
+  sequenceId: number;
+  write(bytes: Buffer): void;
+  /** `execute` is called once without a packet, and then with each until it returns true. */
+  addCommand(command: { execute(packet?: DriverPacket): boolean }): void;
+}
+
+interface DriverPacket {
+  isError(): boolean;
+  asError(encoding: string): QueryError;
+  readBuffer(): Buffer;
 }
 
 /** Shutdown, killed query and killed session: the statement may have committed before that. */
@@ -125,6 +140,42 @@ export class ByteConnection {
           drained.then(() => this.#connection.resume(), reject);
         });
     });
+  }
+
+  /**
+   * Sends a command of the replication protocol, and yields the events that answer it. The
+   * session cannot be used afterwards.
+   *
+   * @throws SqlError
+   */
+  replies(command: Buffer): AsyncIterable<Buffer> {
+    const driver = this.#connection as unknown as DriverInternals;
+    const replies = new Readable({
+      objectMode: true,
+      highWaterMark: 4,
+      read: () => this.#connection.resume(),
+    });
+    const fail = (error: SqlError): void => void replies.destroy(error);
+    this.#waiting.add(fail);
+    const execute = (packet?: DriverPacket): boolean => {
+      if (packet === undefined) {
+        const header = Buffer.alloc(4);
+        header.writeUIntLE(command.length, 0, 3);
+        driver.sequenceId = 1;
+        driver.write(Buffer.concat([header, command]));
+      } else if (packet.isError()) fail(toSqlError(packet.asError('latin1')));
+      else {
+        const bytes = packet.readBuffer();
+        // Only the end of the binlog begins with another byte.
+        const event = bytes[0] === 0 ? Buffer.from(bytes.subarray(1)) : null;
+        if (event === null) this.#waiting.delete(fail);
+        if (!replies.push(event)) this.#connection.pause();
+      }
+      return false;
+    };
+    if (this.#loss === null) driver.addCommand({ execute });
+    else fail(this.#loss);
+    return replies;
   }
 
   /** Runs a query that is given as text. NULL is returned as the empty string. */

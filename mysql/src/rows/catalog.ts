@@ -94,3 +94,8 @@ export async function showCreateTable(
 export function withoutCounter(create: string): string {
   return create.replace(/^(\).*?) AUTO_INCREMENT=\d+/m, '$1');
 }
+
+/** What `withoutCounter` removes: the next AUTO_INCREMENT value, or the empty string. */
+export function counterOf(create: string): string {
+  return /^\).*? AUTO_INCREMENT=(\d+)/m.exec(create)?.[1] ?? '';
+}

@@ -1,6 +1,6 @@
 /** Divides a table into ranges of its primary key, so that each is read by a short statement. */
 import type { ByteConnection } from '../client/connection.ts';
-import { quoteName, toBytes } from '../sql/names.ts';
+import { type Named, quoteName, toBytes } from '../sql/names.ts';
 import { type Column, displayName, type Table } from './catalog.ts';
 
 /** ENUM, SET, BIT and floating-point keys are not searched by range in the order of their index. */
@@ -18,6 +18,17 @@ export function rangeKey({ primaryKey }: Table): Column[] {
   return primaryKey.slice(0, unusable < 0 ? undefined : unusable).map(({ column }) => column);
 }
 
+/** The table `name`, with the definition of `table`, as a statement over a range names it. */
+export function fromByKey(table: Table, { schema, name }: Named): string {
+  return `${quoteName(schema, name)}${rangeKey(table).length > 0 ? ' FORCE INDEX (PRIMARY)' : ''}`;
+}
+
+export interface ScannedRange {
+  readonly condition: string;
+  /** The condition for the rows after this range. */
+  readonly rest: string;
+}
+
 export class TableScan {
   readonly table: Table;
   /** The rows that have been processed. */
@@ -28,11 +39,15 @@ export class TableScan {
   rowBytes: number;
   readonly #key: readonly Column[];
   /** The condition for the rows after the last range. */
-  #rest = 'TRUE';
+  #rest: string;
+  readonly #within: string;
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(table: Table) {
+  /** `rest` of an earlier scan's range continues that scan. `within` is a condition for all rows. */
+  constructor(table: Table, { rest = 'TRUE', within = 'TRUE' } = {}) {
     this.table = table;
+    this.#rest = rest;
+    this.#within = within;
     this.rowBytes = table.bytes / Math.max(1, table.rows);
     this.#key = rangeKey(table);
   }
@@ -41,37 +56,44 @@ export class TableScan {
    * The next range as `table WHERE condition`, or null at the end. The ranges cover all possible
    * keys, so they also divide the rows of another server.
    */
-  nextRange(
+  async nextRange(connection: ByteConnection, bytes: number): Promise<string | null> {
+    const range = await this.next(connection, bytes);
+    return range && `${fromByKey(this.table, this.table)} WHERE ${range.condition}`;
+  }
+
+  /** Calls resolve in the order of their ranges. */
+  next(
     connection: ByteConnection,
     bytes: number,
     maxRows = MAX_RANGE_ROWS,
-  ): Promise<string | null> {
+  ): Promise<ScannedRange | null> {
     const next = this.#queue.then(() => this.#next(connection, bytes, maxRows));
     this.#queue = next.catch(() => {});
     return next;
   }
 
-  async #next(connection: ByteConnection, bytes: number, maxRows: number): Promise<string | null> {
+  async #next(connection: ByteConnection, bytes: number, maxRows: number) {
     if (this.isExhausted) return null;
-    const name = quoteName(this.table.schema, this.table.name);
     const key = this.#key;
+    const rest = `(${this.#rest}) AND (${this.#within})`;
+    const all = { condition: rest, rest: 'FALSE' };
     if (key.length === 0) {
       this.isExhausted = true;
-      return `${name} WHERE TRUE`;
+      return all;
     }
-    const rest = `${name} FORCE INDEX (PRIMARY) WHERE (${this.#rest})`;
+    const from = `${fromByKey(this.table, this.table)} WHERE ${rest}`;
     const list = key.map((column) => quoteName(column.name)).join(', ');
     const rows = Math.min(maxRows, Math.ceil(bytes / Math.max(1, this.rowBytes)));
     let last: string[] = [];
     await connection.run(
-      toBytes(`SELECT ${list} FROM ${rest} ORDER BY ${list} LIMIT 1 OFFSET ${rows - 1}`),
+      toBytes(`SELECT ${list} FROM ${from} ORDER BY ${list} LIMIT 1 OFFSET ${rows - 1}`),
       (row) => {
         last = key.map((column, at) => keyLiteral(column, row[at] ?? Buffer.alloc(0)));
       },
     );
     if (last.length === 0) {
       this.isExhausted = true;
-      return rest;
+      return all;
     }
     const after = keyCondition(key, last, '>');
     if (after === this.#rest)
@@ -79,7 +101,7 @@ export class TableScan {
         `The primary key of ${displayName(this.table)} does not return rows in order`,
       );
     this.#rest = after;
-    return `${rest} AND (${keyCondition(key, last, '<=')})`;
+    return { condition: `${rest} AND (${keyCondition(key, last, '<=')})`, rest: after };
   }
 }
 

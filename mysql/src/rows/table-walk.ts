@@ -10,6 +10,12 @@ export interface Visitor {
   finish?(scan: TableScan): Promise<void>;
 }
 
+export interface WalkOptions {
+  /** For visitors that count rows themselves, including those of an earlier walk. */
+  readonly rowsDone?: (table: Table) => number;
+  readonly isSmallestFirst?: boolean;
+}
+
 const PROGRESS_MS = 1_000;
 
 export class TableWalk {
@@ -19,11 +25,16 @@ export class TableWalk {
   readonly #active = new Map<TableScan, number>();
   readonly #done = new Set<TableScan>();
   readonly #startedMs = performance.now();
+  readonly #rowsDone: WalkOptions['rowsDone'];
+  readonly #startedAt: number;
 
-  constructor(tables: readonly Table[]) {
+  constructor(tables: readonly Table[], { rowsDone, isSmallestFirst }: WalkOptions = {}) {
     this.#scans = tables.map((table) => new TableScan(table));
     // The largest is taken first, so that a table that cannot be divided does not end up last.
     this.#waiting = this.#scans.toSorted((a, b) => a.table.bytes - b.table.bytes);
+    if (isSmallestFirst) this.#waiting.reverse();
+    this.#rowsDone = rowsDone;
+    this.#startedAt = this.#fraction();
   }
 
   /** @param visitors one for each thread */
@@ -39,29 +50,41 @@ export class TableWalk {
   }
 
   progress(): TableProgress {
-    const total = (scan: TableScan): number =>
-      this.#done.has(scan) ? scan.rows : Math.max(scan.rows, scan.table.rows);
-    const share = (scan: TableScan): number =>
-      this.#done.has(scan) ? 1 : Math.min(0.99, scan.rows / Math.max(1, total(scan)));
-    const sum = (of: (scan: TableScan) => number): number =>
-      this.#scans.reduce((result, scan) => result + of(scan), 0);
-    const weight = ({ table }: TableScan): number => Math.max(1, table.bytes);
-    const bytes = sum(weight);
-    const fraction = bytes === 0 ? 1 : sum((scan) => weight(scan) * share(scan)) / bytes;
+    const fraction = this.#fraction();
+    const gained = fraction - this.#startedAt;
     const seconds = (performance.now() - this.#startedMs) / 1000;
+    const total = (scan: TableScan): number => this.#total(scan);
+    const left = gained > 0 ? Math.ceil((seconds * (1 - fraction)) / gained) : null;
     return {
       tablesDone: this.#done.size,
       tablesTotal: this.#scans.length,
-      rows: sum((scan) => scan.rows),
-      rowsTotal: sum(total),
+      rows: this.#sum((scan) => scan.rows),
+      rowsTotal: this.#sum(total),
       percent: Math.floor(100 * fraction),
-      secondsLeft: fraction === 0 ? null : Math.ceil((seconds * (1 - fraction)) / fraction),
+      secondsLeft: fraction === 1 ? 0 : left,
       active: [...this.#active.keys()].map((scan) => ({
         table: displayName(scan.table),
         rows: scan.rows,
         rowsTotal: total(scan),
       })),
     };
+  }
+
+  #fraction(): number {
+    for (const scan of this.#scans) scan.rows = this.#rowsDone?.(scan.table) ?? scan.rows;
+    const share = (scan: TableScan): number =>
+      this.#done.has(scan) ? 1 : Math.min(0.99, scan.rows / Math.max(1, this.#total(scan)));
+    const weight = ({ table }: TableScan): number => Math.max(1, table.bytes);
+    const bytes = this.#sum(weight);
+    return bytes === 0 ? 1 : this.#sum((scan) => weight(scan) * share(scan)) / bytes;
+  }
+
+  #total(scan: TableScan): number {
+    return this.#done.has(scan) ? scan.rows : Math.max(scan.rows, scan.table.rows);
+  }
+
+  #sum(of: (scan: TableScan) => number): number {
+    return this.#scans.reduce((result, scan) => result + of(scan), 0);
   }
 
   async #work(visitor: Visitor): Promise<void> {

@@ -8,6 +8,7 @@ import type {
 } from '@radondb/api/agent-protocol';
 import { MOST_LISTED } from '@radondb/api/v1';
 import { importAccounts } from '@radondb/migration/accounts';
+import { DROP_CHECKPOINTS } from '@radondb/migration/checkpoints';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { messageOf } from '@radondb/runtime';
 import { describeFinding, problemOfCheck, progressOf } from '../../migration/problems.ts';
@@ -18,9 +19,12 @@ import type { MemberContext } from '../context.ts';
 import { targetFacts, targetLogin } from './target.ts';
 
 const CHECK_AGAIN_MS = 10_000;
-/** A copy that keeps failing must not keep the source busy. A change of the spec ends the wait. */
+/** A copy that fails without progress must not keep the source busy. A change of the spec ends the wait. */
 const COPY_AGAIN_MS = { first: 10_000, most: 3_600_000 };
 const ACCOUNTS_MS = 600_000;
+const MOST_NOTES = 5;
+
+type CopyMessage = CopyProgress | { readonly note: string };
 
 const NO_GTID: MigrationProblem = {
   reason: 'SourceHasNoGtid',
@@ -48,6 +52,7 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
   const { server, memory, log } = context;
   const { migration } = memory;
   let delayMs = COPY_AGAIN_MS.first;
+  let furthest = 0;
   let logged: string | undefined;
   for (;;) {
     signal.throwIfAborted();
@@ -56,18 +61,24 @@ async function keepCopying(context: MemberContext, signal: AbortSignal): Promise
     try {
       if (settings !== null && (await passesCheck(context, settings, signal))) {
         log.info({ host: settings.source.host }, 'copying the data of the migration source');
-        return await server.load((sql) => copy(context, { settings, sql }, signal), signal);
+        const loader = {
+          copy: () => copy(context, settings, signal),
+          finish: (sql: MysqldSql) => finish(context, { settings, sql }, signal),
+        };
+        return await server.load(loader, signal);
       }
       const { problem } = migration;
       if (problem && problem.message !== logged) log.warn(problem, 'the migration is blocked');
       logged = problem?.message;
     } catch (error) {
       signal.throwIfAborted();
+      const percent = migration.activity.progress?.percent ?? 0;
+      if (percent > furthest) delayMs = COPY_AGAIN_MS.first;
+      furthest = Math.max(furthest, percent);
       waitMs = delayMs;
       delayMs = Math.min(delayMs * 2, COPY_AGAIN_MS.most);
-      const message = `The copy failed and starts again after ${waitMs / 1_000} s: ${messageOf(error)}`;
+      const message = `The copy was interrupted and continues after ${waitMs / 1_000} s: ${messageOf(error)}`;
       migration.problem = { reason: 'CopyFailed', message };
-      migration.activity.progress = undefined;
       log.warn({ error: messageOf(error) }, 'cannot copy the migration source; retrying');
     }
     await migration.changed.wait(waitMs, signal);
@@ -100,21 +111,42 @@ async function passesCheck(
 
 async function copy(
   context: MemberContext,
-  { settings, sql }: { readonly settings: MigrationSettings; readonly sql: MysqldSql },
+  settings: MigrationSettings,
   signal: AbortSignal,
 ): Promise<GtidSet> {
-  const { memory, credentials } = context;
+  const { memory, log } = context;
+  const { activity } = memory.migration;
   const { source, maxBytesPerSecond } = settings;
-  const onMessage = (progress: CopyProgress): void => {
-    memory.migration.activity.progress = progressOf(progress);
-    memory.migration.activity.waitingFor = progress.waitingFor;
-    memory.rebuild.progress = `${Math.floor(progress.percent)}% copied`;
+  const checked = activity.warnings ?? [];
+  const notes = new Set<string>();
+  const onMessage = (message: CopyMessage): void => {
+    if ('note' in message) {
+      log.warn({ cause: message.note }, 'the copy repeats part of its work');
+      notes.add(`CopyRepeated: ${message.note}`);
+      activity.warnings = [...[...notes].slice(-MOST_NOTES), ...checked].slice(0, MOST_LISTED);
+      return;
+    }
+    activity.progress = progressOf(message);
+    activity.waitingFor = message.waitingFor;
+    memory.rebuild.progress = `${Math.floor(message.percent)}% copied`;
   };
   const limit = maxBytesPerSecond && { maxBytesPerSecond };
   const input: MigrationInput = { kind: 'copy', source, target: targetLogin(context), ...limit };
   const options = { signal, onMessage };
-  const copied = await startWorker<{ gtids: string }, CopyProgress>('migration', input, options)
+  const copied = await startWorker<{ gtids: string }, CopyMessage>('migration', input, options)
     .done;
+  return parseGtidSet(copied.gtids);
+}
+
+async function finish(
+  context: MemberContext,
+  { settings, sql }: { readonly settings: MigrationSettings; readonly sql: MysqldSql },
+  signal: AbortSignal,
+): Promise<void> {
+  const { credentials } = context;
+  const { source } = settings;
+  const drop = { what: 'drop the checkpoints of the copy', deadlineMs: ACCOUNTS_MS, signal };
+  await sql.write(drop, (session) => session.execute(DROP_CHECKPOINTS));
   const reader = new SourceReader(source);
   const facts = await targetFacts(context, settings.series);
   const accounts = await reader.accounts(facts, signal).finally(() => reader.close());
@@ -122,5 +154,4 @@ async function copy(
   await sql.write(use, (session) => importAccounts(session, accounts, settings.namespace));
   // For reads before the cutover. Its database would be a difference, and is created afterwards.
   await sql.ensureApplicationAccount({ ...credentials.application, database: null });
-  return parseGtidSet(copied.gtids);
 }

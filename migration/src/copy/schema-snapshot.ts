@@ -1,0 +1,74 @@
+/** A snapshot of the source's rows, together with the definitions that belong to it. */
+import { type ByteConnection, findCorrections, SqlError } from '@radondb/mysql/client';
+import { isDropped, showCreateTable, withoutCounter } from '@radondb/mysql/rows';
+import { textLiteral } from '@radondb/mysql/sql';
+import { CopyError } from './copy-error.ts';
+import { openSnapshot, type SnapshotRequest } from './snapshot.ts';
+import {
+  fingerprint,
+  readDefiners,
+  readSourceSchema,
+  type SourceSchema,
+  type SourceTable,
+} from './source-schema.ts';
+import { type WasReplaced, watchTableIds } from './table-ids.ts';
+
+/** Each attempt may lock the source's tables. */
+const MOST_ATTEMPTS = 5;
+
+type Sessions = Pick<SnapshotRequest, 'login' | 'control' | 'readers'>;
+type Report = (schema: SourceSchema, waitingFor?: string) => void;
+
+interface SnapshotOptions {
+  readonly signal: AbortSignal;
+  readonly snapshotTimeoutMs?: number | undefined;
+}
+
+/** @throws CopyError */
+export async function takeSnapshot(sessions: Sessions, options: SnapshotOptions, report: Report) {
+  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
+    const snapshot = await trySnapshot(sessions, options, report).catch(nullIfDropped);
+    if (snapshot !== null) return snapshot;
+  }
+  throw new CopyError(
+    'SOURCE_CHANGED',
+    `Cannot take a snapshot of the source: its definitions have changed during each of ${MOST_ATTEMPTS} attempts. Pause its DDL.`,
+  );
+}
+
+/** Definitions that are the same before and after the snapshot began are those of the snapshot. */
+async function trySnapshot(
+  { login, control, readers }: Sessions,
+  { signal, snapshotTimeoutMs: timeoutMs = 600_000 }: SnapshotOptions,
+  report: Report,
+) {
+  const before = await readSourceSchema(control);
+  report(before);
+  const everything = new Map([...before.databases.keys()].map((name) => [name, null]));
+  const corrections = await findCorrections(control, everything, 'read-only');
+  const definers = await readDefiners(control);
+  const wasReplaced = await watchTableIds(control, before.series);
+  const onWait = (cause: string): void => report(before, cause);
+  const { tables } = before;
+  const gtids = await openSnapshot({ login, control, readers, tables, signal, timeoutMs, onWait });
+  await Promise.all(readers.map((reader) => reader.run('SAVEPOINT unlocked')));
+  const schema = await readSourceSchema(control);
+  if (fingerprint(schema) !== fingerprint(before)) return null;
+  const isUnchanged = async (table: SourceTable): Promise<boolean> =>
+    (await isSameTable(control, table, wasReplaced).catch(nullIfDropped)) === true;
+  return { schema, corrections, definers, gtids, isUnchanged };
+}
+
+async function isSameTable(control: ByteConnection, table: SourceTable, wasReplaced: WasReplaced) {
+  const create = await showCreateTable(control, table);
+  const createdAt = await control.value(
+    `SELECT CREATE_TIME FROM information_schema.TABLES WHERE TABLE_SCHEMA = ${textLiteral(table.schema)} AND TABLE_NAME = ${textLiteral(table.name)}`,
+  );
+  const isSame = withoutCounter(create) === withoutCounter(table.create);
+  return isSame && createdAt === table.createdAt && !(await wasReplaced(table));
+}
+
+function nullIfDropped(error: unknown): null {
+  if (error instanceof SqlError && isDropped(error.errno)) return null;
+  throw error;
+}

@@ -1,0 +1,106 @@
+/** Reads the binlog of a running server over the replication protocol. */
+import { Readable } from 'node:stream';
+import { crc32, createZstdDecompress } from 'node:zlib';
+import { formatGtidSet, type Gtid, type GtidSet } from '@radondb/api/gtid';
+import { ByteInput } from './byte-input.ts';
+import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
+import { decodeGtid, decodeTaggedGtid } from './gtid-events.ts';
+import { compressedPart } from './payload.ts';
+
+export interface DumpedEvent {
+  readonly type: number;
+  /** Without the header and the checksum. */
+  readonly body: Buffer;
+  /** Only in the event that begins a transaction. */
+  readonly gtid?: Gtid;
+}
+
+/** A server sends events with checksums only to a session that has set this. */
+export const BEFORE_DUMP = "SET @master_binlog_checksum = 'NONE', @source_binlog_checksum = 'NONE'";
+
+const COM_BINLOG_DUMP_GTID = 0x1e;
+const STOP_AT_END = 1;
+const FIRST_POSITION = 4;
+const TAGGED_FORMAT = 1n;
+
+/**
+ * Asks for the transactions outside `known`, up to the end of the binlog. With the server ID 0,
+ * the session does not count as a replica and replaces none.
+ */
+export function dumpRequest(known: GtidSet): Buffer {
+  const gtids = encodeGtidSet(known);
+  const head = Buffer.alloc(23);
+  head.writeUInt8(COM_BINLOG_DUMP_GTID, 0);
+  head.writeUInt16LE(STOP_AT_END, 1);
+  head.writeUInt32LE(FIRST_POSITION, 11);
+  head.writeUInt32LE(gtids.length, 19);
+  return Buffer.concat([head, gtids]);
+}
+
+/** The inverse of `decodePreviousGtids`. */
+export function encodeGtidSet(set: GtidSet): Buffer {
+  const sources = (formatGtidSet(set).match(/[^,]+/g) ?? []).flatMap((part) => {
+    const [uuid = '', ...pieces] = part.split(':');
+    const groups = [{ uuid, tag: '', bounds: [] as bigint[] }];
+    for (const piece of pieces) {
+      const [first = '', last = first] = piece.split('-');
+      if (/^\d/.test(piece)) groups.at(-1)?.bounds.push(BigInt(first), BigInt(last) + 1n);
+      else groups.push({ uuid, tag: piece, bounds: [] });
+    }
+    return groups.filter(({ bounds }) => bounds.length > 0);
+  });
+  const hasTags = sources.some(({ tag }) => tag !== '');
+  const count = BigInt(sources.length);
+  return Buffer.concat([
+    uint64(hasTags ? (TAGGED_FORMAT << 56n) | (count << 8n) | TAGGED_FORMAT : count),
+    ...sources.flatMap(({ uuid, tag, bounds }) => [
+      Buffer.from(uuid.replaceAll('-', ''), 'hex'),
+      ...(hasTags ? [Buffer.from([tag.length << 1]), Buffer.from(tag)] : []),
+      ...[BigInt(bounds.length / 2), ...bounds].map(uint64),
+    ]),
+  ]);
+}
+
+function uint64(value: bigint): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigUInt64LE(value);
+  return bytes;
+}
+
+/**
+ * The events in the replies to `dumpRequest`. Compressed transactions are unpacked.
+ *
+ * @throws RangeError if an event is malformed
+ */
+export async function* dumpedEvents(replies: AsyncIterable<Buffer>): AsyncGenerator<DumpedEvent> {
+  let checksumBytes = 0;
+  for await (const event of replies) {
+    const { type } = readHeader(event);
+    if (type === EVENT_TYPE.FORMAT_DESCRIPTION) {
+      checksumBytes = event.at(-CHECKSUM_BYTES - 1) === 0 ? 0 : CHECKSUM_BYTES;
+      continue;
+    }
+    if (type === EVENT_TYPE.ROTATE) continue;
+    const end = event.length - checksumBytes;
+    if (checksumBytes > 0 && crc32(event.subarray(0, end)) !== event.readUInt32LE(end))
+      throw new RangeError('an event has a wrong checksum');
+    const body = event.subarray(HEADER_BYTES, end);
+    if (type === EVENT_TYPE.GTID) yield { type, body, gtid: decodeGtid(body) };
+    else if (type === EVENT_TYPE.GTID_TAGGED) yield { type, body, gtid: decodeTaggedGtid(body) };
+    else if (type === EVENT_TYPE.TRANSACTION_PAYLOAD) yield* unpack(body);
+    else yield { type, body };
+  }
+}
+
+async function* unpack(payload: Buffer): AsyncGenerator<DumpedEvent> {
+  const { isZstd, begin } = compressedPart(payload, 0);
+  const packed = [payload.subarray(begin)];
+  const input = new ByteInput(isZstd ? Readable.from(packed).pipe(createZstdDecompress()) : packed);
+  while (await input.fill(HEADER_BYTES)) {
+    const { type, size } = readHeader(input.bytes, input.at);
+    if (size < HEADER_BYTES) throw new RangeError('an event is too short');
+    const pieces: Buffer[] = [];
+    for await (const piece of input.until(input.position + size)) pieces.push(piece);
+    yield { type, body: Buffer.concat(pieces).subarray(HEADER_BYTES) };
+  }
+}
