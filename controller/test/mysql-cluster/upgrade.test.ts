@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { BACKUPS, CONFIG_MAPS, PODS, STATEFUL_SETS } from '@radondb/kube/resources';
 import { condition, restarts } from './a-running-cluster.ts';
+import { pass } from './passing-time.ts';
 import { reconcileOnce } from './reconcile-once.ts';
 import { anOldCluster, FINDING } from './upgrade-world.ts';
 import { dataOf, OPERATOR } from './world.ts';
@@ -166,6 +167,32 @@ test('an upgraded member that needs a clone returns to the old series for it, bu
   assert.deepEqual(restarts(world), ['delete Pod demo-1', 'delete Pod demo-1']);
   world.empty.add('demo-1');
   assert.match((await world.run()).upgrade.message, /needs a clone for the second time/);
+});
+
+test('a reader that leaves during a hold can be added and cloned again', async () => {
+  const world = await anOldCluster();
+  world.upgrade(HOLD);
+  await world.run();
+  for (const replicas of [1, 0, 1]) {
+    world.empty.add('demo-reader-0');
+    world.spec({ readers: { replicas } });
+    const { phase, message } = (await world.run()).upgrade;
+    assert.equal(phase, 'Held', message);
+  }
+  assert.equal(world.seriesOf('demo-reader-0'), '9.7');
+});
+
+test('readers follow the load during a hold', async () => {
+  const autoscale = { maxReplicas: 1, target: { activeSessions: 10 }, scaleOutDelay: '1m' };
+  const world = await anOldCluster({ readers: { autoscale } });
+  world.extra = { load: { cpu: 0, connections: 0, activeSessions: 1 } };
+  world.upgrade(HOLD);
+  assert.equal(condition(await world.run(), 'Autoscaling'), 'True FollowingLoad');
+  world.extra = { load: { cpu: 0, connections: 0, activeSessions: 14 } };
+  world.empty.add('demo-reader-0');
+  await pass(world, 8, 20_000);
+  assert.equal((await world.run()).upgrade.phase, 'Held');
+  assert.equal(world.seriesOf('demo-reader-0'), '9.7');
 });
 
 test('older agents are replaced on the old series first', async () => {

@@ -32,7 +32,7 @@ export function planAutomatic(input: {
 }): AutomaticPlan {
   const { observation, gate, roles, restarts, rollout } = input;
   const placement = roles === undefined ? { pending: [] } : planPlacement({ ...input, roles });
-  const isRestarting = rollout.kind !== 'done';
+  const isRestarting = rollout.kind === 'wait' ? rollout.isHeld !== true : rollout.kind !== 'done';
   const work = { gate, restarts, others: [...input.pending, ...placement.pending] };
   const autoscale = planAutoscale({ ...input, pods: restarts.pods, isRestarting });
   const plan = combine([maintenanceStatus(observation, work), placement, autoscale]);

@@ -7,7 +7,8 @@ import { lockedOutPrimary, whyLoginsHold } from './rollout-logins.ts';
 
 export type RolloutStep =
   | { readonly kind: 'done' }
-  | { readonly kind: 'wait'; readonly why: string }
+  /** `isHeld`: no member is restarting, and none will until the user releases the hold. */
+  | { readonly kind: 'wait'; readonly why: string; readonly isHeld?: true }
   | { readonly kind: 'delete'; readonly pod: PodFacts }
   | { readonly kind: 'switchover'; readonly from: string };
 

@@ -11,7 +11,9 @@ import { seriesOfMember } from './facts.ts';
 
 export function planCloning(context: UpgradeContext): Pick<UpgradeStatus, 'cloning' | 'cloned'> {
   const { observation, status, members } = context;
-  const { cloning, cloned } = status;
+  const { cloning } = status;
+  // A member that leaves and is added again is a new member, which needs its first clone.
+  const cloned = status.cloned?.filter((name) => members.includes(name));
   const unchanged = cloned && { cloned };
   if (cloning === undefined) return { ...unchanged, ...nextCloning(context) };
   const { member, version } = cloning;

@@ -24,7 +24,8 @@ export function planGuardedRollout(options: RolloutOptions, upgrade: UpgradePlan
   const held = options.pods.filter((it) => it.restart && !limit.restartable.includes(it.name));
   const pods = options.pods.map((it) => (held.includes(it) ? { ...it, restart: undefined } : it));
   const step = planRollout({ ...options, pods });
-  return step.kind === 'done' && held.length > 0 ? { kind: 'wait', why: limit.why } : step;
+  if (step.kind !== 'done' || held.length === 0) return step;
+  return { kind: 'wait', why: limit.why, ...(status?.phase === 'Held' && { isHeld: true }) };
 }
 
 /** The member does nothing for the cluster until then, so the others need not be ready. */
