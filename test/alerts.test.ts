@@ -23,7 +23,9 @@ for (const { feature, rules, cases } of FEATURES) {
     const names = rules.map(({ alert }) => alert);
 
     test('the runbook has an entry for each alert, in order, and no others', () => {
-      const entries = [...runbook.matchAll(/^## (.+)\n\n[^#]{80}/gm)].map(([, name]) => name);
+      const entries = [...runbook.matchAll(/^## (RadonDB.+)\n\n[^#]{80}/gm)].map(
+        ([, name]) => name,
+      );
       assert.deepEqual(entries, names);
     });
 

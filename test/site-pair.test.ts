@@ -35,11 +35,15 @@ async function aSite(t, folder, name) {
       ]),
     );
   const shop = async () => (await client.get(MYSQL_CLUSTERS, at('shop'), call)).spec;
+  const report = (value) => {
+    const change = { type: 'merge', value: { status: value } };
+    return client.patch(MYSQL_CLUSTERS, at('shop'), change, { ...call, subresource: 'status' });
+  };
   const stop = async () => {
     close();
     await server.close();
   };
-  return { name, server, client, call, secret, shop, stop };
+  return { name, server, client, call, secret, shop, report, stop };
 }
 
 function kubeconfigOf(sites) {
@@ -56,7 +60,8 @@ function kubeconfigOf(sites) {
   });
 }
 
-test('pairing creates the standby, matching Secrets and both addresses, and can be repeated', async (t) => {
+/** East has the cluster shop, and west has none. */
+async function twoSites(t, spec, status?) {
   const folder = await mkdtemp(join(tmpdir(), 'radondb-pair-'));
   const [east, west] = [await aSite(t, folder, 'east'), await aSite(t, folder, 'west')];
   t.after(async () => {
@@ -66,12 +71,17 @@ test('pairing creates the standby, matching Secrets and both addresses, and can 
   const env = { KUBECONFIG: join(folder, 'kubeconfig') };
   await writeFile(env.KUBECONFIG, kubeconfigOf([east, west]));
   const shop = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: at('shop') };
-  await east.client.create(MYSQL_CLUSTERS, { ...shop, spec: { replicas: 5 } }, east.call);
+  await east.client.create(MYSQL_CLUSTERS, { ...shop, spec }, east.call);
+  if (status !== undefined) await east.report(status);
   const pair = (...more) =>
     runCli(['site', 'pair', 'shop', '--peer-context', 'west', '--timeout', '1s', ...more], env, {
       isPlugin: true,
     });
+  return { east, west, pair };
+}
 
+test('pairing creates the standby, matching Secrets and both addresses, and can be repeated', async (t) => {
+  const { east, west, pair } = await twoSites(t, { replicas: 5 });
   assert.match((await pair('--peer-site', 'West Coast')).err, /spec\.sites\.self must be a DNS/);
   assert.equal((await east.shop()).sites, undefined);
   // No operator seeds the standby, so the command ends at its timeout.
@@ -90,4 +100,77 @@ test('pairing creates the standby, matching Secrets and both addresses, and can 
   await pair('--secrets-only', '--renew');
   assert.notEqual(await keyId(west), first);
   assert.equal(await keyId(west), await keyId(east));
+});
+
+const INTERNAL = { 'example.com/internal': 'true' };
+const PROMOTED = {
+  self: 'east',
+  peer: { name: 'lost', address: 'lost.example.com:7443' },
+  secretName: 'shop-link',
+  active: 'east',
+  term: 2,
+  service: { type: 'LoadBalancer', annotations: INTERNAL },
+};
+const ALONE = { role: 'Active', active: 'east', term: 2, link: 'Down' };
+const holding = (...types) => ({
+  observedGeneration: 100,
+  conditions: types.map((type) => {
+    const lastTransitionTime = '2026-11-22T10:00:00Z';
+    return { type, status: 'True', reason: 'Yes', message: '', lastTransitionTime };
+  }),
+});
+
+test('a new standby replaces the name and address of a lost site, and both sites must link', async (t) => {
+  const loss = { term: 2, gtids: '', transactions: 0, exact: false };
+  const { east, west, pair } = await twoSites(
+    t,
+    { sites: PROMOTED },
+    { sites: { ...ALONE, loss } },
+  );
+  assert.match((await pair('--peer-site', 'west')).err, /lost has not learned of the promotion/);
+  assert.deepEqual((await east.shop()).sites, {
+    ...PROMOTED,
+    peer: { name: 'west', address: 'west.example.com:7443' },
+  });
+  const { self, active, term, service } = (await west.shop()).sites;
+  assert.deepEqual([self, active, term, service], ['west', 'east', 2, PROMOTED.service]);
+  await west.report(holding('SiteLinked', 'StandbyCurrent'));
+  assert.match((await pair('--peer-site', 'west')).err, /not done after 1 s/);
+  await east.report(holding('SiteLinked'));
+  assert.equal((await pair('--peer-site', 'west')).out, 'shop: west is the standby of east\n');
+});
+
+test('a site that is built again under its name gets a new address and its own annotations', async (t) => {
+  const { east, west, pair } = await twoSites(t, { sites: PROMOTED }, { sites: ALONE });
+  assert.match((await pair('--service-annotation', 'a')).err, /must be KEY=VALUE/);
+  await pair('--service-annotation', 'a=b=c', '--service-annotation', 'd=');
+  assert.deepEqual((await east.shop()).sites.peer, {
+    name: 'lost',
+    address: 'west.example.com:7443',
+  });
+  assert.deepEqual((await west.shop()).sites.service.annotations, { a: 'b=c', d: '' });
+});
+
+test('neither a standby that answers nor the active site of a standby is replaced', async (t) => {
+  const linked = { sites: { ...ALONE, link: 'Up' } };
+  const { east, pair } = await twoSites(t, { sites: PROMOTED }, linked);
+  for (const more of [['--peer-site', 'west'], ['--secrets-only']])
+    assert.match((await pair(...more)).err, /east is still linked to lost/);
+  await east.report({ sites: { ...ALONE, role: 'Standby' } });
+  assert.match((await pair('--peer-site', 'west')).err, /shop is still a standby/);
+  assert.deepEqual((await east.shop()).sites, PROMOTED);
+  await assert.rejects(east.secret('shop-link'), /not found/);
+});
+
+test('a cluster that has removed its standby continues with its name and term', async (t) => {
+  const { east, west, pair } = await twoSites(t, {}, { formerSite: { name: 'east', term: 2 } });
+  assert.match((await pair('--site', 'x', '--peer-site', 'west')).err, /is the site east/);
+  // The Secrets of an earlier standby are still there.
+  await pair('--peer-site', 'lost', '--secrets-only');
+  await pair('--peer-site', 'west');
+  for (const site of [east, west]) {
+    const { self, active, term } = (await site.shop()).sites;
+    assert.deepEqual([self, active, term], [site.name, 'east', 2]);
+    assert.ok(new LinkKeys(await site.secret('shop-link'), site.name).id);
+  }
 });

@@ -14,7 +14,13 @@ import { recentFailovers } from './status/failovers.ts';
 import { conditionsOfFindings } from './status/findings.ts';
 import { estimatedFailover, throttling } from './status/flow-control.ts';
 import { lastFailover } from './status/last-failover.ts';
-import { readyAsSite, siteConditions, sitesStatus, stalledAsSite } from './status/sites.ts';
+import {
+  formerSite,
+  readyAsSite,
+  siteConditions,
+  sitesStatus,
+  stalledAsSite,
+} from './status/sites.ts';
 import { type ClusterView, type ConditionDraft, viewCluster } from './status/view.ts';
 import type {
   Condition,
@@ -52,6 +58,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
   const failover = lastFailover(view, previous?.lastFailover);
   const failovers = recentFailovers(view, previous?.failovers);
   const sites = sitesStatus(view, cluster, previous?.sites);
+  const former = formerSite(view, cluster, previous ?? undefined);
   const isStandby = sites?.role === 'Standby' || view.site?.role === 'standby';
   const estimate = isStandby ? undefined : estimatedFailover(view, cluster);
   const endpoints = input.endpoints ?? endpointsOf(view) ?? previous?.endpoints;
@@ -74,6 +81,7 @@ export function computeStatus(input: StatusInput): MysqlClusterStatus {
     ...(estimate === undefined ? {} : { estimatedFailover: estimate }),
     ...(failovers === undefined ? {} : { failovers }),
     ...(sites && { sites }),
+    ...(former && { formerSite: former }),
     ...(endpoints === undefined ? {} : { endpoints }),
     ...(secret === undefined ? {} : { credentialsSecret: secret }),
   };

@@ -119,3 +119,21 @@ test('what every member says about the site is reported once, without member nam
   });
   assert.equal(conditions.find(({ type }) => type === 'SiteSwitching')?.message, message);
 });
+
+test('a site that has removed its standby can be paired again only with its name and term', () => {
+  const site = { role: 'active', active: 'west', term: 3, lead: null };
+  const status = statusOf({ spec: {}, site });
+  assert.deepEqual([status.sites, status.formerSite], [undefined, { name: 'west', term: 3 }]);
+  const silent = { cluster: aCluster({}), reports: new Map(), now: '2026-11-22T10:01:00Z' };
+  assert.deepEqual(computeStatus({ ...silent, previous: status }).formerSite, status.formerSite);
+  const sites = { ...WEST, active: 'west', term: 3 };
+  assert.equal(statusOf({ spec: { sites }, site }).formerSite, undefined);
+  const refusals = (change) =>
+    validateMysqlClusterUpdate(
+      { ...aCluster({}), status },
+      aCluster({ sites: { ...sites, ...change } }),
+    ).problems.map(({ field, message }) => `${field} ${message}`);
+  assert.deepEqual(refusals({}), []);
+  assert.match(refusals({ term: 1 }).join(), /^spec\.sites\.term must be at least 3/);
+  assert.match(refusals({ self: 'x', active: 'x' }).join(), /^spec\.sites\.self must be west/);
+});

@@ -77,3 +77,22 @@ test('only a diverged site is discarded, in the term of the promotion', async ()
   await discardSite(east, consent);
   assert.deepEqual(east.patches, [change({ active: 'west', term: 5, discard: { term: 5 } })]);
 });
+
+test('a switch to a newer MySQL series warns and asks before anything is changed', async () => {
+  const attempt = async (series, confirm) => {
+    const both = [aSite('east'), aSite('west')];
+    for (const [at, { cluster }] of both.entries()) cluster.status.mysqlVersion = series[at];
+    let said = '';
+    const terminal = { ...WAIT.terminal, err: (text) => (said += text) };
+    const request = { to: 'west', ...WAIT, terminal, confirm };
+    const result = await switchSites(both, request).catch((error) => error.message);
+    return { said, result, patches: both.flatMap(({ patches }) => patches).length };
+  };
+  const no = () => Promise.reject(new Error('declined'));
+  const declined = await attempt(['8.4', '9.7'], no);
+  assert.match(declined.said, /west runs MySQL 9\.7 and east runs 8\.4.*no way back/);
+  assert.deepEqual([declined.result, declined.patches], ['declined', 0]);
+  assert.equal((await attempt(['8.4', '9.7'], async () => {})).patches, 2);
+  const same = await attempt(['9.7', '9.7'], no);
+  assert.deepEqual([/no way back/.test(same.said), same.patches], [false, 2]);
+});

@@ -24,7 +24,7 @@ export function siteFinding(view: SiteView): Finding | null {
       `This cluster has data of its own and continues to accept writes. To make it the active site, set spec.sites.active to ${wanted.self}. A standby must be created as a new cluster.`,
     );
   }
-  if (peer !== null && peer.name !== wanted.peer.name)
+  if (isLinkUp && peer !== null && peer.name !== wanted.peer.name)
     return blocked(
       'WrongPeer',
       `The site at spec.sites.peer.address is ${peer.name}, not ${wanted.peer.name}. Correct the address or the name.`,
@@ -113,6 +113,11 @@ function ofStandby({ state, wanted, token, peer }: SiteView, site: SiteState): F
     );
   if (!site.isSeeded) return switching('Seeding', `This site is copying the data of ${site.peer}.`);
   if (wanted.active !== site.self) return null;
+  if (isForced(wanted) && state.phase !== 'open')
+    return switching(
+      'WaitingForActiveSite',
+      'The forced promotion waits for a lead, and this site has none. See the state of each member. If all of them must clone the other site and it is lost, restore a backup.',
+    );
   return switching(
     'WaitingForActiveSite',
     `This site becomes active when site ${site.peer} has received the same spec.sites and has stopped writing. If that site is lost, promote this one by force.`,

@@ -151,3 +151,16 @@ test('neither a new cluster nor a recovery takes the active role from the other 
   assert.equal(role(spec, null, disk('active')), 'active');
   assert.equal(role({ term: 5 }, null, disk('active')), 'standby');
 });
+
+test('the last words of a lost site do not block the site that has paired a new standby', () => {
+  const state = apply(EMPTY_CLUSTER, { ...FOUND, site: { ...WEST, role: 'active', term: 4 } });
+  const spec = wanted({ active: 'west', peer: { name: 'north' } });
+  assert.equal(siteFinding({ state, wanted: spec, peer: east(), isLinkUp: false }), null);
+});
+
+test('a forced promotion that has no lead says so, and does not ask for force again', () => {
+  const promoted = apply(standby, revoke(standby, { kind: 'force', term: 5, heard: null }));
+  const state = apply(promoted, revoke(promoted, { kind: 'fence', term: 6 }));
+  const spec = wanted({ active: 'west', term: 7, forceTerm: 7 });
+  assert.match(siteFinding({ state, wanted: spec, peer: null }).message, /waits for a lead/);
+});

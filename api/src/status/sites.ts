@@ -5,7 +5,7 @@ import type { MemberReport } from '../agent-protocol.ts';
 import { CONDITION_REASONS } from '../conditions.ts';
 import { countGtids, parseGtidSet } from '../gtid.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
-import type { SitesStatus } from '../v1/sites-status.ts';
+import type { FormerSite, SitesStatus } from '../v1/sites-status.ts';
 import { rfc3339 } from './last-failover.ts';
 import type { ClusterView, ConditionDraft } from './view.ts';
 
@@ -77,6 +77,25 @@ export function sitesStatus(
     ...lossOf(site),
     ...divergenceOf(view, site),
   };
+}
+
+/** The cluster log keeps the site when `spec.sites` is removed, because terms never start again. */
+export function formerSite(
+  { site, log }: ClusterView,
+  cluster: MysqlCluster,
+  previous: MysqlCluster['status'],
+): FormerSite | undefined {
+  if (cluster.spec.sites !== undefined) return undefined;
+  if (log === null) return formerSiteIn(previous);
+  return site?.role === 'active' && !site.migrates
+    ? { name: site.active, term: site.term }
+    : undefined;
+}
+
+/** Just after `spec.sites` was removed, the status still has `sites`. */
+export function formerSiteIn(status: MysqlCluster['status']): FormerSite | undefined {
+  const { sites } = status ?? {};
+  return sites?.role === 'Active' ? { name: sites.active, term: sites.term } : status?.formerSite;
 }
 
 export function siteConditions(

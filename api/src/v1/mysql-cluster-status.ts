@@ -6,7 +6,7 @@ import { conditionsSchema, observedGenerationSchema } from './condition.ts';
 import { maintenanceStatusSchema } from './maintenance.ts';
 import { migrationStatusSchema } from './migration-status.ts';
 import { placementStatusSchema } from './primary.ts';
-import { sitesStatusSchema } from './sites-status.ts';
+import { formerSiteSchema, sitesStatusSchema } from './sites-status.ts';
 import { storageStatusSchema } from './storage-status.ts';
 import { listAtomic, listMap } from './structural.ts';
 import { mysqlVersionStatusSchema, upgradeStatusSchema } from './upgrade.ts';
@@ -199,6 +199,7 @@ export const mysqlClusterStatusSchema = Type.Object(
     backupRequest: Type.Optional(backupRequestSchema),
     quorumLoss: Type.Optional(quorumLossSchema),
     sites: Type.Optional(sitesStatusSchema),
+    formerSite: Type.Optional(formerSiteSchema),
     maintenance: Type.Optional(maintenanceStatusSchema),
     verify: Type.Optional(verifyStatusSchema),
     placement: Type.Optional(placementStatusSchema),

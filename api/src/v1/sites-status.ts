@@ -69,3 +69,14 @@ export const sitesStatusSchema = Type.Object(
 );
 
 export type SitesStatus = Static<typeof sitesStatusSchema>;
+
+/** `status.formerSite`. */
+export const formerSiteSchema = Type.Object(
+  { name: text('Name of this site.'), term: count('The term that this site has reached.') },
+  {
+    description:
+      'Set after spec.sites was removed from the active site. A new spec.sites must continue with this name and term.',
+  },
+);
+
+export type FormerSite = Static<typeof formerSiteSchema>;

@@ -30,8 +30,8 @@ const text = (description: string) => Type.String({ description });
 
 const differenceSchema = Type.Object(
   {
-    member: text('The member that differs.'),
-    source: text('The member that it was compared with, which was the primary then.'),
+    member: text('The member that differs, or "site NAME" for a standby as a whole.'),
+    source: text('The primary or the active site that it was compared with.'),
     object: text('The table or other object, as schema.name.'),
     detail: text('What differs.'),
     foundAt: text('When the comparison finished (RFC 3339).'),

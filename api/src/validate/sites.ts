@@ -1,4 +1,5 @@
 import type { FieldProblem } from '../schema/field-problem.ts';
+import { formerSiteIn } from '../status/sites.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import { SITES_MESSAGES as M, type Sites } from '../v1/sites.ts';
 import type { ProblemRule, WarningRule } from './rule.ts';
@@ -31,7 +32,17 @@ export function checkSitesUpdate(
   after: MysqlCluster,
 ): readonly FieldProblem[] {
   const isStandby = before.status?.sites?.role === 'Standby';
-  return checkSitesChange(before.spec.sites, after.spec.sites, isStandby);
+  const problems = checkSitesChange(before.spec.sites, after.spec.sites, isStandby);
+  const former = before.spec.sites === undefined ? formerSiteIn(before.status) : undefined;
+  if (former === undefined || after.spec.sites === undefined) return problems;
+  const { self, term } = after.spec.sites;
+  const why = `because this cluster has been the site ${former.name} in term ${former.term}`;
+  return problems.concat(
+    problemsOf('FieldValueForbidden', [
+      [self !== former.name, '.self', `must be ${former.name}, ${why}`],
+      [term < former.term, '.term', `must be at least ${former.term}, ${why}`],
+    ]),
+  );
 }
 
 type Roles = Pick<Sites, 'self' | 'active' | 'term'>;

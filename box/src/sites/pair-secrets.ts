@@ -1,5 +1,5 @@
 /** Writes the Secrets that two sites must agree on: the link's keys and the application account. */
-import { randomBytes } from 'node:crypto';
+import { randomBytes, X509Certificate } from 'node:crypto';
 import { credentialsSecretName, LINK_FILES, recordOf } from '@radondb/api';
 import { credentialsSecret, newPassword } from '@radondb/controller';
 import { type CallOptions, isNotFound, type KubeClient, type ObjectToWrite } from '@radondb/kube';
@@ -49,7 +49,8 @@ export async function pairLinkSecrets(
   const belongTogether = [LINK_FILES.ca, LINK_FILES.sharedKey].every(
     (key) => first?.[key] !== undefined && first[key] === second?.[key],
   );
-  if (belongTogether && !renew) return false;
+  const areTheirs = isIssuedFor(one, first) && isIssuedFor(other, second);
+  if (belongTogether && areTheirs && !renew) return false;
   const [ours, theirs] = await issueLinkKeys(one.site, other.site);
   await write(other, linkSecret(other, theirs));
   await write(one, linkSecret(one, ours));
@@ -69,6 +70,16 @@ export async function copyCredentials(active: PairedSite, standby: PairedSite): 
     const storage = { size: '', className: null, reclaimPolicy: 'Retain' } as const;
     const account = { username, password, database, rotation: '' };
     await write(site, credentialsSecret({ name, namespace, uid: '', storage }, account).object);
+  }
+}
+
+/** A Secret can be left over from a site of another name. */
+function isIssuedFor({ site }: PairedSite, secret: Texts | null | undefined): boolean {
+  try {
+    const { subject } = new X509Certificate(secret?.[LINK_FILES.certificate] ?? '');
+    return subject.split('\n').includes(`CN=${site}`);
+  } catch {
+    return false;
   }
 }
 

@@ -1,4 +1,5 @@
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { confirm } from '../confirm.ts';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
 import { UsageError } from '../exit-codes.ts';
@@ -43,12 +44,18 @@ function pairCommand(context: Context): Command {
     '--service-type <type>',
     'type of the link Services (default: LoadBalancer between two Kubernetes clusters)',
   ).choices(['ClusterIP', 'NodePort', 'LoadBalancer']);
-  return withPeerOptions(context, subcommand('pair', 'Create a standby for an active cluster'))
+  const description = 'Create a standby for an active cluster, or replace one that is lost';
+  return withPeerOptions(context, subcommand('pair', description))
     .option('--site <name>', 'name of this site (default: the name of the cluster)')
     .option('--peer-site <name>', 'name of the standby site')
     .option('--address <host:port>', 'where the standby reaches this site')
     .option('--peer-address <host:port>', 'where this site reaches the standby')
     .addOption(serviceType)
+    .option(
+      '--service-annotation <key=value>',
+      "annotation of each new link Service; repeatable (default: those of this site's Service)",
+      withAnnotation,
+    )
     .option('--secrets-only', 'write the Secrets and leave the MysqlClusters to GitOps')
     .option('--renew', 'replace the certificates and the shared key of the link')
     .addOption(timeoutOption(3_600_000))
@@ -61,6 +68,12 @@ function pairCommand(context: Context): Command {
       );
       terminal.out(`${name}: ${done}\n`);
     });
+}
+
+function withAnnotation(text: string, before: object | undefined): object {
+  const at = text.indexOf('=');
+  if (at < 1) throw new InvalidArgumentError('It must be KEY=VALUE.');
+  return { ...before, [text.slice(0, at)]: text.slice(at + 1) };
 }
 
 function statusCommand(context: Context): Command {
@@ -78,12 +91,19 @@ function statusCommand(context: Context): Command {
     });
 }
 
+interface SwitchOptions extends PeerOptions {
+  readonly to: string;
+  readonly yes?: true;
+  readonly timeout: number;
+}
+
 function switchCommand(context: Context): Command {
   const description = 'Move the active role to the other site; no write is lost';
   return withPeerOptions(context, subcommand('switch', description))
     .requiredOption('--to <site>', 'site that will accept writes')
+    .option('--yes', 'do not ask for confirmation')
     .addOption(timeoutOption(300_000))
-    .action(async (name: string, options: PeerOptions & { to: string; timeout: number }) => {
+    .action(async (name: string, options: SwitchOptions) => {
       const { terminal } = context;
       const done = await withAccess(context, options, async (here) => {
         const site = await getSite(here, name);
@@ -94,7 +114,8 @@ function switchCommand(context: Context): Command {
               `The MysqlCluster of site ${site.sites.peer.name} was not found: select its location with --peer-context or --peer-namespace`,
             );
           const request = { to: options.to, waitMs: options.timeout, terminal };
-          return await switchSites([site, peer], request);
+          const asks = options.yes !== true && { confirm };
+          return await switchSites([site, peer], { ...request, ...asks });
         });
       });
       terminal.out(`${name}: ${done}\n`);

@@ -7,6 +7,7 @@ import {
   recordOf,
   validateMysqlCluster,
 } from '@radondb/api';
+import { formerSiteIn } from '@radondb/api/status';
 import type { Sites } from '@radondb/api/v1';
 import { copyCredentials, type PairedSite, pairLinkSecrets } from '@radondb/box/sites';
 import { isNotFound, type ObjectToWrite } from '@radondb/kube';
@@ -21,12 +22,15 @@ import { awaitSite, patchSites } from './change.ts';
 import { warnOfGaps } from './gaps.ts';
 import { findPeer, isElsewhere, type PeerOptions, type Site } from './peer.ts';
 
+type LinkService = NonNullable<Sites['service']>;
+
 export interface PairOptions extends PeerOptions {
   readonly site?: string;
   readonly peerSite?: string;
   readonly address?: string;
   readonly peerAddress?: string;
-  readonly serviceType?: NonNullable<NonNullable<Sites['service']>['type']>;
+  readonly serviceType?: NonNullable<LinkService['type']>;
+  readonly serviceAnnotation?: Readonly<Record<string, string>>;
   readonly secretsOnly?: true;
   readonly renew?: true;
   readonly timeout: number;
@@ -39,14 +43,19 @@ export async function pairSites(
   options: PairOptions,
   terminal: Terminal,
 ): Promise<string> {
-  const active = activeSite(here, await getCluster(here, name), options);
-  const { self, peer } = active.sites;
+  const declared = activeSite(here, await getCluster(here, name), options);
+  const { self } = declared.sites;
+  const peer = { name: options.peerSite ?? declared.sites.peer.name };
   const existing = await findPeer(there, { name, self, peer: peer.name }, options.peerCluster);
+  const isNew = declared.cluster.spec.sites === undefined;
+  const isReplaced = !isNew && (existing === null || peer.name !== declared.sites.peer.name);
+  if (isReplaced) requireReplaceable(declared);
+  const active = isReplaced ? { ...declared, sites: { ...declared.sites, peer } } : declared;
   const standby = existing ?? (await newStandby(there, active, options));
-  const isNew = active.cluster.spec.sites === undefined;
   if (existing === null) requireValid(standby.cluster);
   const hasNewKeys = await pairLinkSecrets(secretsOf(active), secretsOf(standby), options.renew);
   await copyCredentials(secretsOf(active), secretsOf(standby));
+  if (isReplaced) warnOfLostSite(declared, terminal);
   const secrets = `${hasNewKeys ? 'wrote' : 'kept'} the link Secret ${active.sites.secretName} at ${self} and ${standby.sites.secretName} at ${peer.name}, and copied the application password`;
   if (options.secretsOnly === true) return secrets;
   await warnOfGaps(active, standby, terminal);
@@ -55,18 +64,47 @@ export async function pairSites(
     await patchSites(active, active.sites);
     terminal.err(`${name}: members restart one at a time to mount the link Secret\n`);
   }
+  // Before the standby exists, so that an interrupted command cannot leave the old address behind.
+  if (isReplaced) await patchSites(active, { peer: { ...peer, address: null } });
   if (existing === null) {
     const write = { ...there.call, fieldManager: FIELD_MANAGER };
     await there.client.create(MYSQL_CLUSTERS, standby.cluster as ObjectToWrite, write);
   }
   await tellAddress({ of: active, to: standby, given: options.address }, options);
   await tellAddress({ of: standby, to: active, given: options.peerAddress }, options);
-  await awaitSite(standby, {
-    terminal,
-    waitMs: options.timeout,
-    isDone: (cluster) => conditionOf(cluster, 'StandbyCurrent')?.status === 'True',
-  });
+  const wait = { terminal, waitMs: options.timeout };
+  await awaitSite(active, { ...wait, isDone: reports('SiteLinked') });
+  await awaitSite(standby, { ...wait, isDone: reports('SiteLinked', 'StandbyCurrent') });
   return `${peer.name} is the standby of ${self}`;
+}
+
+/** Whether these conditions are true for the current spec. */
+function reports(...types: readonly string[]): (cluster: MysqlCluster) => boolean {
+  return (cluster) =>
+    (cluster.status?.observedGeneration ?? 0) >= (cluster.metadata.generation ?? 0) &&
+    types.every((type) => conditionOf(cluster, type)?.status === 'True');
+}
+
+/** New link keys shut the other site out, which must not happen to one that is still in use. */
+function requireReplaceable({ access, cluster, sites }: Site): void {
+  const { name } = cluster.metadata;
+  const { role, link } = cluster.status?.sites ?? {};
+  if (role === 'Standby')
+    throw new NotDoneError(
+      `${name} is still a standby. If ${sites.peer.name} is lost, run ${access.command} site promote ${name}${access.place} first`,
+    );
+  if (link === 'Up')
+    throw new NotDoneError(
+      `Cannot pair a new standby: ${sites.self} is still linked to ${sites.peer.name}. To keep that site, select it with --peer-context or --peer-namespace. To replace it, delete its MysqlCluster first`,
+    );
+}
+
+/** The loss of a forced promotion becomes exact when the other site has fenced itself. */
+function warnOfLostSite({ cluster, sites }: Site, terminal: Terminal): void {
+  if (cluster.status?.sites?.loss?.exact !== false) return;
+  terminal.err(
+    `${cluster.metadata.name}: warning: the former site ${sites.peer.name} has not learned of the promotion, and no longer can through the link. If it returns, it accepts writes: keep its clients away, and delete its MysqlCluster\n`,
+  );
 }
 
 /** Refuses bad names before anything is written. */
@@ -80,18 +118,28 @@ function requireValid(standby: MysqlCluster): void {
 function activeSite(access: KubeAccess, cluster: MysqlCluster, options: PairOptions): Site {
   const { name } = cluster.metadata;
   const { sites } = cluster.spec;
-  if (sites !== undefined) {
-    if (sites.active === sites.self) return { access, cluster, sites };
-    throw new UsageError(`${name} is a standby: run this command at the site ${sites.active}`);
-  }
-  const { site: self = name, peerSite = options.peerCluster } = options;
+  if (sites !== undefined && sites.active !== sites.self)
+    throw new UsageError(
+      `${name} is a standby: run this command at the site ${sites.active}, or promote ${name} first if that site is lost`,
+    );
+  const former = formerSiteIn(cluster.status);
+  const self = sites?.self ?? former?.name ?? options.site ?? name;
+  if (self !== (options.site ?? self))
+    throw new UsageError(`${name} is the site ${self}, and cannot be renamed: omit --site`);
+  const peerSite = options.peerSite ?? sites?.peer.name ?? options.peerCluster;
   if (peerSite === undefined || peerSite === self)
     throw new UsageError('Give the two sites different names, as in --site east --peer-site west');
+  if (sites !== undefined) return { access, cluster, sites };
   const needsBalancer = isElsewhere(options) && !access.isBox;
-  const type = options.serviceType ?? (needsBalancer ? 'LoadBalancer' : 'ClusterIP');
+  const service = serviceOf({ type: needsBalancer ? 'LoadBalancer' : 'ClusterIP' }, options);
   const secretName = linkServiceName(name);
-  const first = { active: self, term: 1, service: { type } };
+  const first = { active: self, term: former?.term ?? 1, service };
   return { access, cluster, sites: { self, peer: { name: peerSite }, secretName, ...first } };
+}
+
+function serviceOf(usual: LinkService | undefined, options: PairOptions): LinkService {
+  const { serviceType: type, serviceAnnotation: annotations } = options;
+  return { ...usual, ...(type && { type }), ...(annotations && { annotations }) };
 }
 
 /** A copy of the active cluster's spec, without what refers to Secrets and stores of that site. */
@@ -110,7 +158,7 @@ async function newStandby(access: KubeAccess, active: Site, options: PairOptions
     secretName: linkServiceName(name),
     active: self,
     term,
-    ...(service?.type && { service: { type: options.serviceType ?? service.type } }),
+    service: serviceOf(service, options),
   };
   const dropped = ['bootstrap', 'paused', ...(isBeside ? [] : ['backup'])];
   const copied = Object.entries(spec).filter(([field]) => !dropped.includes(field));

@@ -1,4 +1,5 @@
 /** A planned switch: the same change of `spec.sites` at both sites. */
+import { isNewerSeries } from '@radondb/api';
 import { NotDoneError, UsageError } from '../exit-codes.ts';
 import { conditionOf } from '../kube/await-spec.ts';
 import { getCluster } from '../kube/clusters.ts';
@@ -17,11 +18,16 @@ import type { Site } from './peer.ts';
 /** The link normally carries the token within milliseconds. */
 const CARRY_TOKEN_AFTER_MS = 5_000;
 
+interface Request {
+  readonly to: string;
+  readonly waitMs: number;
+  readonly terminal: Terminal;
+  /** Asked before a switch that cannot be reversed. It rejects to cancel the switch. */
+  readonly confirm?: (question: string) => Promise<void>;
+}
+
 /** @returns what to tell the user */
-export async function switchSites(
-  both: readonly [Site, Site],
-  request: { readonly to: string; readonly waitMs: number; readonly terminal: Terminal },
-): Promise<string> {
+export async function switchSites(both: readonly [Site, Site], request: Request): Promise<string> {
   const { to, ...wait } = request;
   const target = both.find(({ sites }) => sites.self === to);
   const source = both.find(({ sites }) => sites.self !== to);
@@ -37,6 +43,7 @@ export async function switchSites(
     return `${to} is already the active site (term ${term})`;
   for (const site of both) requireReconciled(site);
   await warnOfGaps(source, target, wait.terminal);
+  if (behind.length > 0) await confirmNewerSeries(source, target, request);
   // A site that was left behind by a forced promotion must stop at once, without a handover.
   const force = target.sites.force?.term === term ? { term } : null;
   for (const site of behind) await patchSites(site, { ...NO_REQUESTS, active: to, term, force });
@@ -50,6 +57,16 @@ export async function switchSites(
     isDone: ({ status }) => status?.sites?.role === 'Standby' && status.sites.term >= term,
   });
   return `${source.sites.self} → ${to}, term ${term}. ${to} accepts writes, and ${source.sites.self} is its standby`;
+}
+
+async function confirmNewerSeries(source: Site, target: Site, request: Request): Promise<void> {
+  const [from, to] = [source, target].map(({ cluster }) => cluster.status?.mysqlVersion);
+  if (!isNewerSeries(to, from) || target.cluster.status?.sites?.role === 'Active') return;
+  const [old, next] = [source.sites.self, target.sites.self];
+  request.terminal.err(
+    `${request.terminal.paint('yellow', 'warning:')} ${next} runs MySQL ${to} and ${old} runs ${from}. MySQL cannot replicate reliably to an older series, so after this switch there is no way back to ${from}, and ${old} may stop replicating until you upgrade it.\n`,
+  );
+  await request.confirm?.(`Switch to ${next}?`);
 }
 
 function requireLink({ cluster, sites }: Site): void {

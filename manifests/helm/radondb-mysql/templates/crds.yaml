@@ -5253,6 +5253,19 @@ spec:
                         evidence:
                           type: string
                           description: Member and directory where their binlogs were saved.
+                formerSite:
+                  type: object
+                  required:
+                    - name
+                    - term
+                  description: Set after spec.sites was removed from the active site. A new spec.sites must continue with this name and term.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of this site.
+                    term:
+                      type: integer
+                      description: The term that this site has reached.
                 maintenance:
                   type: object
                   description: Set with spec.maintenance.
@@ -5306,10 +5319,10 @@ spec:
                         properties:
                           member:
                             type: string
-                            description: The member that differs.
+                            description: The member that differs, or "site NAME" for a standby as a whole.
                           source:
                             type: string
-                            description: The member that it was compared with, which was the primary then.
+                            description: The primary or the active site that it was compared with.
                           object:
                             type: string
                             description: The table or other object, as schema.name.
