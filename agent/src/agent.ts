@@ -168,7 +168,7 @@ export class Agent {
     const metrics = createAgentMetrics();
     const mysqld = { ...config.listen.admin, ...credentials.agent };
     this.#supervisor = new Supervisor({ log, role: () => view.role() });
-    this.#verifier = new Verifier({ ...parts, view });
+    this.#verifier = new Verifier({ ...parts, view, link: this.#link });
     this.#taskHost = new TaskHost({
       verifier: this.#verifier,
       config,

@@ -15,12 +15,13 @@ import {
   type SiteToken,
   type SiteWriter,
 } from '@radondb/api/agent-protocol';
-import { Sessions } from '@radondb/mysql/client';
+import { type ServerLogin, Sessions } from '@radondb/mysql/client';
 import { type Clock, type Logger, messageOf } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
 import { currentPrimaryship } from '../core/cluster-log.ts';
+import { SITE_VERIFY_USER, verifyAccount } from '../mysqld/verify-account.ts';
 import type { ReplicationSource } from '../ports.ts';
 import { linkUser, type SiteHost, type SiteLink, type WriterId } from '../site-ports.ts';
 import type { MemberView } from '../tasks/task.ts';
@@ -74,9 +75,7 @@ export class Link implements SiteLink {
     this.#profiles = new Profiles(config);
     this.#resolver = new Resolver(config.link?.hostsFile);
     this.#sessions = new Sessions({ ...config.listen.admin, ...credentials.agent });
-    this.#tunnel = new Tunnel(config.listen.admin.host, async (writer, signal) => {
-      return await (await this.#peer()).tunnel(writer, signal);
-    });
+    this.#tunnel = this.#newTunnel();
   }
 
   /** Serves the link port, and follows changes of the link Secret and of `spec.sites`. */
@@ -133,6 +132,18 @@ export class Link implements SiteLink {
 
   closeTunnel(): void {
     this.#tunnel.close();
+  }
+
+  /** Lets `work` read the rows of `writer`. Its tunnel is not the one that replication uses. */
+  async withReader<T>(writer: WriterId, work: (login: ServerLogin) => Promise<T>): Promise<T> {
+    const account = verifyAccount((await this.#ring.require()).password, SITE_VERIFY_USER);
+    const tunnel = this.#newTunnel();
+    try {
+      // The tunnel has authenticated the other site.
+      return await work({ ...(await tunnel.open(writer)), ...account, tls: { mode: 'Required' } });
+    } finally {
+      await tunnel.stop();
+    }
   }
 
   async applyArchive(writer: SiteWriter, signal: AbortSignal): Promise<boolean> {
@@ -193,6 +204,12 @@ export class Link implements SiteLink {
       peerProfile: this.#profiles.ofPeer(facts),
       ...this.#archive.report(),
     };
+  }
+
+  #newTunnel(): Tunnel {
+    return new Tunnel(this.#parts.config.listen.admin.host, async (writer, signal) => {
+      return await (await this.#peer()).tunnel(writer, signal);
+    });
   }
 
   #freshFacts(): LinkFacts | null {

@@ -4,6 +4,7 @@ import { MysqlStatementError, OWN_DEFAULTS, quote, quoteAccount } from '@radondb
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { AGENT_HOSTS } from './init-sql.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
+import { SITE_VERIFY_USER, verifyAccountStatements } from './verify-account.ts';
 
 const OPTION_PREVENTS_STATEMENT = 1290;
 
@@ -11,7 +12,7 @@ function isReadOnlyError(error: unknown): boolean {
   return error instanceof MysqlStatementError && error.errno === OPTION_PREVENTS_STATEMENT;
 }
 
-/** Creates the account that the other site replicates and clones with, or sets its password. */
+/** Creates the accounts that the other site replicates and compares with, or sets their passwords. */
 export async function ensureLinkAccount(
   session: WriteSession,
   { user, password }: { readonly user: string; readonly password: string },
@@ -25,6 +26,8 @@ export async function ensureLinkAccount(
   await session.execute(
     `GRANT REPLICATION SLAVE, CONNECTION_ADMIN, BACKUP_ADMIN ON *.* TO ${name}`,
   );
+  for (const statement of verifyAccountStatements(password, SITE_VERIFY_USER))
+    await session.execute(statement);
 }
 
 /** An init file that gives the clone of another cluster this cluster's internal passwords. */

@@ -6,20 +6,22 @@ import { createHmac } from 'node:crypto';
 import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_verify';
+/** A standby reads the active site as this user. Its password is derived from the link's. */
+export const SITE_VERIFY_USER = 'radondb_verify_link';
 
 /** All members derive the same password. The suffix satisfies validate_password. */
-export function verifyAccount(agentPassword: string): { user: string; password: string } {
-  const password = `${createHmac('sha256', agentPassword).update(USER).digest('hex')}Aa-1`;
-  return { user: USER, password };
+export function verifyAccount(secret: string, user = USER): { user: string; password: string } {
+  const password = `${createHmac('sha256', secret).update(user).digest('hex')}Aa-1`;
+  return { user, password };
 }
 
-export function verifyAccountStatements(agentPassword: string): readonly string[] {
-  const name = quoteAccount(USER, '%');
+export function verifyAccountStatements(secret: string, user = USER): readonly string[] {
+  const name = quoteAccount(user, '%');
   // Without TRIGGER and EVENT, information_schema hides triggers and events.
   const privileges = 'SELECT, SHOW VIEW, TRIGGER, EVENT';
   return [
     `DROP USER IF EXISTS ${name}`,
-    `CREATE USER ${name} IDENTIFIED BY ${quote(verifyAccount(agentPassword).password)} REQUIRE SSL PASSWORD EXPIRE NEVER`,
+    `CREATE USER ${name} IDENTIFIED BY ${quote(verifyAccount(secret, user).password)} REQUIRE SSL PASSWORD EXPIRE NEVER`,
     `GRANT ${privileges}, SHOW_ROUTINE ON *.* TO ${name}`,
     `REVOKE ${privileges} ON mysql.* FROM ${name}`,
   ];

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import {
   type MemberResult,
   membersLacking,
+  siteLabel,
   VERIFY_LEASE_MS,
   type VerifyReport,
   type VerifyRequest,
@@ -17,6 +18,8 @@ import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { currentPrimaryship, readersOf } from '../core/cluster-log.ts';
+import { upstreamOf } from '../core/site.ts';
+import type { Link } from '../links/link.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import { verifyAccount } from '../mysqld/verify-account.ts';
 import type { MemberView } from '../tasks/task.ts';
@@ -27,6 +30,7 @@ export interface VerifierParts {
   readonly config: Pick<AgentConfig, 'member' | 'peers' | 'tls'>;
   readonly credentials: AgentCredentials;
   readonly view: Pick<MemberView, 'cluster' | 'health'>;
+  readonly link: Pick<Link, 'withReader'>;
   readonly clock: Clock;
   readonly log: Logger;
   readonly book?: AddressBook;
@@ -127,7 +131,8 @@ export class Verifier {
   async #run(job: Job): Promise<void> {
     const { clock, log } = this.#parts;
     const epoch = this.#epoch();
-    const members = this.#members();
+    const site = job.site === true ? this.#parts.view.cluster().site : undefined;
+    const members = site === undefined ? this.#members() : [siteLabel(site.self)];
     if (epoch === null || (members.length === 0 && job.only !== undefined)) return;
     const watch = setInterval(() => {
       const isAbandoned = !job.only && clock.monotonicMs() - job.requestedAtMs > VERIFY_LEASE_MS;
@@ -146,6 +151,7 @@ export class Verifier {
       id: job.id,
       finishedAtMs: clock.unixMs(),
       ...(only && { only }),
+      ...(site && { activeSite: siteLabel(site.peer) }),
       members: results,
     };
     const ofSameKind = this.#finished.filter((it) => Boolean(it.only) === Boolean(only));
@@ -164,7 +170,7 @@ export class Verifier {
   }
 
   async #compare(job: Job, members: readonly string[]): Promise<MemberResult[]> {
-    const { config, credentials, view, book } = this.#parts;
+    const { config, credentials, view, book, link } = this.#parts;
     const ca = await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8');
     const loginOf = (member: string): ServerLogin => {
       const peer = config.peers.find(({ name }) => name === member);
@@ -173,21 +179,27 @@ export class Verifier {
       const account = verifyAccount(credentials.agent.password);
       return { ...address, ...account, tls: { mode: 'VerifyCA', ca } };
     };
+    const own = loginOf(config.member);
+    if (job.site === true) {
+      const writer = upstreamOf(view.cluster());
+      if (writer === null) throw new Error('This site does not replicate from an active site');
+      const targets = members.map((member) => ({ member, login: own }));
+      return await link.withReader(writer, (source) => this.#work(job, { source, targets }));
+    }
     const lacking = membersLacking('verify-v1', members, (name) => view.health(name)?.health);
     const able = members.filter((member) => !lacking.includes(member));
-    const input: VerifyInput = {
-      source: loginOf(config.member),
-      targets: able.map((member) => ({ member, login: loginOf(member) })),
-      load: job.loadPercent / 100,
-      only: job.only,
-    };
+    const targets = able.map((member) => ({ member, login: loginOf(member) }));
+    const results = await this.#work(job, { source: own, targets });
+    const error = 'Its agent does not answer, or is an earlier version that needs a restart';
+    return [...results, ...lacking.map((member) => ({ member, error }))];
+  }
+
+  async #work(job: Job, servers: Pick<VerifyInput, 'source' | 'targets'>): Promise<MemberResult[]> {
+    const input: VerifyInput = { ...servers, load: job.loadPercent / 100, only: job.only };
     const onMessage = (progress: VerifyProgress): void => {
       job.progress = progress;
     };
     const options = { signal: job.stop.signal, onMessage };
-    const results = await startWorker<MemberResult[], VerifyProgress>('verify', input, options)
-      .done;
-    const error = 'Its agent does not answer, or is an earlier version that needs a restart';
-    return [...results, ...lacking.map((member) => ({ member, error }))];
+    return await startWorker<MemberResult[], VerifyProgress>('verify', input, options).done;
   }
 }

@@ -16,6 +16,7 @@ export const CAPABILITIES = [
   'roles-v1',
   'load-v1',
   'verify-v1',
+  'verify-site-v1',
   'upgrade-v1',
   'account-sweep-v1',
   'application-secret-v1',

@@ -2,15 +2,26 @@
 import { type Static, Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
 import { comparisonSchema } from './comparison.ts';
-import { amount, amountOrNull, text } from './parts.ts';
+import { amount, amountOrNull, flag, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
 /** A comparison stops when its request has not been repeated for this long. */
 export const VERIFY_LEASE_MS = 300_000;
 
+/** Stands for a whole site where a result names a member. No member's name has a space. */
+export function siteLabel(site: string): string {
+  return `site ${site}`;
+}
+
+export function isSiteLabel(name: string): boolean {
+  return name.startsWith(siteLabel(''));
+}
+
 const verifyRequest = Type.Object({
   id: Type.String({ minLength: 1, maxLength: 63 }),
   loadPercent: Type.Integer({ minimum: 1, maximum: 100 }),
+  /** Compares the lead of a standby with the active site. Needs `verify-site-v1`. */
+  site: Type.Optional(flag),
 });
 
 /** It has either a comparison or an error. */
@@ -25,6 +36,8 @@ const verifyRun = Type.Object({
   finishedAtMs: amount,
   /** The tables that had gained a primary key. Absent: everything was compared. */
   only: Type.Optional(Type.Array(text)),
+  /** The active site, if this site was compared with it. Both are named by `siteLabel`. */
+  activeSite: Type.Optional(text),
   members: Type.Array(memberResult),
 });
 

@@ -56,16 +56,20 @@ const ROTATE_CA: Syntax<{ readonly overlapMs: number }> = {
   write: ({ overlapMs }) => (overlapMs === DEFAULT_CA_OVERLAP_MS ? [] : [`overlap=${overlapMs}ms`]),
 };
 
-const VERIFY: Syntax<{ readonly loadPercent: number }> = {
-  usage: 'ID, or ID load=PERCENT',
-  keys: ['load'],
+/** `site`: compare a standby with the active site, and not the members with each other. */
+const VERIFY: Syntax<{ readonly loadPercent: number; readonly site?: true }> = {
+  usage: 'ID, or ID load=PERCENT, or ID load=PERCENT with=site',
+  keys: ['load', 'with'],
   read(values) {
     const text = values.get('load') ?? String(DEFAULT_VERIFY_LOAD_PERCENT);
-    if (/^([1-9]\d?|100)%?$/.test(text)) return { loadPercent: Number.parseInt(text, 10) };
-    return 'has a load that is not between 1 and 100';
+    if (!/^([1-9]\d?|100)%?$/.test(text)) return 'has a load that is not between 1 and 100';
+    if ((values.get('with') ?? 'site') !== 'site') return 'has a value other than site for with';
+    return { loadPercent: Number.parseInt(text, 10), ...(values.has('with') && { site: true }) };
   },
-  write: ({ loadPercent }) =>
-    loadPercent === DEFAULT_VERIFY_LOAD_PERCENT ? [] : [`load=${loadPercent}`],
+  write: ({ loadPercent, site }) => [
+    ...(loadPercent === DEFAULT_VERIFY_LOAD_PERCENT ? [] : [`load=${loadPercent}`]),
+    ...(site ? ['with=site'] : []),
+  ],
 };
 
 /** Every operation. The annotation `radondb.com/NAME` requests it. */

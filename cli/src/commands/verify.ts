@@ -2,14 +2,16 @@ import { DEFAULT_VERIFY_LOAD_PERCENT } from '@radondb/api/v1';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Context } from '../context.ts';
 import { timeoutOption } from '../duration-option.ts';
-import { NotDoneError } from '../exit-codes.ts';
+import { NotDoneError, UsageError } from '../exit-codes.ts';
 import type { KubeAccess } from '../kube/connect.ts';
 import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, operate } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
+import { findPeer, getSite } from '../sites/peer.ts';
 
 interface Options extends KubeOptions {
   readonly load: number;
+  readonly site?: true;
   readonly timeout: number;
 }
 
@@ -18,6 +20,7 @@ export function verifyCommand(context: Context): Command {
     new Command('verify')
       .description('Compare the rows and definitions of the replicas with those of the primary')
       .argument('<name>', 'name of the cluster')
+      .option('--site', 'compare a standby with the active site instead')
       .option(
         '--load <percent>',
         'share of time in which the comparison runs a query; more is faster',
@@ -25,9 +28,11 @@ export function verifyCommand(context: Context): Command {
         DEFAULT_VERIFY_LOAD_PERCENT,
       )
       .addOption(timeoutOption(86_400_000, 'comparison')),
-  ).action(async (name: string, { load, ...options }: Options) => {
+  ).action(async (named: string, { load, site, ...options }: Options) => {
     await withAccess(context, options, async (access) => {
-      const request = { operation: 'verify', id: newRequestId(), loadPercent: load } as const;
+      const name = site ? await standbyOf(access, named) : named;
+      const how = { loadPercent: load, ...(site && { site }) };
+      const request = { operation: 'verify', id: newRequestId(), ...how } as const;
       const call = { name, request, waitMs: options.timeout };
       const { message } = await operate(access, context.terminal, call).catch((error: unknown) => {
         throw error instanceof NotDoneError ? new NotDoneError(toPaste(error, access)) : error;
@@ -35,6 +40,16 @@ export function verifyCommand(context: Context): Command {
       context.terminal.out(`${name}: ${message}\n`);
     });
   });
+}
+
+/** The standby runs the comparison. It is found by itself only in the same namespace. */
+async function standbyOf(access: KubeAccess, name: string): Promise<string> {
+  const site = await getSite(access, name);
+  if (site.cluster.status?.sites?.role !== 'Active') return name;
+  const { self, peer } = site.sites;
+  const standby = await findPeer(access, { name, self, peer: peer.name }, undefined);
+  if (standby !== null) return standby.cluster.metadata.name;
+  throw new UsageError(`${name} is the active site: run this command at its standby, ${peer.name}`);
 }
 
 function percent(text: string): number {

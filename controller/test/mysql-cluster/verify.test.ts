@@ -21,13 +21,13 @@ const differing = (name) => ({
 });
 
 /** Agents that start a comparison when asked, and finish it when the test says so. */
-async function comparing(spec = {}) {
+async function comparing(spec = {}, report = {}) {
   const world = await aRunningCluster(spec);
   const agents = new Map(['demo-0', 'demo-1', 'demo-2'].map((name) => [name, { finished: [] }]));
   const calls = [];
-  reporting(world, ({ member }) => ({ verify: agents.get(member) }));
-  world.members.verify = async ({ member }, { id, loadPercent }) => {
-    calls.push(`${member} ${id} ${loadPercent}`);
+  reporting(world, ({ member }) => ({ verify: agents.get(member), ...report }));
+  world.members.verify = async ({ member }, { id, loadPercent, site }) => {
+    calls.push(`${member} ${id} ${loadPercent}${site ? ' site' : ''}`);
     agents.get(member).running = {
       id,
       member: 'demo-1',
@@ -45,6 +45,7 @@ async function comparing(spec = {}) {
       id: only ? 'keys' : running.id,
       finishedAtMs: world.nowMs,
       members,
+      ...('site west' in results && { activeSite: 'site east' }),
       ...(only && { only }),
     };
     agents.set(world.primary, { finished: [...finished, run] });
@@ -174,4 +175,52 @@ test('an automatic comparison lists a table once, until it is compared or droppe
   agents.get('demo-0').dropped = ['a.t', 'a.u'].map((name) => ({ name, atMs: world.nowMs }));
   await pass(world, 3);
   assert.equal(state(), undefined);
+});
+
+const STANDBY = {
+  state: 'following',
+  site: {
+    role: 'standby',
+    active: 'east',
+    term: 1,
+    lead: 'demo-0',
+    token: null,
+    loss: null,
+    diverged: null,
+  },
+  link: { problem: null, peer: { role: 'active', term: 1 }, lag: null, credentialsDiffer: false },
+};
+
+test('a standby that differs from the active site says so until the sites are compared again', async () => {
+  const { world, calls, finish, request, state } = await comparing({}, STANDBY);
+  await request('a with=site');
+  assert.deepEqual(calls, ['demo-0 a 5 site']);
+  await finish({ 'site west': differing('shop.item') });
+  const { message } = operations(world)[0];
+  assert.match(message, /^site west differs from site east in shop\.item .* pair a new one\.$/);
+  await request('b');
+  await finish({ 'demo-1': EQUAL, 'demo-2': EQUAL });
+  await request('c with=site');
+  await finish({ 'site west': 'Cannot connect' });
+  assert.equal(operations(world)[0].message, 'Not compared: site west (Cannot connect).');
+  assert.equal(state(), 'False RowsDiffer');
+  await request('d with=site');
+  await finish({ 'site west': EQUAL });
+  assert.match(operations(world)[0].message, /^No difference between site east and site west/);
+  assert.equal(state(), 'True RowsEqual');
+});
+
+test('sites are compared only by a linked standby whose agent can do it', async () => {
+  const down = { ...STANDBY.link, problem: { reason: 'PeerUnreachable', message: '' } };
+  for (const [report, text, refusal] of [
+    [{}, 'a with=site', /^Only a standby/],
+    [{ ...STANDBY, link: down }, 'a with=site', /does not replicate from east/],
+    [{ ...STANDBY, capabilities: ['verify-v1'] }, 'a with=site', /earlier version/],
+    [STANDBY, 'a with=east', /has a value other than site/],
+  ]) {
+    const { world, calls, request } = await comparing({}, report);
+    await request(text);
+    assert.match(operations(world)[0].message, refusal);
+    assert.deepEqual(calls, []);
+  }
 });

@@ -7,8 +7,10 @@ import { withAccess } from '../../../cli/src/kube/with-access.ts';
 import { patchSites } from '../../../cli/src/sites/change.ts';
 import { getSite } from '../../../cli/src/sites/peer.ts';
 import { runCli } from '../../../cli/test/run-cli.ts';
+import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { connect } from '../../support/site-user.ts';
 
 const found = await findRealMysqld();
 const MANIFEST = `{apiVersion: radondb.com/v1, kind: MysqlCluster, metadata: {name: demo}, spec: {replicas: 1}}`;
@@ -36,6 +38,19 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
     const said = await ok('site', 'pair', 'demo', '--peer-site', 'west', '--timeout', '150s');
     assert.match(said, /west is the standby of demo/);
     assert.ok((await rowsAt('west', '--replica')).includes('1'));
+  });
+
+  it('is compared with the active site, which finds a row that did not replicate', async () => {
+    const verify = (name) => demo.run('verify', name, '--site', '--load', '100');
+    assert.match((await verify('demo')).out, /No difference between site demo and site west/);
+    const active = { name: 'demo', box: demo, status: () => demo.status() };
+    const agent = await connect(active, 'agent');
+    await agent.query('SET sql_log_bin=0');
+    await agent.query('INSERT INTO app.t VALUES (99)');
+    const { code, err } = await verify('west');
+    await agent.query('DELETE FROM app.t WHERE n = 99').finally(() => agent.destroy());
+    assert.match(err, /site west differs from site demo in app\.t \(at least 1 row differs\)/);
+    assert.equal(code, 1);
   });
 
   it('reports an unknown lag and refuses a switch while its link is down', async () => {
@@ -69,5 +84,18 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
     await arrives(3);
     await ok('site', 'promote', 'west', '--accept-data-loss', '--timeout', '60s');
     assert.deepEqual((await rowsAt('west')).filter(Boolean), ['1', '2', '3']);
+  });
+
+  it('gets a standby of its own after spec.sites was removed, and stays in its term', async () => {
+    const kubectl = await kubectlOf(demo);
+    const west = async () => JSON.parse(await ok('status', 'west', '-o', 'json')).status;
+    await kubectl('delete', 'myc', 'demo');
+    await kubectl('patch', 'myc', 'west', '--type=merge', '-p', '{"spec":{"sites":null}}');
+    await demo.eventually('no site', async () => (await west()).formerSite !== undefined);
+    await ok('site', 'pair', 'west', '--peer-site', 'north', '--timeout', '150s');
+    const { conditions, sites } = await west();
+    assert.deepEqual([sites.term, sites.link], [2, 'Up']);
+    assert.equal(conditions.find(({ type }) => type === 'SiteBlocked')?.message, undefined);
+    assert.deepEqual((await rowsAt('north', '--replica')).filter(Boolean), ['1', '2', '3']);
   });
 });

@@ -1,10 +1,11 @@
 /**
- * Compares the rows of the other members with those of the primary. Whoever is the primary is asked
- * until its report names the ID, so after a change of primary the comparison starts again.
+ * Compares the rows of the other members with those of the primary, or those of a standby's lead
+ * with the active site. Whoever is the primary or lead is asked until its report names the ID, so
+ * after a change of primary the comparison starts again.
  */
-import type { OperationStatus } from '@radondb/api';
-import { VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol';
-import { describeDifferences, describeGaps, withRun } from '../verify/results.ts';
+import type { MemberReport, OperationStatus } from '@radondb/api';
+import { siteLabel, VERIFY_LEASE_MS, type VerifyRun } from '@radondb/api/agent-protocol';
+import { describeDifferences, describeGaps, gapsOf, withRun } from '../verify/results.ts';
 import { again, commonRefusal, suspended } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
@@ -17,8 +18,10 @@ const RENEW_AFTER_MS = VERIFY_LEASE_MS / 5;
 export const verify: Operation<Request> = {
   action: 'Verify',
   conflictsWith: () => false,
-  validate: (_request, input) => commonRefusal(null, input) ?? refusal(input),
-  start: (_request, { view }) => ({ message: `Comparing the members with ${view.log?.primary}.` }),
+  validate: (request, input) => commonRefusal(null, input) ?? refusal(request, input),
+  start: (request, input) => ({
+    message: `Comparing ${request.site ? 'this site' : 'the members'} with ${referenceOf(request, input)}.`,
+  }),
   poll,
   call: { changesPrimary: false, recipient, send },
 };
@@ -28,12 +31,30 @@ function sourceOf({ view }: OperationsInput) {
   return (view.open && view.members.get(view.log?.primary ?? '')) || null;
 }
 
-function refusal(input: OperationsInput): string | null {
+function referenceOf({ site }: Request, { view }: OperationsInput): string {
+  return site ? siteLabel(view.site?.active ?? '') : (view.log?.primary ?? '');
+}
+
+function refusal(request: Request, input: OperationsInput): string | null {
   const source = sourceOf(input);
   if (source === null)
     return `Cannot compare the members: the cluster has no available primary. See the condition Available, wait, ${again}.`;
-  if (input.members.length === 1) return `${source.member} is the only member.`;
-  return source.verify === undefined ? tooOld(source.member) : null;
+  if (!request.site && input.members.length === 1) return `${source.member} is the only member.`;
+  if (!isAble(source, request)) return tooOld(source.member);
+  return request.site ? siteRefusal(source) : null;
+}
+
+function siteRefusal({ site, link }: MemberReport): string | null {
+  if (site?.role !== 'standby' || site.migrates === true)
+    return 'Only a standby can be compared with the active site: request it at the standby.';
+  if (site.lead === null || link?.problem !== null)
+    return `Cannot compare the sites: this site does not replicate from ${site.active}. See the conditions SiteLinked and SiteBlocked, ${again}.`;
+  return null;
+}
+
+/** An earlier agent would ignore `site`, and compare the members instead. */
+function isAble({ verify: report, capabilities }: MemberReport, { site }: Request): boolean {
+  return report !== undefined && (!site || capabilities?.includes('verify-site-v1') === true);
 }
 
 function tooOld(member: string): string {
@@ -49,13 +70,13 @@ function recipient({ id }: OperationStatus, _isNew: boolean, input: OperationsIn
 
 async function send(
   record: OperationStatus,
-  { id, loadPercent }: Request,
+  { id, loadPercent, site }: Request,
   { members, target, signal }: CallContext,
 ): Promise<OperationStatus> {
   if (target === null) return record;
   // The next reconcile repeats a call that has failed.
   await members
-    .verify(target, { id, loadPercent }, { signal, timeoutMs: ANSWER_MS })
+    .verify(target, { id, loadPercent, ...(site && { site }) }, { signal, timeoutMs: ANSWER_MS })
     .catch(() => signal.throwIfAborted());
   return record;
 }
@@ -63,7 +84,7 @@ async function send(
 function poll(record: OperationStatus, request: Request | null, input: OperationsInput) {
   for (const [member, report] of input.view.members) {
     const run = report?.verify?.finished.find(({ id }) => id === record.id);
-    if (run !== undefined) return result(record, run, member, input);
+    if (run !== undefined) return result(record, run, run.activeSite ?? member, input);
   }
   const waiting = suspended(record, input);
   if (waiting !== null) return waiting;
@@ -71,12 +92,14 @@ function poll(record: OperationStatus, request: Request | null, input: Operation
     return ended(record, 'Failed', 'The request was replaced or withdrawn.', input);
   const source = sourceOf(input);
   if (source === null) return saying(record, 'Waiting for a primary.');
-  if (source.verify === undefined) return ended(record, 'Failed', tooOld(source.member), input);
-  const { running } = source.verify;
+  if (!isAble(source, request)) return ended(record, 'Failed', tooOld(source.member), input);
+  if (request.site && source.site?.role !== 'standby')
+    return ended(record, 'Failed', 'This site has become the active one.', input);
+  const running = source.verify?.running;
   if (running?.id !== record.id || running.member === '') return record;
   // Each new message is a write of the status.
   const percent = Math.floor(running.percent / 5) * 5;
-  const progress = `Comparing ${running.member} with ${source.member}: ${percent} %`;
+  const progress = `Comparing ${running.member} with ${referenceOf(request, input)}: ${percent} %`;
   if (record.message.startsWith(progress)) return record;
   const minutes = Math.round((running.secondsLeft ?? 0) / 60);
   return saying(
@@ -86,7 +109,8 @@ function poll(record: OperationStatus, request: Request | null, input: Operation
 }
 
 function result(record: OperationStatus, run: VerifyRun, source: string, input: OperationsInput) {
-  const { differences, notCompared } = withRun(undefined, run, source);
+  const { differences } = withRun(undefined, run, source);
+  const notCompared = gapsOf(run);
   const { name, namespace } = input.cluster.metadata;
   const place = { name, namespace, primary: input.view.log?.primary };
   const problems = [

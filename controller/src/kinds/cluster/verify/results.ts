@@ -1,18 +1,20 @@
 /** Merges the members' comparisons into `status.verify`, and puts them into words. Pure. */
-import type { VerifyReport, VerifyRun } from '@radondb/api/agent-protocol';
+import { isSiteLabel, type VerifyReport, type VerifyRun } from '@radondb/api/agent-protocol';
 import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 
 const MAX_PER_MEMBER = 20;
 const MAX_NAMED = 5;
 
-/** @param source the member that ran the comparison */
+/** @param source the member that ran the comparison, or the active site */
 export function withRun(
   before: VerifyStatus | undefined,
   run: VerifyRun,
   source: string,
 ): VerifyStatus {
   const updatedAt = new Date(run.finishedAtMs).toISOString();
-  const comparedAt = run.only === undefined ? updatedAt : before?.comparedAt;
+  // A comparison of the sites says nothing about the members of this one.
+  const isOfMembers = run.activeSite === undefined;
+  const comparedAt = isOfMembers && run.only === undefined ? updatedAt : before?.comparedAt;
   const found = run.members.flatMap(({ member, comparison }) =>
     (comparison?.differences ?? []).map(({ name: object, detail }) => ({
       member,
@@ -31,7 +33,8 @@ export function withRun(
   const earlier = (before?.notCompared ?? []).filter((gap) =>
     only?.every((table) => !isAbout(gap, table)),
   );
-  const notCompared = [...new Set([...gapsOf(run), ...earlier])].slice(0, MAX_PER_MEMBER);
+  const gaps = isOfMembers ? [...gapsOf(run), ...earlier] : before?.notCompared;
+  const notCompared = [...new Set(gaps)].slice(0, MAX_PER_MEMBER);
   return { updatedAt, ...(comparedAt && { comparedAt }), differences, notCompared };
 }
 
@@ -73,7 +76,7 @@ function wasCompared(
 }
 
 /** An automatic comparison lists each table once, with the cause on the first member. */
-function gapsOf({ members, only }: VerifyRun): string[] {
+export function gapsOf({ members, only }: VerifyRun): string[] {
   if (only !== undefined)
     return [...new Set(only)].flatMap((table) => {
       const gaps = members.flatMap(({ member, comparison, error }) => {
@@ -109,12 +112,21 @@ export function describeDifferences(
   });
   const where = place.namespace === undefined ? '' : ` -n ${place.namespace}`;
   const commands = members
-    .filter((member) => member !== place.primary)
+    .filter((member) => member !== place.primary && !isSiteLabel(member))
     .map((member) => `kubectl radondb rebuild ${place.name} ${member}${where}`);
-  const advice = members.includes(place.primary ?? '')
-    ? `${place.primary} is now the primary, so compare again before you rebuild any member.`
-    : `Nothing was changed. If ${place.primary ?? 'the primary'} has the right rows, run: ${commands.join('; ')}`;
-  return `${facts.join(' ')} ${advice}`;
+  if (members.some(isSiteLabel))
+    facts.push(
+      'Do not switch sites before you know which has the right rows. If the active site has them, delete this standby and its volumes, and pair a new one.',
+    );
+  if (members.includes(place.primary ?? ''))
+    facts.push(
+      `${place.primary} is now the primary, so compare again before you rebuild any member.`,
+    );
+  else if (commands.length > 0)
+    facts.push(
+      `Nothing was changed. If ${place.primary ?? 'the primary'} has the right rows, run: ${commands.join('; ')}`,
+    );
+  return facts.join(' ');
 }
 
 export function describeGaps(notCompared: readonly string[]): string {

@@ -1,5 +1,6 @@
 /** `status.verify`, the condition DataConsistent and its event. Pure. */
 import type { MysqlClusterStatus } from '@radondb/api';
+import { isSiteLabel } from '@radondb/api/agent-protocol';
 import type { ConditionDraft } from '@radondb/api/status';
 import type { VerifyDifference, VerifyStatus } from '@radondb/api/v1';
 import { EVENT_REASONS, type PlannedEvent } from '../actions.ts';
@@ -30,14 +31,19 @@ export function verifyStatus(observation: Observation, members: readonly string[
     .filter(({ run }) => run.finishedAtMs > sinceMs)
     .sort((a, b) => a.run.finishedAtMs - b.run.finishedAtMs);
   const merged = runs.reduce(
-    (status, { run, source }) => withRun(status, run, source),
+    (status, { run, source }) => withRun(status, run, run.activeSite ?? source),
     stored.verify,
   );
   if (merged === undefined) return {};
   const dropped = [...observation.reports.values()].flatMap((it) => it?.verify?.dropped ?? []);
   const current = withoutDropped(merged, dropped);
+  // A site that has become active is the reference, and only its standby can compare again.
+  const exists = (member: string): boolean =>
+    isSiteLabel(member)
+      ? stored.sites?.role === 'Standby'
+      : members.length === 0 || members.includes(member);
   const differences = current.differences.filter(
-    (it) => (members.length === 0 || members.includes(it.member)) && !wasRebuilt(it, stored),
+    (it) => exists(it.member) && !wasRebuilt(it, stored),
   );
   const verify = { ...current, differences };
   const { name, namespace } = observation.cluster.metadata;
