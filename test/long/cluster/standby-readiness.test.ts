@@ -62,16 +62,16 @@ describe('a standby that may become production', {
     return true;
   }
 
-  const read = ({ box, name }: Site) =>
-    box.run('mysql', name, '--replica', '--', '--connect-timeout=5', '-e', 'SELECT 1');
+  const read = ({ box, name }: Site) => box.run('mysql', name, '--replica', '--', '-e', 'SELECT 1');
   const isReady = async (site: Site) =>
     (await fetch(`http://${(await firstMember(site)).host}:9104/readyz`)).ok;
   async function servesReads(site: Site, expected: boolean): Promise<void> {
     await eventually(`readiness is ${expected}`, async () => (await isReady(site)) === expected);
-    await eventually(
-      `reads: ${expected}`,
-      async () => ((await read(site)).code === 0) === expected,
-    );
+    // The proxy waits 10 s for a readable member before it refuses a client.
+    await eventually(`reads: ${expected}`, async () => {
+      const { code, err } = await read(site);
+      return expected ? code === 0 : /No member of this standby is readable/.test(err);
+    });
   }
 
   before(async () => {
@@ -134,7 +134,6 @@ describe('a standby that may become production', {
     sites.cutLink();
     await query(east, 'INSERT INTO app.t VALUES (1)');
     await servesReads(west, false);
-    assert.match((await read(west)).err, /too far behind east/);
     await setSites(west, { staleReads: true });
     await servesReads(west, true);
     await setSites(west, { staleReads: null });
