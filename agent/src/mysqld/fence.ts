@@ -106,10 +106,12 @@ export class Fence {
       ];
       // In one statement: every client waits for it.
       if (changes.length > 0) await session.execute(`SET ${changes.join(', ')}`);
-      const isShut = await waitFor(async () => await this.#isShut(session), {
-        deadlineMs,
-        everyMs: 2,
-      });
+      // A login that hangs, for example in an authentication plugin, must not make the fence fail.
+      const loginsUntilMs = performance.now() + deadlineMs / 2;
+      const isShut = await waitFor(
+        async () => await this.#isShut(session, performance.now() < loginsUntilMs),
+        { deadlineMs, everyMs: 2 },
+      );
       if (isShut !== true) throw new MysqlUnreachableError('timed out disconnecting clients');
     });
   }
@@ -202,7 +204,7 @@ export class Fence {
     });
   }
 
-  async #isShut(session: Session): Promise<true | null> {
+  async #isShut(session: Session, awaitsLogins: boolean): Promise<true | null> {
     // Of all the process lists only this one tells that a session is cut off and nobody hears it any more: one that waits for
     // acknowledgements lives on, in doubt, until it gets them.
     const all = await session.rows('SHOW PROCESSLIST');
@@ -211,7 +213,7 @@ export class Fence {
       // It may have ended in between.
       await session.execute(`KILL CONNECTION ${Number(client['Id'])}`).catch(() => {});
     }
-    return left.length === 0 ? true : null;
+    return left.length === 0 && !(awaitsLogins && all.some(isKilledLogin)) ? true : null;
   }
 
   #isClient(row: RowDataPacket): boolean {
@@ -234,6 +236,14 @@ export class Fence {
   async #use<T>(what: string, work: (session: Session) => Promise<T>): Promise<T> {
     return await this.#sessions.use({ what, deadlineMs: STATEMENT_MS }, work);
   }
+}
+
+/**
+ * mysqld has closed its socket, but its TLS handshake can still write to that file descriptor, and
+ * so into the next file that mysqld opens. In a promotion, that is the new binlog.
+ */
+function isKilledLogin(row: RowDataPacket): boolean {
+  return row['Command'] === 'Killed' && text(row['User']) === 'unauthenticated user';
 }
 
 /** Privileges that pass the fence or break what the agent set up (fact 6). */
