@@ -111,6 +111,7 @@ export {
 export { type Grant, MYSQL_USER_KIND, type MysqlUser, mysqlUserSchema } from './v1/mysql-user.ts';
 export { checkLocal } from './validate/local.ts';
 export { type Manifest, parseManifest } from './validate/manifest.ts';
+export { validateSchemaSelection } from './validate/migration.ts';
 export { validateMysqlCluster, validateMysqlClusterUpdate } from './validate/mysql-cluster.ts';
 export { validateMysqlDatabase, validateMysqlDatabaseUpdate } from './validate/mysql-database.ts';
 export { validateMysqlUser, validateMysqlUserUpdate } from './validate/mysql-user.ts';

@@ -46,3 +46,36 @@ test('the source can be corrected at any time, and removed only after the cutove
   const added = validateMysqlClusterUpdate(cluster({}), cluster({ bootstrap: { migrate } }));
   assert.deepEqual(fields(added), ['spec.bootstrap']);
 });
+
+const selecting = (schemas, phase?) =>
+  cluster({ bootstrap: { migrate: { ...migrate, schemas } } }, phase);
+
+test('a selection of schemas must not contradict itself', () => {
+  for (const [schemas, field] of [
+    [{ include: ["we`ird %_'", 'radondb'], renameRadondbTo: 'data' }],
+    [{ exclude: ['radondb'] }],
+    [{ include: [] }, 'include'],
+    [{ include: ['a'], exclude: ['b'] }, 'exclude'],
+    [{ include: ['mysql'] }, 'include'],
+    [{ include: ['radondb'] }, 'renameRadondbTo'],
+    [{ renameRadondbTo: 'sys' }, 'renameRadondbTo'],
+    [{ renameRadondbTo: 'a`b' }, 'renameRadondbTo'],
+    [{ exclude: ['data'], renameRadondbTo: 'data' }, 'exclude'],
+  ])
+    assert.deepEqual(
+      fields(validateMysqlCluster(selecting(schemas))),
+      field ? [`spec.bootstrap.migrate.schemas.${field}`] : [],
+      JSON.stringify(schemas),
+    );
+});
+
+test('the schemas can be corrected only until the copy starts', () => {
+  const change = (phase, include) =>
+    fields(
+      validateMysqlClusterUpdate(selecting({ include: ['a', 'b'] }, phase), selecting({ include })),
+    );
+  assert.deepEqual(change('Starting', ['a']), []);
+  assert.deepEqual(change('Following', ['b', 'a']), []);
+  for (const phase of ['Copying', 'Following'])
+    assert.deepEqual(change(phase, ['a']), ['spec.bootstrap.migrate.schemas']);
+});

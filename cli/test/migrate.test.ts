@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { convert } from '../src/convert/convert.ts';
 import { checkLines } from '../src/migrate/check.ts';
 import { plannedCluster } from '../src/migrate/planned-cluster.ts';
+import { selectionOf } from '../src/migrate/selection-options.ts';
 import { migrationLines } from '../src/output/migration-lines.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -65,9 +66,9 @@ test('the check takes the cluster that migrates from a manifest, or says why it 
   const migrating = cluster({
     mysql: { version: '8.4', config: { lower_case_table_names: 1 } },
     pod: { env: [{ name: 'TZ', value: 'Asia/Tokyo' }] },
-    bootstrap: { migrate: { host: 'old', credentialsSecret: 'old' } },
+    bootstrap: { migrate: { host: 'old', credentialsSecret: 'old', schemas: { include: ['a'] } } },
   });
-  const { series, config, systemTimeZone } = await planned([
+  const { series, config, systemTimeZone, schemas } = await planned([
     { kind: 'Secret' },
     cluster({}),
     migrating,
@@ -76,9 +77,47 @@ test('the check takes the cluster that migrates from a manifest, or says why it 
     [series, config.lower_case_table_names, systemTimeZone],
     ['8.4', 1, 'Asia/Tokyo'],
   );
+  assert.deepEqual(schemas, { include: ['a'] });
   await assert.rejects(planned([migrating], '9.7'), /--to is 9.7, but .* has MySQL 8.4/);
   await assert.rejects(planned([null]), /defines no MysqlCluster/);
   await assert.rejects(planned([cluster({}), cluster({})]), /several clusters/);
   const typo = cluster({ mysql: { config: { time_zone: 'UTC' } } });
   await assert.rejects(planned([typo]), /config.time_zone: .*did you mean default_time_zone/);
+});
+
+test("convert --migrate renames RadonDB's default database, also in grants", () => {
+  const old = (kind, spec) => ({
+    apiVersion: 'mysql.radondb.com/v1alpha1',
+    kind,
+    metadata: { name: 'shop' },
+    spec,
+  });
+  const user = {
+    user: 'web',
+    hosts: ['%'],
+    userOwner: { clusterName: 'shop' },
+    secretSelector: { secretName: 's', secretKey: 'k' },
+    permissions: [{ database: 'radondb', tables: ['*'], privileges: ['SELECT'] }],
+  };
+  const [cluster, account] = convert(
+    [old('MysqlCluster', { mysqlOpts: { user: 'own' } }), old('MysqlUser', user)],
+    {
+      migrate: true,
+    },
+  );
+  const { schemas } = cluster.objects[0].spec.bootstrap.migrate;
+  assert.deepEqual(schemas, { renameRadondbTo: 'radondb_data' });
+  assert.equal(cluster.objects[1].spec.grants[0].schema, 'radondb_data');
+  assert.equal(account.objects[0].spec.grants[0].schema, 'radondb_data');
+  assert.doesNotMatch(JSON.stringify([cluster.notes, account.notes]), /is not accepted/);
+});
+
+test('a selection that contradicts itself names its option', () => {
+  assert.equal(selectionOf({}), undefined);
+  assert.throws(() => selectionOf({ includeSchemas: ['a'], excludeSchemas: ['b'] }), {
+    message: /^--exclude-schemas cannot be combined/,
+  });
+  assert.throws(() => selectionOf({ includeSchemas: [''] }), {
+    message: /^--include-schemas must/,
+  });
 });

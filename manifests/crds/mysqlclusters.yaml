@@ -2421,6 +2421,46 @@ spec:
                             - VerifyIdentity
                           type: string
                           description: Defaults to Required, which encrypts without verifying the source's certificate. VerifyCA checks it against ca.crt, and VerifyIdentity also checks the host name.
+                        schemas:
+                          type: object
+                          description: Chooses the schemas. By default, all but the system schemas are migrated. It cannot be changed once the copy has started.
+                          properties:
+                            include:
+                              type: array
+                              x-kubernetes-list-type: set
+                              minItems: 1
+                              maxItems: 500
+                              description: Migrates only these schemas.
+                              items:
+                                type: string
+                                maxLength: 64
+                                description: The exact name of a schema. It is not a pattern.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
+                                    message: must be 1 to 64 characters, without control characters
+                                    reason: FieldValueInvalid
+                            exclude:
+                              type: array
+                              x-kubernetes-list-type: set
+                              minItems: 1
+                              maxItems: 500
+                              description: Migrates all schemas except these, including those that are created later.
+                              items:
+                                type: string
+                                maxLength: 64
+                                description: The exact name of a schema. It is not a pattern.
+                                x-kubernetes-validations:
+                                  - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
+                                    message: must be 1 to 64 characters, without control characters
+                                    reason: FieldValueInvalid
+                            renameRadondbTo:
+                              type: string
+                              maxLength: 64
+                              description: Migrates the source's schema radondb under this name, because the operator uses that name itself.
+                              x-kubernetes-validations:
+                                - rule: self.matches("^[a-z][a-z0-9_]*$")
+                                  message: must be 1 to 64 of lowercase letters, digits and "_", beginning with a letter
+                                  reason: FieldValueInvalid
                 migration:
                   type: object
                   description: Controls spec.bootstrap.migrate.
@@ -2436,6 +2476,11 @@ spec:
                       minimum: 1
                       maximum: 100000
                       description: Limits the rate of the initial copy. Omit it for no limit.
+                    verifyLoadPercent:
+                      type: integer
+                      minimum: 1
+                      maximum: 100
+                      description: The share of time in which each of the comparison's two sessions runs a query. Defaults to 25. There is no limit while a cutover waits for the comparison and the source is read-only.
                 sites:
                   type: object
                   required:
@@ -5076,6 +5121,9 @@ spec:
                         equal:
                           type: boolean
                           description: Whether all rows and definitions were equal.
+                        incomplete:
+                          type: boolean
+                          description: Nothing differs, but some tables could not be compared. They are tried again.
                         at:
                           type: string
                           description: When it ended (RFC 3339).
@@ -5088,7 +5136,7 @@ spec:
                         differences:
                           type: array
                           x-kubernetes-list-type: atomic
-                          description: What differs. At most 20 are listed.
+                          description: What differs or could not be compared. At most 20 are listed.
                           items:
                             type: string
                             description: One message.

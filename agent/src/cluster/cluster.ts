@@ -203,7 +203,8 @@ function describe(entry: ClusterEntry): [fields: object, message: string] {
     case 'found':
       return [{ voters: entry.voters, site: entry.site }, 'cluster bootstrapped'];
     case 'site':
-      return [{ site: entry.site }, 'site state updated'];
+      // The progress of a comparison can list thousands of tables.
+      return [{ site: { ...entry.site, compared: undefined } }, 'site state updated'];
     case 'revoke': {
       const { epoch, cause, site } = entry;
       return [{ epoch, cause, site: withoutSecrets(site) }, 'election started'];

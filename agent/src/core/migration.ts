@@ -38,6 +38,23 @@ export interface Verified {
   readonly result: MigrationVerification;
   /** When the source's server had started, in Unix seconds by its own clock. */
   readonly sourceStartedAt: number;
+  /** If schemas are selected: the stamp of the source's definitions before the comparison. */
+  readonly definitions?: string | undefined;
+}
+
+/** The progress of a comparison. It counts for as long as its result would. */
+export interface Compared {
+  readonly request: string;
+  readonly sourceStartedAt: number;
+  /** The number of rows of each table that was found equal, by a digest of its identity. */
+  readonly tables: Readonly<Record<string, number>>;
+}
+
+/** An entry of the log holds only the tables since the last one. */
+export function addCompared(before: Compared | undefined, more: Compared): Compared {
+  const isSame =
+    before?.request === more.request && before.sourceStartedAt === more.sourceStartedAt;
+  return isSame ? { ...more, tables: { ...before.tables, ...more.tables } } : more;
 }
 
 /** Part of a `revoke`. */
@@ -101,9 +118,19 @@ export function isCurrent(
   request: string,
   source: Pick<SourceFacts, 'startedAt' | 'isDurable'>,
 ): verified is Verified {
-  if (verified === undefined || (request !== '' && request !== verified.result.request))
-    return false;
-  return source.isDurable || isSameStart(verified.sourceStartedAt, source.startedAt);
+  if (verified === undefined) return false;
+  const { result, sourceStartedAt } = verified;
+  return stillCounts({ request: result.request, sourceStartedAt }, request, source);
+}
+
+/** `isCurrent` for a comparison that has not ended. */
+export function stillCounts(
+  begun: Pick<Compared, 'request' | 'sourceStartedAt'>,
+  request: string,
+  source: Pick<SourceFacts, 'startedAt' | 'isDurable'>,
+): boolean {
+  if (request !== '' && request !== begun.request) return false;
+  return source.isDurable || isSameStart(begun.sourceStartedAt, source.startedAt);
 }
 
 /** M4. Null: the source's data cannot change. */

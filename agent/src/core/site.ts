@@ -12,7 +12,13 @@ import {
 } from '@radondb/api';
 import type { SiteLoss, SiteRole, SiteToken, SiteWriter } from '@radondb/api/agent-protocol';
 import { outsideOf } from './history.ts';
-import { type CutOver, SOURCE_WRITER, type Verified } from './migration.ts';
+import {
+  addCompared,
+  type Compared,
+  type CutOver,
+  SOURCE_WRITER,
+  type Verified,
+} from './migration.ts';
 
 /** What a cluster is founded with. Each member keeps a copy, so that recovery cannot promote. */
 export interface SiteIdentity {
@@ -50,6 +56,7 @@ export interface SiteState extends SiteIdentity {
   readonly discardedInEpoch: number;
   /** Of a migration: the latest comparison of the present copy with the source (M4). */
   readonly verified?: Verified | undefined;
+  readonly compared?: Compared | undefined;
   readonly cutOver?: CutOver;
 }
 
@@ -73,8 +80,16 @@ export type SiteNote =
   | { readonly kind: 'pair'; readonly self: string; readonly peer: string; readonly term: number }
   | { readonly kind: 'raise'; readonly term: number }
   | { readonly kind: 'loss'; readonly loss: SiteLoss }
-  /** It counts only in the epoch in which the rows were compared. Without a result, it drops one. */
-  | { readonly kind: 'verified'; readonly epoch: number; readonly verified?: Verified };
+  /**
+   * It counts only in the epoch in which the rows were compared. It drops the result or the progress
+   * that it lacks. Earlier agents ignore `compared`, and compare all tables when they lead.
+   */
+  | {
+      readonly kind: 'verified';
+      readonly epoch: number;
+      readonly verified?: Verified | undefined;
+      readonly compared?: Compared;
+    };
 
 interface WithSite {
   readonly site?: SiteState;
@@ -152,7 +167,9 @@ export function noteSite(
 ): SiteState | string {
   if (note.kind === 'verified') {
     if (!site?.migrates || site.role !== 'standby') return 'this cluster is not migrating';
-    return note.epoch === epoch ? { ...site, verified: note.verified } : 'its epoch has ended';
+    if (note.epoch !== epoch) return 'its epoch has ended';
+    const compared = note.compared && addCompared(site.compared, note.compared);
+    return { ...site, verified: note.verified, compared };
   }
   if (site?.migrates) return 'a migration has no other site';
   if (note.kind === 'pair') {
@@ -272,7 +289,7 @@ function withFinalHistory(
 export function afterElect(site: SiteState, base: string): SiteState {
   // A lead without data copies the source again, and that copy has not been compared (M4).
   if (isMigrating({ site }) && base === '')
-    return { ...site, isSeeded: false, verified: undefined };
+    return { ...site, isSeeded: false, verified: undefined, compared: undefined };
   if (site.offered === null) return site;
   const lacked = lackedBy(site.offered, site, parseGtidSet(base));
   const gtids = formatGtidSet(lacked);

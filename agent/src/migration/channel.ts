@@ -1,21 +1,17 @@
 /** The replication channel from the source of a migration to the lead. */
 import { isIP } from 'node:net';
+import { APPLIER } from '@radondb/migration/accounts';
 import type { WriteSession } from '@radondb/mysql/accounts';
 import { quote, type ServerLogin } from '@radondb/mysql/client';
-
-/**
- * M3: a replicated GRANT SUPER would pass the fence, and a native password would stop the applier.
- * The filter keeps the GTIDs of what it drops. It is lost when mysqld restarts, and it ends with
- * RESET REPLICA ALL, which a global filter would survive.
- */
-const FILTER = `CHANGE REPLICATION FILTER
-  REPLICATE_WILD_IGNORE_TABLE=('mysql.%', 'sys.%', 'radondb.%') FOR CHANNEL ''`;
+import type { SchemaSelection } from '@radondb/mysql/sql';
+import { filterStatement } from './channel-filter.ts';
 
 /** On a server without a channel. It starts no thread. */
 export async function createChannel(
   session: WriteSession,
   { host, port, tls }: ServerLogin,
   caFile: string,
+  schemas?: SchemaSelection,
 ): Promise<void> {
   const verifies = tls.mode === 'VerifyCA' || tls.mode === 'VerifyIdentity';
   const options = [
@@ -30,9 +26,10 @@ export async function createChannel(
     `SOURCE_SSL_CA=${quote(verifies ? caFile : '')}`,
     `SOURCE_SSL_VERIFY_SERVER_CERT=${Number(tls.mode === 'VerifyIdentity')}`,
     `GET_SOURCE_PUBLIC_KEY=${Number(tls.mode === 'Disabled')}`,
+    ...(schemas === undefined ? [] : [`PRIVILEGE_CHECKS_USER=${APPLIER}`]),
   ];
   await session.execute(`CHANGE REPLICATION SOURCE TO ${options.join(', ')}`);
-  await session.execute(FILTER);
+  await session.execute(filterStatement(schemas));
 }
 
 /** The password is kept in memory only. */

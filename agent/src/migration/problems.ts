@@ -17,7 +17,7 @@ import { type MigrationProgress, MOST_LISTED } from '@radondb/api/v1';
 import type { SourceFacts } from '../core/migration.ts';
 import type { MysqlObservation } from '../ports.ts';
 
-const START_AGAIN = 'delete the MysqlCluster and its volumes, and create it again';
+export const START_AGAIN = 'delete the MysqlCluster and its volumes, and create it again';
 const MOST_CHARACTERS = 1_000;
 
 /** The sets are what the lead had executed or received before and after `source` was read. */

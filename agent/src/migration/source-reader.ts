@@ -99,7 +99,9 @@ async function readFacts(session: Session): Promise<SourceFacts> {
   const { connection, version, logsReplicaUpdates } = session;
   const show = seriesOf(version) > MYSQL_8 + 1 ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
   const [file = '', offset, included = '', ignored = ''] = (await connection.rows(show))[0] ?? [];
-  const ignoresData = ignored.split(',').some((it) => it !== '' && !isSystemSchema(it));
+  // The schema radondb can be migrated under another name.
+  const isData = (it: string): boolean => it === 'radondb' || (it !== '' && !isSystemSchema(it));
+  const ignoresData = ignored.split(',').some(isData);
   const owned = parseOwned(await connection.value(OWNED));
   const channels = await connection.records(
     seriesOf(version) > MYSQL_8 ? 'SHOW REPLICA STATUS' : 'SHOW SLAVE STATUS',

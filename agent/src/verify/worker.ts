@@ -18,6 +18,8 @@ export interface VerifyProgress extends Pick<TableProgress, 'percent' | 'seconds
 
 /** A statement holds a metadata lock, for which DDL would wait, and clients behind that DDL. */
 const MAX_STATEMENT_MS = 5_000;
+/** Enough for a restart of the replica. */
+const RETRY_SECONDS = 60;
 const ERROR_LENGTH = 200;
 
 export async function main(
@@ -25,7 +27,14 @@ export async function main(
   { signal, send }: WorkerContext,
 ): Promise<MemberResult[]> {
   const results: MemberResult[] = [];
-  const options = { signal, load, only, threads: 1, maxStatementMs: MAX_STATEMENT_MS };
+  const options = {
+    signal,
+    load,
+    only,
+    threads: 1,
+    maxStatementMs: MAX_STATEMENT_MS,
+    retrySeconds: RETRY_SECONDS,
+  };
   for (const { member, login: target } of targets) {
     const onProgress = ({ percent, secondsLeft }: Omit<VerifyProgress, 'member'>): void =>
       send({ member, percent, secondsLeft } satisfies VerifyProgress);

@@ -60,7 +60,12 @@ async function lookAt(t, source, statements = []) {
     server: {
       state: 'up',
       generation: 1,
-      sql: { content: async () => held, observe: async () => held, rows: async () => statements },
+      sql: {
+        content: async () => held,
+        observe: async () => held,
+        rows: async () => statements,
+        write: async () => '',
+      },
     },
     clock: { monotonicMs: () => 0 },
     log: { warn() {} },

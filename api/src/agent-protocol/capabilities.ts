@@ -21,6 +21,8 @@ export const CAPABILITIES = [
   'account-sweep-v1',
   'application-secret-v1',
   'host-restrictions-v1',
+  'migration-schemas-v1',
+  'migration-verify-load-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

@@ -1,7 +1,7 @@
 /** A migration, as the controller asks the agents for it and as they report it. */
 import { type Static, Type } from 'typebox';
 import { makeParser } from '../schema/checker.ts';
-import { SOURCE_TLS_MODES } from '../v1/migration.ts';
+import { SOURCE_TLS_MODES, schemaSelectionSchema } from '../v1/migration.ts';
 import {
   completedSchema,
   migrationProgressSchema,
@@ -31,6 +31,10 @@ const settingsSchema = Type.Object({
   /** Of the cluster. */
   series: text,
   maxBytesPerSecond: Type.Optional(count),
+  /** Sent only to agents with `migration-schemas-v1`. Others would ignore it. */
+  schemas: Type.Optional(schemaSelectionSchema),
+  /** Sent only to agents with `migration-verify-load-v1`. */
+  verifyLoadPercent: Type.Optional(count),
   /** A verification that answers another request is repeated. Empty: any verification counts. */
   verifyRequest: text,
   cutOver: flag,

@@ -27,8 +27,11 @@ export const hostMessage =
 /** The schemas that come with mysqld. */
 export const SERVER_SCHEMAS = ['mysql', 'sys', 'performance_schema', 'information_schema'] as const;
 
+/** The operator's own schema. The earlier RadonDB operator gave this name to the application's. */
+export const OPERATOR_SCHEMA = 'radondb';
+
 /** The schemas that no application account may write. */
-export const PROTECTED_SCHEMAS = [...SERVER_SCHEMAS, 'radondb'] as const;
+export const PROTECTED_SCHEMAS = [...SERVER_SCHEMAS, OPERATOR_SCHEMA] as const;
 
 /** Holds the progress of `spec.initSql`. The application account writes it, so it is not protected. */
 export const INIT_SQL_SCHEMA = 'radondb_init_sql';

@@ -34,10 +34,16 @@ export const verificationSchema = Type.Object(
   {
     request: text('The value of the annotation radondb.com/verify-migration that it answers.'),
     equal: Type.Boolean({ description: 'Whether all rows and definitions were equal.' }),
+    incomplete: Type.Optional(
+      Type.Boolean({
+        description:
+          'Nothing differs, but some tables could not be compared. They are tried again.',
+      }),
+    ),
     at: text('When it ended (RFC 3339).'),
     tables: count('Tables compared.'),
     rows: count('Rows compared.'),
-    differences: texts('What differs. At most 20 are listed.'),
+    differences: texts('What differs or could not be compared. At most 20 are listed.'),
   },
   { description: 'The latest comparison with the source.' },
 );

@@ -1,7 +1,7 @@
 /** A new cluster that copies a running MySQL server, follows it, and then takes its place. */
 import { type Static, Type } from 'typebox';
 import { referenceSchema } from './backup-store.ts';
-import { type CelRule, closed } from './structural.ts';
+import { type CelRule, closed, listSet } from './structural.ts';
 
 /** The names are those of the mysql client's `--ssl-mode`. */
 export const SOURCE_TLS_MODES = ['Disabled', 'Required', 'VerifyCA', 'VerifyIdentity'] as const;
@@ -9,8 +9,46 @@ export type SourceTlsMode = (typeof SOURCE_TLS_MODES)[number];
 
 export const SOURCE_DEFAULTS = Object.freeze({ port: 3306, tls: 'Required' });
 
+export const DEFAULT_MIGRATION_VERIFY_LOAD_PERCENT = 25;
+
 /** Each new value compares all rows again. */
 export const VERIFY_MIGRATION_ANNOTATION = 'radondb.com/verify-migration';
+
+const schemaList = (description: string) =>
+  Type.Array(
+    Type.String({
+      pattern: '^[^\\x00-\\x1f\\x7f]+$',
+      maxLength: 64,
+      description: 'The exact name of a schema. It is not a pattern.',
+      'x-radondb-message': 'must be 1 to 64 characters, without control characters',
+    }),
+    { ...listSet, minItems: 1, maxItems: 500, description },
+  );
+
+/** `MysqlCluster.spec.bootstrap.migrate.schemas`. */
+export const schemaSelectionSchema = Type.Object(
+  {
+    include: Type.Optional(schemaList('Migrates only these schemas.')),
+    exclude: Type.Optional(
+      schemaList('Migrates all schemas except these, including those that are created later.'),
+    ),
+    renameRadondbTo: Type.Optional(
+      Type.String({
+        pattern: '^[a-z][a-z0-9_]*$',
+        maxLength: 64,
+        description:
+          "Migrates the source's schema radondb under this name, because the operator uses that name itself.",
+        'x-radondb-message':
+          'must be 1 to 64 of lowercase letters, digits and "_", beginning with a letter',
+      }),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'Chooses the schemas. By default, all but the system schemas are migrated. It cannot be changed once the copy has started.',
+  },
+);
 
 /** `MysqlCluster.spec.bootstrap.migrate`. */
 export const migrateSchema = Type.Object(
@@ -40,6 +78,7 @@ export const migrateSchema = Type.Object(
           "Defaults to Required, which encrypts without verifying the source's certificate. VerifyCA checks it against ca.crt, and VerifyIdentity also checks the host name.",
       }),
     ),
+    schemas: Type.Optional(schemaSelectionSchema),
   },
   {
     ...closed,
@@ -71,6 +110,14 @@ export const migrationSchema = Type.Object(
         'x-radondb-message': 'must be 1 to 100000',
       }),
     ),
+    verifyLoadPercent: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 100,
+        description: `The share of time in which each of the comparison's two sessions runs a query. Defaults to ${DEFAULT_MIGRATION_VERIFY_LOAD_PERCENT}. There is no limit while a cutover waits for the comparison and the source is read-only.`,
+        'x-radondb-message': 'must be between 1 and 100',
+      }),
+    ),
   },
   { ...closed, description: 'Controls spec.bootstrap.migrate.' },
 );
@@ -90,5 +137,13 @@ export const MIGRATION_WITHOUT_SITES: CelRule = {
   reason: 'FieldValueForbidden',
   fieldPath: '.sites',
 };
+
+export type SchemaSelection = Static<typeof schemaSelectionSchema>;
+
+/** Equal for selections that differ only in the order of their lists. Empty: the default. */
+export function selectionKey({ include, exclude, renameRadondbTo }: SchemaSelection = {}): string {
+  const sorted = { include: include?.toSorted(), exclude: exclude?.toSorted(), renameRadondbTo };
+  return JSON.stringify(sorted).replace(/^\{\}$/, '');
+}
 
 export type MigrationSpec = Static<typeof migrationSchema>;

@@ -1,7 +1,15 @@
 /** Checks `spec.bootstrap.migrate` and `spec.migration`. */
+import { makeChecker } from '../schema/checker.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
 import { ONE_BOOTSTRAP } from '../v1/bootstrap.ts';
-import { MIGRATION_NEEDS_SOURCE, MIGRATION_WITHOUT_SITES } from '../v1/migration.ts';
+import { isReservedSchema, OPERATOR_SCHEMA } from '../v1/identifiers.ts';
+import {
+  MIGRATION_NEEDS_SOURCE,
+  MIGRATION_WITHOUT_SITES,
+  type SchemaSelection,
+  schemaSelectionSchema,
+  selectionKey,
+} from '../v1/migration.ts';
 import { isMigrationOver } from '../v1/migration-status.ts';
 import type { MysqlCluster } from '../v1/mysql-cluster.ts';
 import type { CelRule } from '../v1/structural.ts';
@@ -18,6 +26,43 @@ export const checkMigration: ProblemRule = ({ spec: { bootstrap, migration, site
     .filter(([isBroken]) => isBroken)
     .map(([, field, { reason, message }]) => ({ field: `spec.${field}`, reason, message }));
 };
+
+const SCHEMAS = 'spec.bootstrap.migrate.schemas';
+const checkSelectionShape = makeChecker(schemaSelectionSchema);
+
+export const checkMigratedSchemas: ProblemRule = ({ spec }) =>
+  contradictionsIn(spec.bootstrap?.migrate?.schemas ?? {}).map((problem) => ({
+    ...problem,
+    field: `${SCHEMAS}.${problem.field}`,
+  }));
+
+/** For a selection outside a MysqlCluster. The fields are relative to it. */
+export function validateSchemaSelection(selection: SchemaSelection): readonly FieldProblem[] {
+  return [...checkSelectionShape(selection), ...contradictionsIn(selection)];
+}
+
+function contradictionsIn(selection: SchemaSelection): FieldProblem[] {
+  const { include, exclude, renameRadondbTo: name } = selection;
+  const reserved = include?.find((it) => isReservedSchema(it) && it !== OPERATOR_SCHEMA);
+  const checks: readonly (readonly [isBroken: unknown, field: string, message: string])[] = [
+    [include && exclude, 'exclude', 'cannot be combined with a list of schemas to include'],
+    [reserved, 'include', `cannot contain ${reserved}: system schemas are not migrated`],
+    [
+      include?.includes(OPERATOR_SCHEMA) && name === undefined,
+      'renameRadondbTo',
+      'is required to include the schema radondb, because the operator uses that name',
+    ],
+    [name && isReservedSchema(name), 'renameRadondbTo', 'cannot be the name of a system schema'],
+    [
+      name && exclude?.some((it) => it === OPERATOR_SCHEMA || it.toLowerCase() === name),
+      'exclude',
+      'cannot contain the old or the new name of the renamed schema',
+    ],
+  ];
+  return checks
+    .filter(([isBroken]) => isBroken)
+    .map(([, field, message]) => ({ field, reason: 'FieldValueInvalid', message }));
+}
 
 export const warnOfEarlyCutOver: WarningRule = ({ spec: { migration }, status }) => {
   if (migration?.cutOver !== true || status?.migration !== undefined) return [];
@@ -37,6 +82,19 @@ export function checkMigrationUpdate(
   ];
   if (old?.restore !== undefined && now?.migrate !== undefined)
     return refuse('can be set only when the cluster is created');
+  const migration = before.status?.migration;
+  const hasCopy = migration !== undefined && migration.phase !== 'Starting';
+  const isChanged = selectionKey(old?.migrate?.schemas) !== selectionKey(now?.migrate?.schemas);
+  // A failed copy may need another selection, and a change that got past this rule can be taken back.
+  const isFixed =
+    hasCopy &&
+    !isMigrationOver(migration) &&
+    !['CopyFailed', 'SchemasChanged'].includes(migration.reason ?? '');
+  if (now?.migrate !== undefined && isChanged && isFixed) {
+    const message =
+      'cannot be changed once the copy has started: delete the MysqlCluster and its volumes, and create it again';
+    return [{ field: SCHEMAS, reason: 'FieldValueForbidden', message }];
+  }
   if (old?.migrate === undefined || now?.migrate !== undefined) return [];
   if (now === undefined && isMigrationOver(before.status?.migration)) return [];
   return refuse(

@@ -19,7 +19,12 @@ import { checkFlowControl } from './flow-control.ts';
 import { checkInitSql, checkInitSqlUpdate } from './init-sql.ts';
 import { checkMaintenance } from './maintenance.ts';
 import { checkMaxLag } from './max-lag.ts';
-import { checkMigration, checkMigrationUpdate, warnOfEarlyCutOver } from './migration.ts';
+import {
+  checkMigratedSchemas,
+  checkMigration,
+  checkMigrationUpdate,
+  warnOfEarlyCutOver,
+} from './migration.ts';
 import { checkImageFollows, checkNoDowngrade, checkVersionKept } from './mysql-version.ts';
 import {
   checkLoadBalancerClass,
@@ -75,6 +80,7 @@ const PROBLEM_RULES: readonly ProblemRule[] = [
   checkBackup,
   checkBootstrap,
   checkMigration,
+  checkMigratedSchemas,
   checkSites,
   checkTls,
 ];

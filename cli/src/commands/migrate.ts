@@ -60,6 +60,9 @@ function checkCommand(context: Context): Command {
       "manifest of the new cluster, whose settings are compared with the source's",
     )
     .addOption(series.choices(MYSQL_VERSIONS))
+    .option('--include-schemas <names...>', 'as spec.bootstrap.migrate.schemas.include')
+    .option('--exclude-schemas <names...>', 'as spec.bootstrap.migrate.schemas.exclude')
+    .option('--rename-radondb-to <name>', 'as spec.bootstrap.migrate.schemas.renameRadondbTo')
     .option('-o, --output <format>', 'table, json or yaml', parseStatusFormat, 'table')
     .action((options: CheckOptions) => runCheck(context, options));
 }

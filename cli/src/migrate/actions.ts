@@ -66,7 +66,8 @@ export async function cutOver(
   const before = await getMigration(call);
   if (isMigrationOver(before)) return before.message;
   await requireRunning(call);
-  if (before.verification?.equal !== true)
+  // The tables that were not compared are compared once the source is read-only.
+  if (before.verification?.equal !== true && before.verification?.incomplete !== true)
     throw new NotDoneError(
       `Cannot cut over: the rows of ${name} are not verified. ${printable(before.message)} Keep the source writable, and wait with ${access.command} migrate status ${name} --wait${access.place}`,
     );

@@ -11,8 +11,9 @@ import type { StatusFormat } from '../output/status-format.ts';
 import { count } from '../transfer/progress.ts';
 import { toYaml } from '../yaml-documents.ts';
 import { plannedCluster } from './planned-cluster.ts';
+import { type SelectionOptions, selectionOf } from './selection-options.ts';
 
-export interface CheckOptions {
+export interface CheckOptions extends SelectionOptions {
   readonly host: string;
   readonly port: string;
   readonly user: string;
@@ -31,6 +32,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
     throw new UsageError(`--port must be 1 to 65535, not ${options.port}`);
   if (mode.startsWith('Verify') !== (caFile !== undefined))
     throw new UsageError('--ca-file and --tls VerifyCA or VerifyIdentity require each other');
+  const schemas = selectionOf(options);
   const password =
     passwordFile === undefined
       ? env['MYSQL_PWD']
@@ -41,7 +43,7 @@ export async function runCheck({ env, terminal }: Context, options: CheckOptions
   const target = await plannedCluster(options);
   const { checkSource } = await import('@radondb/migration/check');
   const source = { host, port, user, password, tls: { mode, ca } };
-  const check = await checkSource(source, target);
+  const check = await checkSource(source, { ...target, ...(schemas && { schemas }) });
   const text = {
     table: () => `${checkLines(check).join('\n')}\n`,
     json: () => `${JSON.stringify(check, null, 2)}\n`,

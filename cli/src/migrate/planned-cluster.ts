@@ -21,12 +21,13 @@ export async function plannedCluster(options: {
 }): Promise<TargetFacts> {
   const { file, to } = options;
   if (file === undefined) return { series: to ?? MYSQL_VERSIONS[0], ...RESERVED };
-  const { mysql, pod } = applyDefaults(await readCluster(file)).spec;
+  const { mysql, pod, bootstrap } = applyDefaults(await readCluster(file)).spec;
   if (to !== undefined && to !== mysql.version)
     throw new UsageError(`--to is ${to}, but the cluster in ${file} has MySQL ${mysql.version}`);
   return {
     series: mysql.version,
     config: withDefaultConfig(mysql.config, LATEST_DEFAULTS_VERSION),
+    schemas: bootstrap?.migrate?.schemas,
     systemTimeZone: pod?.env?.find(({ name }) => name === 'TZ')?.value,
     ...RESERVED,
   };

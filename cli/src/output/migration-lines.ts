@@ -31,9 +31,12 @@ export function migrationLines(name: string, status: MigrationStatus): readonly 
 export function verificationLines(
   verification: NonNullable<MigrationStatus['verification']>,
 ): readonly string[] {
-  const { equal, rows, tables, at, differences } = verification;
+  const { equal, incomplete, rows, tables, at, differences } = verification;
   const compared = `${count(rows, 'row')} in ${count(tables, 'table')} compared at ${at}`;
-  const summary = `${compared}: ${equal ? 'all are equal' : 'the copy differs from the source'}`;
+  const unequal = incomplete
+    ? 'no difference was found, but some tables could not be compared'
+    : 'the copy differs from the source';
+  const summary = `${compared}: ${equal ? 'all are equal' : unequal}`;
   return [summary, ...differences.map((difference) => `  ${printable(difference)}`)];
 }
 

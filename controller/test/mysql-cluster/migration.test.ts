@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { applyDefaults } from '@radondb/api';
+import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { migrationConditions } from '../../src/kinds/cluster/migration/conditions.ts';
 import { planMigration } from '../../src/kinds/cluster/migration/plan.ts';
 import { migrationSettings } from '../../src/kinds/cluster/migration/settings.ts';
@@ -143,4 +144,19 @@ test('members watch the source until the field is removed, and then forget its p
   assert.deepEqual(told(SETTINGS), ['demo-1']);
   assert.deepEqual(told(undefined), ['demo-0']);
   assert.deepEqual(told(migrationSettings(cluster, null)), ['SourceWatched']);
+});
+
+test('an agent that would ignore a field gets no settings, and blocks the migration', () => {
+  const current = { capabilities: CAPABILITIES };
+  const reports = [aReport('demo-0', {}, current), aReport('demo-1', {})];
+  for (const [wishes, field] of [
+    [{ migrate: { schemas: { exclude: ['logs'] } } }, /demo-1 .* spec.bootstrap.migrate.schemas/],
+    [{ migration: { verifyLoadPercent: 5 } }, /demo-1 .* spec.migration.verifyLoadPercent/],
+  ]) {
+    const cluster = aCluster(wishes);
+    const { status, actions } = plan(reports, cluster, migrationSettings(cluster, aSecret(LOGIN)));
+    assert.equal(status.reason, 'AgentTooOld');
+    assert.match(status.message, field);
+    assert.deepEqual(actions.find((it) => it.do === 'set-migration').members, ['demo-0']);
+  }
 });

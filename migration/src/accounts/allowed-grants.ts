@@ -1,7 +1,7 @@
 /** Which grants of a source's account come along: those that a MysqlUser could have. Pure. */
 import { GLOBAL_PRIVILEGES, SCHEMA_PRIVILEGES, SYSTEM_SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { GRANT_OPTION, type Grant, restrictionsOf, uniqueGrants } from '@radondb/mysql/accounts';
-import { isSystemSchema } from '@radondb/mysql/sql';
+import { isSelected, isSystemSchema, type SchemaSelection, targetSchema } from '@radondb/mysql/sql';
 import { objectKey, type SourceAccounts } from './source-accounts.ts';
 
 export interface AllowedGrants {
@@ -20,11 +20,12 @@ export function allowedGrants(grants: readonly Grant[], source: SourceAccounts):
     .filter((grant) => exists(grant, source.objects))
     .flatMap((grant) => {
       if (grant.scope.kind !== 'schema' || !source.hasSchemaPatterns) return [grant];
-      const schemas = matchingSchemas(grant.scope.schema, source.schemas);
+      const schemas = matchingSchemas(grant.scope.schema, source);
       if (schemas.length > 1 || /(?<!\\)%/.test(grant.scope.schema))
         patterns.add(grant.scope.schema);
       return schemas.map((schema): Grant => ({ ...grant, scope: { kind: 'schema', schema } }));
     })
+    .flatMap((grant) => followSelection(grant, source.selection))
     .filter((grant) => {
       if (isAllowed(grant)) return true;
       const { scope, privilege } = grant;
@@ -47,6 +48,20 @@ function exists({ scope, column }: Grant, objects: ReadonlySet<string>): boolean
   return scope.kind !== 'table' || objects.has(objectKey(scope.schema, scope.table, column ?? ''));
 }
 
+/**
+ * A grant on a whole schema that is left out is kept, so that it applies if the schema is imported
+ * later. A grant on the new name of the renamed schema was not meant for its data.
+ */
+function followSelection(grant: Grant, selection: SchemaSelection | undefined): Grant[] {
+  const { scope } = grant;
+  if (!('schema' in scope)) return [grant];
+  if (scope.schema === selection?.renameRadondbTo) return [];
+  if (isSelected(scope.schema, selection))
+    return [{ ...grant, scope: { ...scope, schema: targetSchema(scope.schema, selection) } }];
+  const needsObject = scope.kind === 'table' || scope.kind === 'routine';
+  return needsObject && !isSystemSchema(scope.schema) ? [] : [grant];
+}
+
 function isAllowed({ scope, privilege }: Grant): boolean {
   if (scope.kind === 'role') return true;
   if (scope.kind === 'proxy') return false;
@@ -60,7 +75,7 @@ function isAllowed({ scope, privilege }: Grant): boolean {
 }
 
 /** Members run with partial_revokes, under which `_` and `%` in a grant are ordinary characters. */
-function matchingSchemas(pattern: string, schemas: readonly string[]): string[] {
+function matchingSchemas(pattern: string, { schemas, selection }: SourceAccounts): string[] {
   const parts: string[] = pattern.match(/\\.|./gsu) ?? [];
   const literal = parts.map((part) => (part.length > 1 ? part.replace(/^\\/, '') : part));
   const regex = parts.map((part, at) => {
@@ -68,6 +83,8 @@ function matchingSchemas(pattern: string, schemas: readonly string[]): string[] 
     return part === '_' ? '.' : `\\u{${literal[at]?.codePointAt(0)?.toString(16)}}`;
   });
   const matcher = new RegExp(`^${regex.join('')}$`, 'su');
-  const matching = schemas.filter((schema) => !isSystemSchema(schema) && matcher.test(schema));
+  const matching = schemas.filter(
+    (schema) => (!isSystemSchema(schema) || isSelected(schema, selection)) && matcher.test(schema),
+  );
   return [...new Set(parts.includes('%') ? matching : [literal.join(''), ...matching])];
 }

@@ -1,2 +1,3 @@
 export * from './account-sync.ts';
+export * from './applier-account.ts';
 export * from './read-accounts.ts';

@@ -11,7 +11,7 @@ import {
   renderStatement,
 } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
-import { inDependencyOrder } from '@radondb/mysql/sql';
+import { inDependencyOrder, type SchemaSelection } from '@radondb/mysql/sql';
 import { isLocalRoot, isProviderUser } from '../provider.ts';
 import { type AccountNote, accountFindings } from './account-findings.ts';
 import { allowedGrants } from './allowed-grants.ts';
@@ -22,6 +22,7 @@ export interface AccountTarget {
   readonly reservedUsers?: readonly string[] | undefined;
   /** Its server settings. */
   readonly config?: Config | undefined;
+  readonly schemas?: SchemaSelection | undefined;
 }
 
 export interface PlannedAccount extends AccountName {

@@ -23,7 +23,7 @@ export async function readAccounts(
 ): Promise<AccountPlan> {
   return await withSessions(signal, async (sessions) => {
     const source = await openReader(login, sessions);
-    const accounts = await readSourceAccounts(source);
+    const accounts = await readSourceAccounts(source, target.schemas);
     await source.end();
     return planSourceAccounts(accounts, target);
   });

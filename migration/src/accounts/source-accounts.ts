@@ -8,6 +8,7 @@ import {
 } from '@radondb/mysql/accounts';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
+import type { SchemaSelection } from '@radondb/mysql/sql';
 import { readDefiners } from '../copy/source-schema.ts';
 
 export interface SourceAccount extends ObservedAccount {
@@ -24,6 +25,7 @@ export interface SourceAccounts {
   readonly accounts: readonly SourceAccount[];
   readonly definers: readonly AccountName[];
   readonly schemas: readonly string[];
+  readonly selection?: SchemaSelection | undefined;
   /** `_` and `%` in the schema of a grant are wildcards. */
   readonly hasSchemaPatterns: boolean;
   /** The `objectKey` of each table, view, column and routine that a grant may name. */
@@ -41,7 +43,10 @@ const OBJECTS = [
   'SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME FROM information_schema.COLUMNS',
 ];
 
-export async function readSourceAccounts(source: ByteConnection): Promise<SourceAccounts> {
+export async function readSourceAccounts(
+  source: ByteConnection,
+  selection?: SchemaSelection,
+): Promise<SourceAccounts> {
   const hasRoles = seriesOf(await source.value('SELECT @@version')) >= MYSQL_8;
   const byAccount = async (table: string, exists = true, columns = '*') => {
     const rows = exists ? await source.records(`SELECT ${columns} FROM mysql.${table}`) : [];
@@ -101,7 +106,8 @@ export async function readSourceAccounts(source: ByteConnection): Promise<Source
   );
   return {
     accounts,
-    definers: await readDefiners(source),
+    definers: await readDefiners(source, selection),
+    selection,
     schemas: (await source.rows('SHOW DATABASES')).flat(),
     hasSchemaPatterns: partialRevokes !== 'ON',
     objects,

@@ -1,7 +1,12 @@
 /** Finds what prevents a migration, and what will not come along. It only reads from the source. */
 import type { SourceCheck, SourceFinding } from '@radondb/api/agent-protocol';
 import { wholeNumber } from '@radondb/api/my-cnf';
-import { type ByteConnection, type ServerLogin, SqlError } from '@radondb/mysql/client';
+import {
+  type ByteConnection,
+  listSchemas,
+  type ServerLogin,
+  SqlError,
+} from '@radondb/mysql/client';
 import { openReader, seriesOf, withSessions } from '@radondb/mysql/rows';
 import { planSourceAccounts } from '../accounts/plan-accounts.ts';
 import type { AccountTarget } from '../accounts/read-accounts.ts';
@@ -11,6 +16,7 @@ import { error } from '../finding.ts';
 import { checkSettings } from './check-settings.ts';
 import { checkReadOnly } from './read-only-rules.ts';
 import { checkDefinitions, checkEvents, checkRowSize, checkTables } from './schema-rules.ts';
+import { checkSelection, withinSelection } from './selection-rules.ts';
 import { readServerFacts } from './server-facts.ts';
 import {
   checkActivity,
@@ -52,8 +58,8 @@ async function check(source: ByteConnection, target: TargetFacts): Promise<Sourc
   const unread = { version, tables: 0, bytes: 0 };
   const unsupported = checkVersion(version, target.series);
   if (unsupported.length > 0) return { ...unread, findings: unsupported };
-  const facts = await readServerFacts(source);
-  const missing = checkPrivileges(facts);
+  const facts = withinSelection(await readServerFacts(source), target.schemas);
+  const missing = checkPrivileges(facts, target.schemas);
   const findings = [
     ...missing,
     ...checkBinlog(facts),
@@ -62,13 +68,14 @@ async function check(source: ByteConnection, target: TargetFacts): Promise<Sourc
     ...checkActivity(facts),
   ];
   if (missing.length > 0) return { ...unread, findings };
-  const schema = await readSourceSchema(source);
+  const schema = await readSourceSchema(source, target.schemas);
   const bytes = schema.tables.reduce((sum, table) => sum + table.bytes, 0);
   const packetBytes = Number(facts.variables.get('max_allowed_packet'));
   const packetLimit = Number(wholeNumber(configured(target, 'max_allowed_packet') ?? '64M'));
-  const accounts = await readSourceAccounts(source);
+  const accounts = await readSourceAccounts(source, target.schemas);
   findings.push(
     ...checkRetention(facts, bytes),
+    ...checkSelection(schema, [...(await listSchemas(source)).keys()], target.schemas),
     ...checkTables(schema),
     ...checkDefinitions(schema, seriesOf(target.series)),
     ...checkEvents(schema, facts.variables.get('event_scheduler') ?? 'ON'),

@@ -2,6 +2,7 @@
 import type { SourceFinding } from '@radondb/api/agent-protocol';
 import { quoteAccount } from '@radondb/mysql/client';
 import { MYSQL_8, seriesOf } from '@radondb/mysql/rows';
+import { isSelected, type SchemaSelection } from '@radondb/mysql/sql';
 import { about, error, warning } from '../finding.ts';
 import type { Provider } from '../provider.ts';
 import type { ServerFacts } from './server-facts.ts';
@@ -46,7 +47,10 @@ export function checkVersion(version: string, targetSeries: string): SourceFindi
   return [error(reason, message, "Set spec.mysql.version to at least the source's series.")];
 }
 
-export function checkPrivileges({ account, grants, preparedXa }: ServerFacts): SourceFinding[] {
+export function checkPrivileges(
+  { account, grants, preparedXa }: ServerFacts,
+  selection?: SchemaSelection,
+): SourceFinding[] {
   const held = grants.flatMap(
     (line) => /^GRANT (.*?) ON \*\.\* TO /.exec(line)?.[1]?.split(/, ?/) ?? [],
   );
@@ -57,8 +61,8 @@ export function checkPrivileges({ account, grants, preparedXa }: ServerFacts): S
   // A partial revoke hides a schema's objects, which would silently be left out.
   for (const line of grants) {
     const [, list = '', schema = ''] = /^REVOKE (.*?) ON (`.*`\.\*) FROM /.exec(line) ?? [];
-    const isSystem = /^`(mysql|sys|radondb)`\./.test(schema);
-    const needed = isSystem ? (schema === '`mysql`.*' ? ['SELECT'] : []) : SOURCE_PRIVILEGES;
+    const isLeftOut = !isSelected(schema.slice(1, -3).replaceAll('``', '`'), selection);
+    const needed = isLeftOut ? (schema === '`mysql`.*' ? ['SELECT'] : []) : SOURCE_PRIVILEGES;
     for (const it of list.split(', ')) if (needed.includes(it)) missing.push([it, schema]);
   }
   if (missing.length === 0) return [];
@@ -227,7 +231,7 @@ export function checkActivity(facts: ServerFacts): SourceFinding[] {
       severity: 'error',
       reason: 'SchemaReserved',
       cause: 'The schema radondb belongs to the operator, so its tables cannot be migrated',
-      fix: 'Move them to another schema with RENAME TABLE, or drop them.',
+      fix: 'Migrate the schema under another name with spec.bootstrap.migrate.schemas.renameRadondbTo (--rename-radondb-to), or exclude it.',
     }),
     ...about(facts.loadableFunctions, {
       severity: 'warning',

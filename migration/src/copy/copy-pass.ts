@@ -3,7 +3,7 @@ import type { CopyProgress, TableProgress } from '@radondb/api/agent-protocol';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import type { ByteConnection, ServerLogin } from '@radondb/mysql/client';
 import { displayName, MYSQL_8, type Table, TableWalk, type Visitor } from '@radondb/mysql/rows';
-import { quoteName } from '@radondb/mysql/sql';
+import { quoteName, type SchemaSelection } from '@radondb/mysql/sql';
 import { BinlogChanges } from './binlog-changes.ts';
 import { catchUp, readSourceState, whyNotContinuous } from './catch-up.ts';
 import { Checkpoints, type SourceState } from './checkpoints.ts';
@@ -19,6 +19,7 @@ const CHECK_BINLOGS_MS = 10_000;
 const PURGED = 'it has purged binlogs that are newer than the snapshot';
 
 export interface PassOptions extends CopyLimits {
+  readonly schemas?: SchemaSelection | undefined;
   /** How long to wait for a moment in which a snapshot is possible. Default: 10 minutes. */
   readonly snapshotTimeoutMs?: number | undefined;
   readonly onProgress?: ((progress: CopyProgress) => void) | undefined;
@@ -59,13 +60,15 @@ export async function copyPass(sessions: CopySessions, options: PassOptions): Pr
   const readers = threads.map(({ reader }) => reader);
   const snapshot = await takeSnapshot({ ...sessions, readers }, options, (before, waitingFor) => {
     const rowsDone = ({ schema, name }: Table) => saved.get(quoteName(schema, name))?.rows ?? 0;
-    progress = new TableWalk(forTarget(before, []).tables, { rowsDone }).progress();
+    progress = new TableWalk(forTarget(before, [], options.schemas).tables, {
+      rowsDone,
+    }).progress();
     report('snapshot', waitingFor);
   });
   const { schema, gtids, isUnchanged } = snapshot;
   const source = await readSourceState(control, gtids);
   report('definitions');
-  const wanted = forTarget(schema, snapshot.corrections);
+  const wanted = forTarget(schema, snapshot.corrections, options.schemas);
   const prepared = await prepareTables(wanted, { target, checkpoints, saved, note });
   await tryPrograms(target, wanted, snapshot.definers);
   const pass = { gtids, is57: schema.series < MYSQL_8, rows, checkpoints, isUnchanged, note };

@@ -1,6 +1,6 @@
 /**
- * Copies all user schemas of a live server, as of one GTID set. It only reads from the source. Run
- * it in a worker process. See docs/design/row-copy.md.
+ * Copies the selected schemas of a live server, as of one GTID set. It only reads from the source.
+ * Run it in a worker process. See docs/design/row-copy.md.
  */
 import { type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { openReader, withSessions } from '@radondb/mysql/rows';

@@ -1,7 +1,7 @@
 /** A snapshot of the source's rows, together with the definitions that belong to it. */
 import { type ByteConnection, findCorrections, SqlError } from '@radondb/mysql/client';
 import { isDropped, showCreateTable, withoutCounter } from '@radondb/mysql/rows';
-import { textLiteral } from '@radondb/mysql/sql';
+import { type SchemaSelection, textLiteral } from '@radondb/mysql/sql';
 import { CopyError } from './copy-error.ts';
 import { openSnapshot, type SnapshotRequest } from './snapshot.ts';
 import {
@@ -21,6 +21,7 @@ type Report = (schema: SourceSchema, waitingFor?: string) => void;
 
 interface SnapshotOptions {
   readonly signal: AbortSignal;
+  readonly schemas?: SchemaSelection | undefined;
   readonly snapshotTimeoutMs?: number | undefined;
 }
 
@@ -39,20 +40,20 @@ export async function takeSnapshot(sessions: Sessions, options: SnapshotOptions,
 /** Definitions that are the same before and after the snapshot began are those of the snapshot. */
 async function trySnapshot(
   { login, control, readers }: Sessions,
-  { signal, snapshotTimeoutMs: timeoutMs = 600_000 }: SnapshotOptions,
+  { signal, schemas, snapshotTimeoutMs: timeoutMs = 600_000 }: SnapshotOptions,
   report: Report,
 ) {
-  const before = await readSourceSchema(control);
+  const before = await readSourceSchema(control, schemas);
   report(before);
   const everything = new Map([...before.databases.keys()].map((name) => [name, null]));
   const corrections = await findCorrections(control, everything, 'read-only');
-  const definers = await readDefiners(control);
+  const definers = await readDefiners(control, schemas);
   const wasReplaced = await watchTableIds(control, before.series);
   const onWait = (cause: string): void => report(before, cause);
   const { tables } = before;
   const gtids = await openSnapshot({ login, control, readers, tables, signal, timeoutMs, onWait });
   await Promise.all(readers.map((reader) => reader.run('SAVEPOINT unlocked')));
-  const schema = await readSourceSchema(control);
+  const schema = await readSourceSchema(control, schemas);
   if (fingerprint(schema) !== fingerprint(before)) return null;
   const isUnchanged = async (table: SourceTable): Promise<boolean> =>
     (await isSameTable(control, table, wasReplaced).catch(nullIfDropped)) === true;

@@ -14,7 +14,7 @@ import {
   type Table,
   withoutCounter,
 } from '@radondb/mysql/rows';
-import { isUserSchema, type Named } from '@radondb/mysql/sql';
+import { isSelectedSql, type Named, type SchemaSelection } from '@radondb/mysql/sql';
 
 export interface SourceTable extends Table {
   readonly create: string;
@@ -36,10 +36,13 @@ export interface SourceSchema {
   readonly programs: readonly Program[];
 }
 
-export async function readSourceSchema(source: ByteConnection): Promise<SourceSchema> {
-  const databases = await listSchemas(source);
+export async function readSourceSchema(
+  source: ByteConnection,
+  selection?: SchemaSelection,
+): Promise<SourceSchema> {
+  const databases = await listSchemas(source, selection);
   const tables: SourceTable[] = [];
-  for (const table of await readTables(source))
+  for (const table of await readTables(source, selection))
     tables.push({ ...table, create: await showCreateTable(source, table) });
   const programs: Program[] = [];
   for (const schema of databases.keys()) {
@@ -48,7 +51,7 @@ export async function readSourceSchema(source: ByteConnection): Promise<SourceSc
   }
   const views: View[] = [];
   for (const [schema = '', name = ''] of await source.rows(
-    `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.VIEWS WHERE ${isUserSchema('TABLE_SCHEMA')} ORDER BY 1, 2`,
+    `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.VIEWS WHERE ${isSelectedSql('TABLE_SCHEMA', selection)} ORDER BY 1, 2`,
   ))
     views.push({ schema, name, ...(await showView(source, { schema, name })) });
   const series = seriesOf(await source.value('SELECT @@version'));
@@ -62,7 +65,7 @@ export function fingerprint({ databases, tables, views, programs }: SourceSchema
 }
 
 /** The definers of views and stored programs. */
-export async function readDefiners(source: ByteConnection) {
+export async function readDefiners(source: ByteConnection, selection?: SchemaSelection) {
   const definers = new Set<string>();
   for (const [view, schema] of [
     ['VIEWS', 'TABLE_SCHEMA'],
@@ -70,7 +73,7 @@ export async function readDefiners(source: ByteConnection) {
     ['TRIGGERS', 'TRIGGER_SCHEMA'],
     ['EVENTS', 'EVENT_SCHEMA'],
   ] as const) {
-    const query = `SELECT DEFINER FROM information_schema.${view} WHERE ${isUserSchema(schema)}`;
+    const query = `SELECT DEFINER FROM information_schema.${view} WHERE ${isSelectedSql(schema, selection)}`;
     for (const [definer = ''] of await source.rows(query)) definers.add(definer);
   }
   return [...definers].sort().map((definer) => {

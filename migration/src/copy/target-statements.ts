@@ -1,5 +1,5 @@
 /** Adapts the source's definitions to the target. Pure; byte strings. */
-import { MYSQL_8, PRINTED } from '@radondb/mysql/rows';
+import { MYSQL_8, PRINTED, parseProgram } from '@radondb/mysql/rows';
 import {
   applyEdits,
   convertTables,
@@ -29,12 +29,6 @@ export function createTable(create: string, sourceSeries: number): string {
 
 export function createProgram(program: Program, sourceSeries: number): string {
   return applyEdits(program.create, collationEdits(parseProgram(program), sourceSeries));
-}
-
-export function parseProgram({ create, mode, charset }: Program): Statement {
-  const backslashEscapes = !mode.includes('NO_BACKSLASH_ESCAPES');
-  const ansiQuotes = mode.includes('ANSI_QUOTES');
-  return readStatement(create, { ...PRINTED, backslashEscapes, ansiQuotes, charset });
 }
 
 function collationEdits(statement: Statement, sourceSeries: number): Edit[] {

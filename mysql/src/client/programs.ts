@@ -1,14 +1,18 @@
 /** Reads the definitions of views and stored programs. Statements are byte strings. */
 
-import { isUserSchema, type Named, quoteName, textLiteral } from '../sql/names.ts';
+import { type Named, quoteName, textLiteral } from '../sql/names.ts';
+import { isSelectedSql, type SchemaSelection } from '../sql/schema-selection.ts';
 import { type ByteConnection, SqlError } from './connection.ts';
 
 export const VIEW_INVALID = 1356;
 
 /** The default collation of each user schema, sorted by name. */
-export async function listSchemas(connection: ByteConnection): Promise<Map<string, string>> {
+export async function listSchemas(
+  connection: ByteConnection,
+  selection?: SchemaSelection,
+): Promise<Map<string, string>> {
   const rows = await connection.rows(
-    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')} ORDER BY 1`,
+    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE ${isSelectedSql('SCHEMA_NAME', selection)} ORDER BY 1`,
   );
   // MySQL 5.7 lists every folder of its data directory, such as lost+found, as a database.
   const real = rows.filter(([name]) => !name?.startsWith('#mysql50#'));
@@ -18,11 +22,14 @@ export async function listSchemas(connection: ByteConnection): Promise<Map<strin
 /** Routines and events as [kind, name], then triggers as [kind, name, table] in the order in which they fire. */
 export async function listPrograms(connection: ByteConnection, schema: string) {
   const name = textLiteral(schema);
+  // MySQL 5.7 compares these columns without regard to letter case.
+  const isIn = (column: string): string =>
+    `${column} = ${name} AND (@@lower_case_table_names > 0 OR CAST(${column} AS BINARY) = ${name})`;
   const programs: string[][] = [];
   for (const query of [
-    `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA = ${name} ORDER BY 1, 2`,
-    `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA = ${name} ORDER BY 2`,
-    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = ${name} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
+    `SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ${isIn('ROUTINE_SCHEMA')} ORDER BY 1, 2`,
+    `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ${isIn('EVENT_SCHEMA')} ORDER BY 2`,
+    `SELECT 'TRIGGER', TRIGGER_NAME, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE ${isIn('TRIGGER_SCHEMA')} ORDER BY 3, EVENT_MANIPULATION, ACTION_TIMING, ACTION_ORDER`,
   ])
     programs.push(...(await connection.rows(query)));
   return programs;

@@ -14,6 +14,16 @@ export const PRINTED: Dialect = {
   serverVersion: 999_999,
 };
 
+export function parseProgram({
+  create,
+  mode,
+  charset,
+}: Record<'create' | 'mode' | 'charset', string>): Statement {
+  const backslashEscapes = !mode.includes('NO_BACKSLASH_ESCAPES');
+  const ansiQuotes = mode.includes('ANSI_QUOTES');
+  return readStatement(create, { ...PRINTED, backslashEscapes, ansiQuotes, charset });
+}
+
 /** Each pattern is a sequence of tokens that says nothing, or is compared separately. */
 const NOISE: readonly (readonly RegExp[])[] = [
   [/^CHARACTER$/, /^SET$/, /./],

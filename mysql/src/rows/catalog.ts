@@ -1,7 +1,8 @@
 /** The tables of all user schemas, from information_schema. */
 import type { ByteConnection } from '../client/connection.ts';
 import type { ColumnType } from '../sql/literals.ts';
-import { isUserSchema, type Named, printable, quoteName } from '../sql/names.ts';
+import { type Named, printable, quoteName } from '../sql/names.ts';
+import { isSelectedSql, type SchemaSelection } from '../sql/schema-selection.ts';
 
 export interface Column extends ColumnType {
   readonly collation: string;
@@ -34,10 +35,13 @@ export function displayName({ schema, name }: Named): string {
 }
 
 /** Sorted by name. */
-export async function readTables(connection: ByteConnection): Promise<Table[]> {
+export async function readTables(
+  connection: ByteConnection,
+  selection?: SchemaSelection,
+): Promise<Table[]> {
   const read = async (columns: string, view: string, rest: string): Promise<string[][]> =>
     await connection.rows(
-      `SELECT TABLE_SCHEMA, TABLE_NAME, ${columns} FROM information_schema.${view} WHERE ${isUserSchema('TABLE_SCHEMA')} ${rest}`,
+      `SELECT TABLE_SCHEMA, TABLE_NAME, ${columns} FROM information_schema.${view} WHERE ${isSelectedSql('TABLE_SCHEMA', selection)} ${rest}`,
     );
   const tables = new Map<string, Table>();
   const listed = await read(

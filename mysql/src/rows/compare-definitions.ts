@@ -3,8 +3,15 @@ import type { Difference } from '@radondb/api/agent-protocol';
 import { nameList } from '@radondb/runtime';
 import { viewError } from '../client/programs.ts';
 import { printable } from '../sql/names.ts';
+import { sourceSchema } from '../sql/schema-selection.ts';
 import { displayName } from './catalog.ts';
-import { type DefinitionScope, partKey, partOf, readDefinitions } from './definitions.ts';
+import {
+  type DefinitionPart,
+  type DefinitionScope,
+  partKey,
+  partOf,
+  readDefinitions,
+} from './definitions.ts';
 import type { ServerPair } from './server-pair.ts';
 import { settle } from './settle.ts';
 
@@ -13,11 +20,15 @@ const ROUNDS = 3;
 export async function compareDefinitions(pair: ServerPair, scope: DefinitionScope) {
   const { different, changing, source, target } = await settle(
     {
-      read: (side) => pair.timed(() => readDefinitions(pair[side], scope)),
+      read: (side) => pair.timed(() => readDefinitions(pair[side], scope, side)),
       catchUp: (side) => pair.catchUp(side),
     },
     ROUNDS,
   );
+  const onSource = (key: string): DefinitionPart => {
+    const part = partOf(key);
+    return { ...part, schema: sourceSchema(part.schema, scope.schemas) };
+  };
   const partsByObject = new Map<string, string[]>();
   for (const part of different.map(partOf)) {
     const key = partKey({ ...part, part: '' });
@@ -25,7 +36,7 @@ export async function compareDefinitions(pair: ServerPair, scope: DefinitionScop
   }
   const differences: Difference[] = [];
   for (const [key, parts] of partsByObject) {
-    const object = partOf(key);
+    const object = onSource(key);
     const { kind } = object;
     const name = kind === 'database' ? printable(object.schema) : displayName(object);
     if (!source.has(key))
@@ -37,5 +48,5 @@ export async function compareDefinitions(pair: ServerPair, scope: DefinitionScop
     } else if (kind !== 'view' || (await viewError(pair.source, object)) === null)
       differences.push({ kind, name, problem: 'missing', detail: 'is missing on the replica' });
   }
-  return { differences, changing: new Set(changing.map((key) => displayName(partOf(key)))) };
+  return { differences, changing: new Set(changing.map((key) => displayName(onSource(key)))) };
 }

@@ -1,6 +1,8 @@
 /** Compares the rows of a source and its replica, range by range. */
 import { SqlError } from '../client/connection.ts';
 import { viewError } from '../client/programs.ts';
+import { quoteName } from '../sql/names.ts';
+import { type SchemaSelection, targetSchema } from '../sql/schema-selection.ts';
 import type { Table } from './catalog.ts';
 import { isDropped } from './definitions.ts';
 import { RowHash } from './row-hash.ts';
@@ -17,8 +19,11 @@ export interface RowOptions {
   /** Each update overwrites the whole row on the replica, so a row that keeps changing is equal. */
   readonly hasFullRowImages: boolean;
   readonly rangeBytes?: number | undefined;
+  readonly schemas?: SchemaSelection | undefined;
   onDifference(table: Table, detail: string): void;
   onSkip(table: Table, cause: string): void;
+  /** Called after the last range of a table, whatever its result. */
+  onEnd(scan: TableScan): void;
 }
 
 /** A table is given up at its first range that differs. */
@@ -26,33 +31,42 @@ export function rowComparer(pair: ServerPair, options: RowOptions): Visitor {
   return {
     async visit(scan) {
       try {
-        await compareRange(pair, scan, options);
+        const next = () => scan.nextRange(pair.source, options.rangeBytes ?? RANGE_BYTES);
+        const range = await pair.retrying(() => pair.timed(next));
+        if (range !== null) {
+          const rows = await pair.retrying(() => compareRange(pair, { scan, range }, options));
+          scan.rows += rows;
+        }
       } catch (error) {
         if (!(error instanceof SqlError) || error.errno === null) throw error;
         scan.isExhausted = true;
-        if (!isDropped(await viewError(pair.source, scan.table)))
+        if (!isDropped(await pair.retrying(() => viewError(pair.source, scan.table))))
           options.onSkip(scan.table, causeOf(error, scan.table));
       }
       await pair.rest();
     },
+    finish: async (scan) => options.onEnd(scan),
   };
 }
 
-async function compareRange(pair: ServerPair, scan: TableScan, options: RowOptions): Promise<void> {
+/** @returns the number of rows on the source */
+async function compareRange(
+  pair: ServerPair,
+  { scan, range }: { readonly scan: TableScan; readonly range: string },
+  options: RowOptions,
+): Promise<number> {
   const { table } = scan;
-  const range = await pair.timed(() =>
-    scan.nextRange(pair.source, options.rangeBytes ?? RANGE_BYTES),
-  );
-  if (range === null) return;
+  const replica = quoteName(targetSchema(table.schema, options.schemas));
+  const ranges = { source: range, target: replica + range.slice(quoteName(table.schema).length) };
   const hash = new RowHash(table, options.hasMysql57);
+  const total = (side: Side): Promise<string[][]> => pair[side].rows(hash.total(ranges[side]));
   const [[ours = []], [theirs = []]] = await pair.timed(() =>
-    Promise.all([pair.source.rows(hash.total(range)), pair.target.rows(hash.total(range))]),
+    Promise.all([total('source'), total('target')]),
   );
-  scan.rows += Number(ours[0]);
-  if (ours.join() === theirs.join()) return;
+  if (ours.join() === theirs.join()) return Number(ours[0]);
   const size = Math.max(Number(ours[0]), Number(theirs[0]));
   const read = async (side: Side, only: readonly string[] | null) => {
-    const rows = await pair.timed(() => pair[side].rows(hash.byRow(range, size, only)));
+    const rows = await pair.timed(() => pair[side].rows(hash.byRow(ranges[side], size, only)));
     return new Map(rows.map(([item = '', count, sum]) => [item, `${count} ${sum}`]));
   };
   const catchUp = async (side: Side): Promise<string> => {
@@ -71,6 +85,7 @@ async function compareRange(pair: ServerPair, scan: TableScan, options: RowOptio
     );
   } else if (!changing.every(isOverwritten))
     options.onSkip(table, 'some rows changed too often to be compared');
+  return Number(ours[0]);
 }
 
 function causeOf(error: SqlError, table: Table): string {

@@ -2,22 +2,32 @@
  * Compares the definitions and rows of a source and its replica while both keep running. It takes
  * no lock, holds no snapshot and writes nothing. Run it in a worker process.
  */
+import { hash } from 'node:crypto';
 import { type Comparison, MAX_LISTED, type TableProgress } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '../client/login.ts';
 import type { Named } from '../sql/names.ts';
-import { displayName, readTables } from './catalog.ts';
+import type { SchemaSelection } from '../sql/schema-selection.ts';
+import { displayName, readTables, type Table } from './catalog.ts';
 import { compareDefinitions } from './compare-definitions.ts';
 import { type RowOptions, rowComparer } from './compare-rows.ts';
 import { type PairOptions, ServerPair, type Side } from './server-pair.ts';
 import { executedGtids, MYSQL_8, seriesOf, withSessions } from './session.ts';
 import { TableWalk } from './table-walk.ts';
 
+/** The number of rows of each table that was found equal, by a digest of its identity. */
+export type EqualTables = Readonly<Record<string, number>>;
+
 export interface CompareOptions extends PairOptions {
   /** Each has a session on both servers. Default: 2. */
   readonly threads?: number | undefined;
   /** Compares these tables and nothing else. */
   readonly only?: readonly Named[] | undefined;
+  /** What the replica has of the source. Results use the source's names. */
+  readonly schemas?: SchemaSelection | undefined;
   readonly rangeBytes?: number | undefined;
+  /** From earlier calls of `onEqual`. Only the definitions of these tables are compared again. */
+  readonly alreadyEqual?: EqualTables | undefined;
+  readonly onEqual?: ((tables: EqualTables) => void) | undefined;
   readonly onProgress?: ((progress: TableProgress) => void) | undefined;
 }
 
@@ -43,7 +53,7 @@ export async function compareServers(
 async function compare(
   first: ServerPair,
   pairs: readonly ServerPair[],
-  { only, rangeBytes, onProgress = () => {} }: CompareOptions,
+  { only, schemas, rangeBytes, alreadyEqual = {}, onEqual, onProgress = () => {} }: CompareOptions,
 ): Promise<Comparison> {
   const gtids = await first.catchUp('target');
   const sourceSeries = seriesOf(await first.source.value('SELECT @@version'));
@@ -51,36 +61,73 @@ async function compare(
   const includes = ({ schema, name }: Named): boolean =>
     only?.some((it) => it.schema === schema && it.name === name) ?? true;
   const isSameSeries = sourceSeries === targetSeries;
-  const { differences, changing } = await compareDefinitions(first, { isSameSeries, includes });
+  const { differences, changing } = await compareDefinitions(first, {
+    isSameSeries,
+    includes,
+    schemas,
+  });
   const skipped = new Map([...changing].map((name) => [name, 'its definition kept changing']));
   const reported = new Set(differences.map(({ name }) => name));
-  const tables = (await readTables(first.source)).filter(includes);
+  const tables = (await readTables(first.source, schemas)).filter(includes);
   const rowOptions: RowOptions = {
     hasMysql57: Math.min(sourceSeries, targetSeries) < MYSQL_8,
     hasFullRowImages: (await first.source.value(FULL_ROW_IMAGES)) === '1',
     rangeBytes,
+    schemas,
     onDifference(table, detail) {
       const name = displayName(table);
       if (!reported.has(name)) differences.push({ kind: 'table', name, problem: 'rows', detail });
       reported.add(name);
     },
     onSkip: (table, cause) => void skipped.set(displayName(table), cause),
+    onEnd({ table, rows }) {
+      const name = displayName(table);
+      if (!reported.has(name) && !skipped.has(name)) onEqual?.({ [identityOf(table)]: rows });
+    },
   };
   for (const pair of pairs) await pair.limitStatements();
-  const walk = new TableWalk(tables.filter((table) => !reported.has(displayName(table))));
+  const wanted = tables.filter((table) => !reported.has(displayName(table)));
+  const rowsOf = (table: Table): number | undefined => alreadyEqual[identityOf(table)];
+  const walk = new TableWalk(wanted.filter((table) => rowsOf(table) === undefined));
+  const withEarlier = countingEarlier(wanted, rowsOf);
   await walk.run(
     pairs.map((pair) => rowComparer(pair, rowOptions)),
-    onProgress,
+    (progress) => onProgress(withEarlier(progress)),
   );
+  const gtidsAfter = await first.retrying(() => executedGtids(first.source));
   const otherwise = skipped.size > 0 ? 'incomplete' : 'equal';
   return {
     verdict: differences.length > 0 ? 'different' : otherwise,
     tables: tables.length,
-    rows: walk.progress().rows,
+    rows: withEarlier(walk.progress()).rows,
     differenceCount: differences.length,
     differences: differences.toSorted((a, b) => a.name.localeCompare(b.name)).slice(0, MAX_LISTED),
     skippedCount: skipped.size,
     skipped: [...skipped].slice(0, MAX_LISTED).map(([name, cause]) => ({ name, cause })),
-    gtids: (await executedGtids(first.source)) === gtids ? gtids : null,
+    gtids: gtidsAfter === gtids ? gtids : null,
   };
+}
+
+/** A table that is rebuilt, or replaced by another one, has another identity. */
+function identityOf({ schema, name, createdAt }: Table): string {
+  return hash('sha256', JSON.stringify([schema, name, createdAt]), 'base64').slice(0, 16);
+}
+
+/** Adds the tables that an earlier run has compared to the progress with the others. */
+function countingEarlier(
+  tables: readonly Table[],
+  rowsOf: (table: Table) => number | undefined,
+): (progress: TableProgress) => TableProgress {
+  const earlier = tables.filter((table) => rowsOf(table) !== undefined);
+  const bytesOf = (all: readonly Table[]): number => all.reduce((sum, it) => sum + it.bytes, 0);
+  const share = bytesOf(earlier) / Math.max(1, bytesOf(tables));
+  const rows = earlier.reduce((sum, table) => sum + (rowsOf(table) ?? 0), 0);
+  return (progress) => ({
+    ...progress,
+    tablesDone: progress.tablesDone + earlier.length,
+    tablesTotal: tables.length,
+    rows: progress.rows + rows,
+    rowsTotal: progress.rowsTotal + rows,
+    percent: Math.floor(progress.percent + (100 - progress.percent) * share),
+  });
 }

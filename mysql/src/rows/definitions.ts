@@ -1,9 +1,17 @@
 /** Reads the definitions of a server in a form that can be compared with another server's. */
 import { hash } from 'node:crypto';
+import { OPERATOR_SCHEMA } from '@radondb/api/v1';
 import { type ByteConnection, SqlError } from '../client/connection.ts';
-import { isUserSchema, type Named, toBytes } from '../sql/names.ts';
+import { showProgram } from '../client/programs.ts';
+import { type Named, toBytes } from '../sql/names.ts';
+import {
+  isSelectedSql,
+  type SchemaSelection,
+  targetSchema,
+  usesOf,
+} from '../sql/schema-selection.ts';
 import { withoutObsoleteModes } from '../sql/sql-modes.ts';
-import { asciiOnly, canonicalQuery, canonicalTable } from './canonical-sql.ts';
+import { asciiOnly, canonicalQuery, canonicalTable, parseProgram } from './canonical-sql.ts';
 import { readTables, showCreateTable, type Table } from './catalog.ts';
 
 /** `part` is empty for the object's existence. */
@@ -28,27 +36,27 @@ const NO_SUCH_TABLE = [1049, 1146];
  * an event differs between a primary and its replicas by design, and an event that is about to
  * expire may already be gone from one server.
  */
-const OBJECTS = [
+const objectQueries = (isWanted: (column: string) => string): string[] => [
   `SELECT 'database' AS kind, SCHEMA_NAME AS db, '' AS name, DEFAULT_COLLATION_NAME AS 'collation'
-    FROM information_schema.SCHEMATA WHERE ${isUserSchema('SCHEMA_NAME')}`,
+    FROM information_schema.SCHEMATA WHERE ${isWanted('SCHEMA_NAME')}`,
   `SELECT 'view' AS kind, TABLE_SCHEMA AS db, TABLE_NAME AS name, VIEW_DEFINITION AS 'query',
       DEFINER AS 'definer', SECURITY_TYPE AS 'SQL SECURITY', CHECK_OPTION AS 'CHECK OPTION'
-    FROM information_schema.VIEWS WHERE ${isUserSchema('TABLE_SCHEMA')}`,
+    FROM information_schema.VIEWS WHERE ${isWanted('TABLE_SCHEMA')}`,
   `SELECT LOWER(ROUTINE_TYPE) AS kind, ROUTINE_SCHEMA AS db, ROUTINE_NAME AS name,
       ROUTINE_DEFINITION AS 'body', DEFINER AS 'definer', SECURITY_TYPE AS 'SQL SECURITY',
       SQL_MODE AS 'sql_mode', CONCAT_WS(' ', IS_DETERMINISTIC, SQL_DATA_ACCESS) AS 'characteristics'
-    FROM information_schema.ROUTINES WHERE ${isUserSchema('ROUTINE_SCHEMA')}`,
+    FROM information_schema.ROUTINES WHERE ${isWanted('ROUTINE_SCHEMA')}`,
   `SELECT LOWER(ROUTINE_TYPE) AS kind, SPECIFIC_SCHEMA AS db, SPECIFIC_NAME AS name,
       SUM(CRC32(CONCAT_WS(' ', ORDINAL_POSITION, PARAMETER_MODE, PARAMETER_NAME, DATA_TYPE))) AS 'parameters'
-    FROM information_schema.PARAMETERS WHERE ${isUserSchema('SPECIFIC_SCHEMA')} GROUP BY 1, 2, 3`,
+    FROM information_schema.PARAMETERS WHERE ${isWanted('SPECIFIC_SCHEMA')} GROUP BY 1, 2, 3`,
   `SELECT 'trigger' AS kind, TRIGGER_SCHEMA AS db, TRIGGER_NAME AS name, ACTION_STATEMENT AS 'body',
       DEFINER AS 'definer', SQL_MODE AS 'sql_mode', EVENT_OBJECT_TABLE AS 'table',
       EVENT_MANIPULATION AS 'event', ACTION_TIMING AS 'timing', ACTION_ORDER AS 'order'
-    FROM information_schema.TRIGGERS WHERE ${isUserSchema('TRIGGER_SCHEMA')}`,
+    FROM information_schema.TRIGGERS WHERE ${isWanted('TRIGGER_SCHEMA')}`,
   `SELECT 'event' AS kind, EVENT_SCHEMA AS db, EVENT_NAME AS name, EVENT_DEFINITION AS 'body',
       DEFINER AS 'definer', SQL_MODE AS 'sql_mode', TIME_ZONE AS 'time zone',
       CONCAT_WS(' ', EXECUTE_AT, INTERVAL_VALUE, INTERVAL_FIELD, ENDS) AS 'schedule'
-    FROM information_schema.EVENTS WHERE ${isUserSchema('EVENT_SCHEMA')}
+    FROM information_schema.EVENTS WHERE ${isWanted('EVENT_SCHEMA')}
       AND (ON_COMPLETION = 'PRESERVE' OR IFNULL(COALESCE(EXECUTE_AT, ENDS) > NOW() + INTERVAL 1 DAY, 1))`,
 ];
 
@@ -56,33 +64,68 @@ export interface DefinitionScope {
   readonly isSameSeries: boolean;
   /** Called for each object; the name of a database is empty. */
   includes(object: Named): boolean;
+  /** What the replica has of the source. */
+  readonly schemas?: SchemaSelection | undefined;
 }
 
-/** A digest for each `partKey`. */
+/** A digest for each `partKey`, under the schema's name on the replica. */
 export async function readDefinitions(
   connection: ByteConnection,
-  { isSameSeries, includes }: DefinitionScope,
+  { isSameSeries, includes, schemas }: DefinitionScope,
+  side: 'source' | 'target',
 ): Promise<Map<string, string>> {
+  // Whatever else the replica has is a difference.
+  const selection = side === 'source' ? schemas : undefined;
+  const newName = schemas?.renameRadondbTo;
   const digests = new Map<string, string>();
   const add = (kind: string, object: Named, parts: Iterable<readonly [string, string]>): void => {
+    const schema = targetSchema(object.schema, selection);
     for (const [part, text] of [['', ''] as const, ...parts])
-      digests.set(partKey({ ...object, kind, part }), hash('sha256', text, 'base64'));
+      digests.set(
+        partKey({ schema, name: object.name, kind, part }),
+        hash('sha256', text, 'base64'),
+      );
   };
-  for (const table of (await readTables(connection)).filter(includes)) {
+  for (const table of (await readTables(connection, selection)).filter(includes)) {
     const create = await showCreateTable(connection, table).catch(nullIfDropped);
-    if (create !== null) add('table', table, tableParts(table, create, isSameSeries));
+    if (create !== null)
+      add('table', table, tableParts(table, renamed(create, newName), isSameSeries));
   }
-  for (const query of OBJECTS) {
+  for (const query of objectQueries((column) => isSelectedSql(column, selection))) {
     for (const { kind, db, name, ...parts } of await connection.records(query)) {
       const object = { schema: db ?? '', name: name ?? '' };
       if (!includes(object)) continue;
       const canonical = Object.entries(parts).map(
-        ([part, text]) => [part, canonicalPart(part, text ?? '', isSameSeries)] as const,
+        ([part, text]) =>
+          [part, canonicalPart(part, renamed(text ?? '', newName, part), isSameSeries)] as const,
       );
+      const program = { ...object, kind: kind ?? '', body: parts['body'] ?? '' };
+      if (side === 'target' && newName !== undefined && (await hasOldName(connection, program)))
+        canonical.push(['the schema that it names: radondb', '']);
       add(kind ?? '', object, canonical);
     }
   }
   return digests;
+}
+
+/** Both sides get the new name, so that it does not matter where the copy has left the old one. */
+function renamed(text: string, newName: string | undefined, part = ''): string {
+  if (newName === undefined) return text;
+  if (part !== 'body') return text.replaceAll(`\`${OPERATOR_SCHEMA}\`.\``, `\`${newName}\`.\``);
+  return text.replaceAll(
+    new RegExp(`([\`"]?)\\b(${OPERATOR_SCHEMA}|${newName})\\b\\1`, 'g'),
+    newName,
+  );
+}
+
+/** Replication does not rewrite the body of a stored program. */
+async function hasOldName(
+  connection: ByteConnection,
+  program: Named & { readonly kind: string; readonly body: string },
+): Promise<boolean> {
+  if (!program.body.toLowerCase().includes(OPERATOR_SCHEMA)) return false;
+  const statement = parseProgram(await showProgram(connection, program));
+  return usesOf(OPERATOR_SCHEMA, statement).qualifiers.length > 0;
 }
 
 export function isDropped(errno: number | null): boolean {

@@ -15,7 +15,11 @@ export interface PairOptions {
   readonly maxStatementMs?: number | undefined;
   /** How long one server may take to catch up with the other. Default: 60 seconds. */
   readonly catchUpSeconds?: number | undefined;
+  /** How long a range is tried again after a lost connection or a lag. Default: not at all. */
+  readonly retrySeconds?: number | undefined;
 }
+
+const RETRY_PAUSE_MS = 2_000;
 
 export class CatchUpError extends Error {
   override readonly name = 'CatchUpError';
@@ -31,32 +35,59 @@ export class CatchUpError extends Error {
   }
 }
 
+type Sessions = Readonly<Record<Side, ByteConnection>>;
+
 export class ServerPair {
-  readonly source: ByteConnection;
-  readonly target: ByteConnection;
+  readonly #logins: Record<Side, ServerLogin>;
   readonly #options: PairOptions;
+  #sessions: Sessions;
   #owedMs = 0;
 
-  private constructor(source: ByteConnection, target: ByteConnection, options: PairOptions) {
-    this.source = source;
-    this.target = target;
+  private constructor(logins: Record<Side, ServerLogin>, sessions: Sessions, options: PairOptions) {
+    this.#logins = logins;
+    this.#sessions = sessions;
     this.#options = options;
   }
 
   static async open(logins: Record<Side, ServerLogin>, options: PairOptions): Promise<ServerPair> {
-    const open = async (side: Side): Promise<ByteConnection> => {
-      const { host, port } = logins[side];
-      return await openReader(logins[side], options.signal).catch((error: Error) => {
-        throw new SqlError(`Cannot connect to ${host}:${port}: ${error.message}`, null);
-      });
-    };
-    return new ServerPair(await open('source'), await open('target'), options);
+    return new ServerPair(logins, await openSessions(logins, options.signal), options);
+  }
+
+  get source(): ByteConnection {
+    return this.#sessions.source;
+  }
+
+  get target(): ByteConnection {
+    return this.#sessions.target;
   }
 
   /** From now on, `maxStatementMs` applies. */
   async limitStatements(): Promise<void> {
     const limit = `SET max_execution_time = ${Math.ceil(this.#options.maxStatementMs ?? 0)}`;
     await Promise.all([this.source.run(limit), this.target.run(limit)]);
+  }
+
+  /** Repeats `work` in new sessions, with limited statements, after a lost connection or a lag. */
+  async retrying<T>(work: () => Promise<T>): Promise<T> {
+    const { signal, retrySeconds = 0 } = this.#options;
+    let deadlineMs: number | null = null;
+    for (;;) {
+      try {
+        if (deadlineMs !== null) {
+          this.#sessions = await openSessions(this.#logins, signal);
+          await this.limitStatements();
+        }
+        return await work();
+      } catch (error) {
+        deadlineMs ??= performance.now() + 1_000 * retrySeconds;
+        if (!isTemporary(error) || performance.now() >= deadlineMs) throw error;
+        this.source.close();
+        this.target.close();
+        // A statement that waited for a dead connection was no load on the server.
+        this.#owedMs = 0;
+        await delay(RETRY_PAUSE_MS, undefined, { signal });
+      }
+    }
   }
 
   /** Counts the time of `work` toward the next `rest`. */
@@ -85,4 +116,28 @@ export class ServerPair {
       if ((await this[side].value(wait)) === '0') return gtids;
     throw new CatchUpError(side, seconds);
   }
+}
+
+async function openSessions(
+  logins: Record<Side, ServerLogin>,
+  signal: AbortSignal,
+): Promise<Sessions> {
+  const open = async (side: Side): Promise<ByteConnection> => {
+    const { host, port } = logins[side];
+    return await openReader(logins[side], signal).catch((error: Error) => {
+      throw new SqlError(`Cannot connect to ${host}:${port}: ${error.message}`, null);
+    });
+  };
+  const source = await open('source');
+  try {
+    return { source, target: await open('target') };
+  } catch (error) {
+    source.close();
+    throw error;
+  }
+}
+
+function isTemporary(error: unknown): boolean {
+  if (error instanceof CatchUpError) return error.code === 'TARGET_BEHIND';
+  return error instanceof SqlError && error.errno === null;
 }

@@ -8,6 +8,7 @@ export * from './literals.ts';
 export * from './memory.ts';
 export * from './names.ts';
 export * from './routine-text.ts';
+export * from './schema-selection.ts';
 export * from './splitter.ts';
 export * from './sql-modes.ts';
 export * from './statement.ts';

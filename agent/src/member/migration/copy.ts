@@ -7,7 +7,7 @@ import type {
   SourceCheck,
 } from '@radondb/api/agent-protocol';
 import { MOST_LISTED } from '@radondb/api/v1';
-import { importAccounts } from '@radondb/migration/accounts';
+import { applierAccounts, importAccounts } from '@radondb/migration/accounts';
 import { DROP_CHECKPOINTS } from '@radondb/migration/checkpoints';
 import type { MigrationInput } from '@radondb/migration/worker';
 import { messageOf } from '@radondb/runtime';
@@ -116,7 +116,7 @@ async function copy(
 ): Promise<GtidSet> {
   const { memory, log } = context;
   const { activity } = memory.migration;
-  const { source, maxBytesPerSecond } = settings;
+  const { source, schemas, maxBytesPerSecond } = settings;
   const checked = activity.warnings ?? [];
   const notes = new Set<string>();
   const onMessage = (message: CopyMessage): void => {
@@ -131,7 +131,13 @@ async function copy(
     memory.rebuild.progress = `${Math.floor(message.percent)}% copied`;
   };
   const limit = maxBytesPerSecond && { maxBytesPerSecond };
-  const input: MigrationInput = { kind: 'copy', source, target: targetLogin(context), ...limit };
+  const input: MigrationInput = {
+    kind: 'copy',
+    source,
+    schemas,
+    target: targetLogin(context),
+    ...limit,
+  };
   const options = { signal, onMessage };
   const copied = await startWorker<{ gtids: string }, CopyMessage>('migration', input, options)
     .done;
@@ -151,7 +157,8 @@ async function finish(
   const facts = await targetFacts(context, settings.series);
   const accounts = await reader.accounts(facts, signal).finally(() => reader.close());
   const use = { what: 'import accounts', deadlineMs: ACCOUNTS_MS, signal };
-  await sql.write(use, (session) => importAccounts(session, accounts, settings.namespace));
+  const all = [...accounts, ...applierAccounts(settings.schemas)];
+  await sql.write(use, (session) => importAccounts(session, all, settings.namespace));
   // For reads before the cutover. Its database would be a difference, and is created afterwards.
   await sql.ensureApplicationAccount({ ...credentials.application, database: null });
 }

@@ -4,7 +4,7 @@ import { unionGtids } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { Bell, messageOf } from '@radondb/runtime';
-import { isCurrent, type SourceFacts } from '../../core/migration.ts';
+import type { SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
 import { readAppliedStatements } from '../../migration/applied-statements.ts';
 import { addressOf } from '../../migration/channel.ts';
@@ -16,17 +16,15 @@ import type { Member } from '../member.ts';
 import { SupersededError } from '../superseded-error.ts';
 import { cutOver } from './cut-over.ts';
 import { SourceReview } from './review.ts';
+import { SchemaGuard } from './schema-guard.ts';
 import { pointAtSource, receiveFromSource } from './source-channel.ts';
-import { dropVerification, verify } from './verify.ts';
+import { Verification } from './verification.ts';
 import { SourceWatch } from './watch.ts';
 
 const LOOK_MS = { following: 1_000, cuttingOver: 100, idle: 5_000 };
 const STOP_MS = 5_000;
-/** A comparison waits for the applier, so it starts only when that is close. */
-const VERIFY_WITHIN_SECONDS = 10;
 /** A comparison would be in vain while statements keep arriving. */
 const WITHOUT_STATEMENTS_MS = 10_000;
-const VERIFY_AGAIN_MS = { first: 5_000, most: 600_000 };
 
 /** Runs on every member, for as long as the agent does. */
 export async function leadMigration(
@@ -65,20 +63,21 @@ class Lead {
   readonly #epoch: number;
   readonly #lag = new SourceLag();
   readonly #review: SourceReview;
+  readonly #schemas: SchemaGuard;
+  readonly #verification: Verification;
   #reader: SourceReader | null = null;
   #statements = { marks: [] as readonly string[], untilMs: 0 };
-  #comparison = new AbortController();
   /** What the channel was created for, and what its receiver was last started with. */
   #channel: unknown = null;
   #receiver: ServerLogin | null = null;
-  #verifying: Promise<void> | null = null;
-  #failure: { problem: MigrationProblem; delayMs: number; untilMs: number } | null = null;
 
   constructor(context: MemberContext, member: Pick<Member, 'inTurn'>) {
     this.#context = context;
     this.#member = member;
     this.#review = new SourceReview(context);
     this.#epoch = context.cluster.state.epoch;
+    this.#schemas = new SchemaGuard(context, (work) => this.#inTurn(work));
+    this.#verification = new Verification(context, this.#epoch);
   }
 
   async run(outer: AbortSignal): Promise<void> {
@@ -97,7 +96,7 @@ class Lead {
     }
     over.abort();
     this.#reader?.close();
-    await this.#verifying;
+    await this.#verification.stop();
     migration.reset();
   }
 
@@ -136,9 +135,12 @@ class Lead {
     if (broken?.reason === 'SourceDiverged' && seen.receiver !== 'OFF')
       await this.#inTurn(() => server.sql.stopReceiver(STOP_MS));
     if (broken?.reason === 'SourceDiverged' || source.filtersBinlog || source.logsStatements)
-      await this.#distrust(signal);
+      await this.#verification.drop(signal);
     if (broken !== null) return broken;
-    await this.#replicate(settings.source, seen, signal);
+    const guarded = await this.#schemas.check(settings.schemas, seen, signal);
+    if (guarded !== null && guarded !== 'filtered') return guarded;
+    await this.#replicate(settings, seen, signal);
+    if (guarded === 'filtered') return null;
     const isFinal = settings.cutOver && source.readOnly;
     return (
       problemOfChannel(seen) ??
@@ -148,32 +150,24 @@ class Lead {
     );
   }
 
-  /** Drops the verification, and ends a comparison that has begun. */
-  async #distrust(signal: AbortSignal): Promise<void> {
-    this.#comparison.abort();
-    await this.#verifying;
-    this.#comparison = new AbortController();
-    this.#failure = null;
-    await dropVerification(this.#context, this.#epoch, signal);
-  }
-
   /** Whether that has happened lately. Each new statement drops the verification (M4). */
   async #hasAppliedStatements(signal: AbortSignal): Promise<boolean> {
     const { server, clock } = this.#context;
     const marks = await readAppliedStatements(server.sql, signal);
     if (marks.some((mark) => !this.#statements.marks.includes(mark))) {
-      await this.#distrust(signal);
+      await this.#verification.drop(signal);
       this.#statements = { marks, untilMs: clock.monotonicMs() + WITHOUT_STATEMENTS_MS };
     }
     return clock.monotonicMs() < this.#statements.untilMs;
   }
 
   async #replicate(
-    source: ServerLogin,
+    settings: MigrationSettings,
     seen: { readonly receiver: string; readonly applierRunning: boolean },
     signal: AbortSignal,
   ): Promise<void> {
     const context = this.#context;
+    const { source } = settings;
     const channel = [source.host, source.port, source.tls];
     const isNew = !isDeepStrictEqual(channel, this.#channel);
     const receives = seen.receiver !== 'OFF' && isDeepStrictEqual(source, this.#receiver);
@@ -181,7 +175,7 @@ class Lead {
     await this.#inTurn(async () => {
       if (isNew) {
         this.#channel = null;
-        await pointAtSource(context, source, signal);
+        await pointAtSource(context, settings, signal);
         this.#channel = channel;
       }
       if (isNew || !receives) await receiveFromSource(context, source, signal);
@@ -195,15 +189,12 @@ class Lead {
     signal: AbortSignal,
   ): Promise<MigrationProblem | null> {
     const { settings, reader, source } = now;
-    const { cluster, memory } = this.#context;
-    const { activity } = memory.migration;
-    const { verified } = cluster.state.site ?? {};
-    if (this.#verifying !== null || !isCurrent(verified, settings.verifyRequest, source)) {
+    const { activity } = this.#context.memory.migration;
+    const standing = await this.#verification.advance(settings, source, signal);
+    if (standing !== 'equal') {
       activity.waitingFor = settings.cutOver ? 'the rows are not verified yet' : undefined;
-      this.#startVerifying(settings, source, signal);
-      return this.#verifying === null ? (this.#failure?.problem ?? null) : null;
+      return standing === 'pending' ? null : standing;
     }
-    if (!verified.result.equal) return differing(verified.result.differences);
     const inTurn = <T>(work: () => Promise<T>): Promise<T> => this.#inTurn(work);
     const hasAppliedStatements = (): Promise<boolean> => this.#hasAppliedStatements(signal);
     const epoch = this.#epoch;
@@ -212,39 +203,6 @@ class Lead {
     activity.waitingFor = waitingFor ?? undefined;
     return null;
   }
-
-  #startVerifying(settings: MigrationSettings, source: SourceFacts, signal: AbortSignal): void {
-    const { clock, memory } = this.#context;
-    const { lagSeconds } = memory.migration.activity;
-    const isClose = lagSeconds !== undefined && lagSeconds <= VERIFY_WITHIN_SECONDS;
-    const isDue = clock.monotonicMs() >= (this.#failure?.untilMs ?? 0);
-    if (this.#verifying !== null || !isClose || !isDue) return;
-    const request = { epoch: this.#epoch, settings, sourceStartedAt: source.startedAt };
-    this.#verifying = verify(
-      this.#context,
-      request,
-      AbortSignal.any([signal, this.#comparison.signal]),
-    )
-      .then(
-        () => (this.#failure = null),
-        (error: unknown) => {
-          const { first, most } = VERIFY_AGAIN_MS;
-          const delayMs = Math.min((this.#failure?.delayMs ?? 0) * 2 || first, most);
-          const message = `The comparison failed and starts again after ${delayMs / 1_000} s: ${messageOf(error)}`;
-          const problem = { reason: 'VerificationFailed', message };
-          this.#failure = { problem, delayMs, untilMs: clock.monotonicMs() + delayMs };
-        },
-      )
-      .then(() => {
-        this.#verifying = null;
-        memory.migration.changed.ring();
-      });
-  }
-}
-
-function differing([first]: readonly string[]): MigrationProblem {
-  const message = `The copy differs from the source, first in ${first}. See radondb migrate status. Correct the cause, then run radondb migrate verify; if rows are wrong, create the cluster again.`;
-  return { reason: 'RowsDiffer', message };
 }
 
 function failed(error: unknown): MigrationProblem {

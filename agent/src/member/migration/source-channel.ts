@@ -1,6 +1,7 @@
 /** The lead's replication from the source. Every function here runs in the member's turn. */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { MigrationSettings } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { createChannel, restartReceiver } from '../../migration/channel.ts';
 import type { MemberContext } from '../context.ts';
@@ -11,7 +12,7 @@ const DRAIN_MS = 10_000;
 /** Replaces whatever channel the server has. Its threads are stopped. */
 export async function pointAtSource(
   context: MemberContext,
-  source: ServerLogin,
+  { source, schemas }: MigrationSettings,
   signal: AbortSignal,
 ): Promise<void> {
   const { server, file, config } = context;
@@ -23,7 +24,7 @@ export async function pointAtSource(
   const caFile = join(config.directory, 'agent', 'source-ca.crt');
   await writeFile(caFile, source.tls.ca ?? '');
   const use = { what: 'create the channel to the source', deadlineMs: STATEMENTS_MS, signal };
-  await server.sql.write(use, (session) => createChannel(session, source, caFile));
+  await server.sql.write(use, (session) => createChannel(session, source, caFile, schemas));
 }
 
 export async function receiveFromSource(

@@ -10,12 +10,13 @@ export function targetLogin({ config, credentials }: MemberContext): ServerLogin
   return { ...config.listen.admin, ...credentials.agent, tls: { mode: 'Required' } };
 }
 
-export async function targetFacts({ config, credentials }: MemberContext, series: string) {
+export async function targetFacts({ config, credentials, memory }: MemberContext, series: string) {
   const { agent, replication, application } = credentials;
   const myCnf = await readFile(config.mysqld.configFile, 'utf8');
   const lines = [...myCnf.matchAll(/^(\w+) = (.*)$/gmu)];
   return {
     series,
+    schemas: memory.migration.settings?.schemas,
     config: {
       character_set_server: await builtInCharacterSet(config),
       ...Object.fromEntries(lines.map(([, name = '', value = '']) => [name, value])),

@@ -1,63 +1,78 @@
-/** Compares the lead's rows with the source's, and records the result in the cluster log (M4). */
-import type { Comparison, MigrationSettings, TableProgress } from '@radondb/api/agent-protocol';
-import type { MigrationInput } from '@radondb/migration/worker';
+/** Compares the lead's rows with the source's, and records progress and result in the cluster log (M4). */
+import type { Comparison, MigrationSettings } from '@radondb/api/agent-protocol';
+import type { CompareMessage, MigrationInput } from '@radondb/migration/worker';
+import type { Compared, Verified } from '../../core/migration.ts';
 import { differencesOf, progressOf } from '../../migration/problems.ts';
 import { startWorker } from '../../workers/start-worker.ts';
 import type { MemberContext } from '../context.ts';
 import { targetLogin } from './target.ts';
 
-const PROPOSE_MS = 10_000;
+export const PROPOSE_MS = 10_000;
+const SAVE_EVERY_MS = 5_000;
 
-export interface VerifyRequest {
+export interface VerifyRequest extends Pick<MigrationSettings, 'source' | 'verifyRequest'> {
   readonly epoch: number;
-  readonly settings: MigrationSettings;
-  /** Read before the comparison, so that a restart during it is noticed as well. */
-  readonly sourceStartedAt: number;
+  readonly schemas: MigrationSettings['schemas'];
+  readonly load: number;
+  /** What it continues. The source's start was read first, so that a restart is noticed. */
+  readonly begun: Compared;
+  readonly definitions: string | undefined;
+  /** Ends the comparison, and keeps its progress. */
+  readonly stop: AbortSignal;
 }
 
 export async function verify(
   context: MemberContext,
-  { epoch, settings, sourceStartedAt }: VerifyRequest,
+  request: VerifyRequest,
   signal: AbortSignal,
 ): Promise<void> {
   const { cluster, memory, clock, log } = context;
   const { activity } = memory.migration;
-  const { source, verifyRequest } = settings;
-  const input: MigrationInput = { kind: 'compare', source, target: targetLogin(context) };
-  const onMessage = (progress: TableProgress): void => {
-    activity.progress = progressOf(progress);
+  const { epoch, source, schemas, load, begun, definitions } = request;
+  let unsaved: Record<string, number> = {};
+  let saving: Promise<unknown> = Promise.resolve();
+  const save = (result?: Verified): Promise<unknown> => {
+    const propose = async (): Promise<void> => {
+      const tables = unsaved;
+      unsaved = {};
+      if (result === undefined && Object.keys(tables).length === 0) return;
+      const verified = result ?? cluster.state.site?.verified;
+      const site = { kind: 'verified', epoch, verified, compared: { ...begun, tables } } as const;
+      await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
+    };
+    const saved = saving.then(propose);
+    // Progress that is not saved is only repeated.
+    saving = saved.catch(() => {});
+    return result === undefined ? saving : saved;
   };
+  const onMessage = (message: CompareMessage): void => {
+    if ('equal' in message) Object.assign(unsaved, message.equal);
+    else activity.progress = progressOf(message);
+  };
+  const work = { source, target: targetLogin(context), schemas, load, alreadyEqual: begun.tables };
+  const input: MigrationInput = { kind: 'compare', ...work };
+  const timer = setInterval(() => void save(), SAVE_EVERY_MS);
   activity.isVerifying = true;
   try {
-    const options = { signal, onMessage };
-    const compared = await startWorker<Comparison, TableProgress>('migration', input, options).done;
+    const options = { signal: AbortSignal.any([signal, request.stop]), onMessage };
+    const compared = await startWorker<Comparison, CompareMessage>('migration', input, options)
+      .done;
     const result = {
-      request: verifyRequest,
+      request: request.verifyRequest,
       equal: compared.verdict === 'equal',
+      ...(compared.verdict === 'incomplete' && { incomplete: true }),
       at: new Date(clock.unixMs()).toISOString(),
       tables: compared.tables,
       rows: Math.round(compared.rows),
       differences: differencesOf(compared),
     };
-    log.info({ equal: result.equal, rows: result.rows }, 'compared the rows with the source');
-    const site = { kind: 'verified', epoch, verified: { result, sourceStartedAt } } as const;
-    await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
+    const { equal, incomplete, rows } = result;
+    log.info({ equal, incomplete, rows }, 'compared the rows with the source');
+    await save({ result, sourceStartedAt: begun.sourceStartedAt, definitions });
   } finally {
+    clearInterval(timer);
+    await save();
     activity.isVerifying = undefined;
     activity.progress = undefined;
   }
-}
-
-/**
- * For a source that has lost transactions or omitted changes from its binlog. Its GTID set can look
- * right again later, while this cluster lacks some of its rows.
- */
-export async function dropVerification(
-  { cluster }: MemberContext,
-  epoch: number,
-  signal: AbortSignal,
-): Promise<void> {
-  if (cluster.state.site?.verified === undefined) return;
-  const site = { kind: 'verified', epoch } as const;
-  await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
 }

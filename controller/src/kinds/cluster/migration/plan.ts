@@ -3,6 +3,7 @@ import type { CompleteMysqlCluster, MemberReport, MysqlClusterStatus } from '@ra
 import {
   type MigrationProblem,
   type MigrationReport,
+  type MigrationSettings,
   membersLacking,
 } from '@radondb/api/agent-protocol';
 import { describeMigrationProgress } from '@radondb/api/status';
@@ -13,6 +14,19 @@ import type { Observation } from '../observation.ts';
 import { openPrimary } from '../open-primary.ts';
 
 const CUTTING_OVER_MS = 100;
+
+const NEWER_SETTINGS = [
+  {
+    setting: 'schemas',
+    capability: 'migration-schemas-v1',
+    field: 'spec.bootstrap.migrate.schemas',
+  },
+  {
+    setting: 'verifyLoadPercent',
+    capability: 'migration-verify-load-v1',
+    field: 'spec.migration.verifyLoadPercent',
+  },
+] as const;
 
 const AGENT_TOO_OLD: MigrationProblem = {
   reason: 'AgentTooOld',
@@ -43,7 +57,9 @@ export function planMigration(
   }
   if (settings === undefined || 'reason' in settings || isMigrationOver(status))
     return { fields, actions: events };
+  const outdated = outdatedMembers(observation, settings).map(({ member }) => member);
   const members = [...reports]
+    .filter(([name]) => !outdated.includes(name))
     .filter(([, report]) => report?.migration && report.migration.revision !== settings.revision)
     .map(([name]) => name);
   const waits = [...reports.values()].some((it) => it?.migration?.activity?.waitingFor);
@@ -72,6 +88,27 @@ function planWatch({ migration: settings, reports }: Observation): FeaturePlan {
   return members.length === 0 ? {} : { actions: [{ do: 'set-migration', members }] };
 }
 
+/** The members whose agents would ignore a field of the spec. They get no settings at all. */
+function outdatedMembers({ reports }: Observation, settings: MigrationSettings) {
+  const answering = [...reports.keys()].filter((name) => reports.get(name));
+  return NEWER_SETTINGS.filter(({ setting }) => settings[setting] !== undefined).flatMap(
+    ({ capability, field }) =>
+      membersLacking(capability, answering, (name) => reports.get(name)).map((member) => ({
+        member,
+        field,
+      })),
+  );
+}
+
+function ownProblem(observation: Observation): MigrationProblem | undefined {
+  const { migration: settings } = observation;
+  if (settings === undefined || 'reason' in settings) return settings;
+  const [outdated] = outdatedMembers(observation, settings);
+  if (outdated === undefined) return undefined;
+  const message = `The agent of ${outdated.member} does not support ${outdated.field}. Use the agent image of the operator's version.`;
+  return { reason: AGENT_TOO_OLD.reason, message };
+}
+
 /** No member has data yet, so a restart endangers nothing. */
 export function awaitsCopy({ reports }: Observation): boolean {
   const all = [...reports.values()];
@@ -86,7 +123,7 @@ function statusOf(
   const latest = latestReport(observation);
   const told = latest?.migration;
   const kept = listsOf(before);
-  const own = settings !== undefined && 'reason' in settings ? settings : undefined;
+  const own = ownProblem(observation);
   if (latest === undefined || told === undefined)
     return settings === undefined ? before : { ...kept, ...withoutReport(observation, before) };
   const { verification, completed } = told;

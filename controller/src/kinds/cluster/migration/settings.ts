@@ -2,7 +2,12 @@
 
 import { type MysqlCluster, recordOf } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
-import { MYSQL_VERSIONS, SOURCE_DEFAULTS, VERIFY_MIGRATION_ANNOTATION } from '@radondb/api/v1';
+import {
+  MYSQL_VERSIONS,
+  SOURCE_DEFAULTS,
+  selectionKey,
+  VERIFY_MIGRATION_ANNOTATION,
+} from '@radondb/api/v1';
 import { isNotFound, type KubeObject, type KubeReader } from '@radondb/kube';
 import { decodeSecretValue } from '@radondb/kube/clusters';
 import { SECRETS } from '@radondb/kube/resources';
@@ -34,7 +39,7 @@ export function migrationSettings(
   secret: KubeObject | null,
 ): MigrationSettings | MigrationProblem {
   const migrate = { ...SOURCE_DEFAULTS, host: '', ...spec.bootstrap?.migrate };
-  const { host, port, tls: mode, credentialsSecret } = migrate;
+  const { host, port, tls: mode, credentialsSecret, schemas } = migrate;
   const invalid = (what: string): MigrationProblem => ({
     reason: 'SourceSecretInvalid',
     message: `Secret ${credentialsSecret} ${what}.`,
@@ -56,12 +61,18 @@ export function migrationSettings(
     );
   if (ca !== undefined && !ca.includes('-----BEGIN CERTIFICATE-----'))
     return invalid('has no PEM certificate in ca.crt');
-  const { cutOver = false, acceptReadOnly = false, maxCopyMiBPerSecond } = spec.migration ?? {};
+  const {
+    cutOver = false,
+    acceptReadOnly = false,
+    maxCopyMiBPerSecond,
+    verifyLoadPercent,
+  } = spec.migration ?? {};
   const wishes = {
     verifyRequest: (metadata.annotations?.[VERIFY_MIGRATION_ANNOTATION] ?? '').slice(0, 100),
     cutOver,
     acceptReadOnly,
     ...(maxCopyMiBPerSecond && { maxBytesPerSecond: maxCopyMiBPerSecond * 1024 ** 2 }),
+    ...(verifyLoadPercent && { verifyLoadPercent }),
   };
   const { uid, resourceVersion } = secret.metadata;
   return {
@@ -69,6 +80,7 @@ export function migrationSettings(
     source: { host, port, user, password, tls: { mode, ...(ca && { ca: `${ca}\n` }) } },
     namespace: metadata.namespace ?? 'default',
     series: spec.mysql?.version ?? MYSQL_VERSIONS[0],
+    ...(schemas && selectionKey(schemas) !== '' && { schemas }),
     ...wishes,
     watch: true,
   };

@@ -1,0 +1,162 @@
+/** Decides when the lead compares its rows with the source's, and what the result means (M4). */
+import { isDeepStrictEqual } from 'node:util';
+import { equalGtids, type GtidSet } from '@radondb/api';
+import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
+import { DEFAULT_MIGRATION_VERIFY_LOAD_PERCENT, type MigrationVerification } from '@radondb/api/v1';
+import { messageOf } from '@radondb/runtime';
+import { type Compared, isCurrent, type SourceFacts, stillCounts } from '../../core/migration.ts';
+import { readDefinitionsStamp } from '../../migration/definitions-stamp.ts';
+import type { MemberContext } from '../context.ts';
+import { PROPOSE_MS, type VerifyRequest, verify } from './verify.ts';
+
+/** A comparison waits for the applier, so it starts only when that is close. */
+const WITHIN_SECONDS = 10;
+const AGAIN_MS = { first: 5_000, most: 600_000 };
+const STAMP_EVERY_MS = 30_000;
+
+/** A comparison is stopped, and continued, when any of this changes. */
+type Terms = Pick<VerifyRequest, 'source' | 'schemas' | 'verifyRequest' | 'load'> & {
+  /** The application is down, and a cutover waits for the result. */
+  readonly isUrgent: boolean;
+};
+
+interface Run {
+  readonly terms: Terms;
+  readonly begun: Compared;
+  readonly stop: AbortController;
+  readonly done: Promise<void>;
+}
+
+/** The wait after a comparison that has failed or is incomplete. */
+interface Pause {
+  readonly terms: Terms;
+  readonly delayMs: number;
+  readonly untilMs: number;
+  readonly failure: MigrationProblem | null;
+}
+
+export class Verification {
+  readonly #context: MemberContext;
+  readonly #epoch: number;
+  #run: Run | null = null;
+  #pause: Pause | null = null;
+  #stamp: { readonly value: string; readonly at: GtidSet; readonly atMs: number } | null = null;
+
+  constructor(context: MemberContext, epoch: number) {
+    this.#context = context;
+    this.#epoch = epoch;
+  }
+
+  /** Starts or stops a comparison if that is due. Only `equal` allows a cutover. */
+  async advance(
+    settings: MigrationSettings,
+    source: SourceFacts,
+    signal: AbortSignal,
+  ): Promise<MigrationProblem | 'pending' | 'equal'> {
+    const terms = termsOf(settings, source);
+    const run = this.#run;
+    if (run !== null) {
+      const counts = stillCounts(run.begun, terms.verifyRequest, source);
+      if (!counts || !isDeepStrictEqual(terms, run.terms)) await this.stop();
+    }
+    const definitions = await this.#definitions(terms, source, signal);
+    const { verified } = this.#context.cluster.state.site ?? {};
+    const counts = isCurrent(verified, terms.verifyRequest, source);
+    const result = counts && verified.definitions === definitions ? verified.result : null;
+    if (this.#run === null && result?.equal) return 'equal';
+    if (this.#run === null && result !== null && !result.incomplete) return differing(result);
+    if (this.#run === null && this.#isDue(terms))
+      this.#start({ terms, source, definitions }, signal);
+    const failure = this.#run === null ? this.#pause?.failure : null;
+    return failure ?? (result?.incomplete ? incomplete(result) : 'pending');
+  }
+
+  async stop(): Promise<void> {
+    this.#run?.stop.abort();
+    await this.#run?.done;
+  }
+
+  /**
+   * For a source that has lost transactions or omitted changes from its binlog. Its GTID set can look
+   * right again later, while this cluster lacks some of its rows.
+   */
+  async drop(signal: AbortSignal): Promise<void> {
+    await this.stop();
+    const { cluster } = this.#context;
+    const { verified, compared } = cluster.state.site ?? {};
+    if (verified === undefined && compared === undefined) return;
+    const site = { kind: 'verified', epoch: this.#epoch } as const;
+    await cluster.propose({ kind: 'site', site }, { timeoutMs: PROPOSE_MS, signal });
+  }
+
+  /** Undefined if all schemas are migrated, because all DDL is then applied or stops the applier. */
+  async #definitions(terms: Terms, { executed }: SourceFacts, signal: AbortSignal) {
+    if (terms.schemas === undefined) return undefined;
+    const atMs = this.#context.clock.monotonicMs();
+    const known = this.#stamp;
+    const isRecent = known !== null && !terms.isUrgent && atMs - known.atMs < STAMP_EVERY_MS;
+    if (known !== null && (isRecent || equalGtids(known.at, executed))) return known.value;
+    const value = await readDefinitionsStamp(terms.source, terms.schemas, signal);
+    this.#stamp = { value, at: executed, atMs };
+    return value;
+  }
+
+  #isDue(terms: Terms): boolean {
+    const { clock, memory } = this.#context;
+    const { lagSeconds = Number.POSITIVE_INFINITY } = memory.migration.activity;
+    if (!isDeepStrictEqual(terms, this.#pause?.terms)) this.#pause = null;
+    return lagSeconds <= WITHIN_SECONDS && clock.monotonicMs() >= (this.#pause?.untilMs ?? 0);
+  }
+
+  #start(
+    now: { terms: Terms; source: SourceFacts; definitions: string | undefined },
+    signal: AbortSignal,
+  ): void {
+    const { terms, source, definitions } = now;
+    const { cluster, clock, memory } = this.#context;
+    const { compared } = cluster.state.site ?? {};
+    const begun =
+      compared !== undefined && stillCounts(compared, terms.verifyRequest, source)
+        ? compared
+        : { request: terms.verifyRequest, sourceStartedAt: source.startedAt, tables: {} };
+    const stop = new AbortController();
+    const delayMs = Math.min((this.#pause?.delayMs ?? 0) * 2 || AGAIN_MS.first, AGAIN_MS.most);
+    const pause = (failure: MigrationProblem | null): void => {
+      this.#pause = { terms, delayMs, untilMs: clock.monotonicMs() + delayMs, failure };
+    };
+    const request = { ...terms, epoch: this.#epoch, begun, definitions, stop: stop.signal };
+    const done = verify(this.#context, request, signal)
+      .then(
+        () => {
+          this.#pause = null;
+          if (cluster.state.site?.verified?.result.incomplete) pause(null);
+        },
+        (error: unknown) => {
+          const message = `The comparison failed and continues after ${delayMs / 1_000} s: ${messageOf(error)}`;
+          if (!stop.signal.aborted) pause({ reason: 'VerificationFailed', message });
+        },
+      )
+      .then(() => {
+        this.#run = null;
+        memory.migration.changed.ring();
+      });
+    this.#run = { terms, begun, stop, done };
+  }
+}
+
+function termsOf(settings: MigrationSettings, { readOnly }: SourceFacts): Terms {
+  const { source, schemas, verifyRequest, cutOver } = settings;
+  const { verifyLoadPercent = DEFAULT_MIGRATION_VERIFY_LOAD_PERCENT } = settings;
+  const isUrgent = cutOver && readOnly;
+  return { source, schemas, verifyRequest, isUrgent, load: isUrgent ? 1 : verifyLoadPercent / 100 };
+}
+
+function differing({ differences: [first] }: MigrationVerification): MigrationProblem {
+  const message = `The copy differs from the source, first in ${first}. See radondb migrate status. Correct the cause, then run radondb migrate verify; if rows are wrong, create the cluster again.`;
+  return { reason: 'RowsDiffer', message };
+}
+
+function incomplete({ differences: [first] }: MigrationVerification): MigrationProblem {
+  const message = `No difference was found, but ${first}. Only such tables are compared again. If their rows keep changing, run radondb migrate cutover: it compares them once the source is read-only.`;
+  return { reason: 'ComparisonIncomplete', message };
+}
