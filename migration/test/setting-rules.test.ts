@@ -77,6 +77,11 @@ test('other spellings of the same value, and higher limits, are no difference', 
   assert.deepEqual(compare(source, { config }), []);
 });
 
+test('a collation is printed together with its character set', () => {
+  const source = { character_set_server: 'utf8mb4', collation_server: 'utf8mb4_general_ci' };
+  assert.deepEqual(compare(source)[0].config, source);
+});
+
 test('what a spec cannot set is named with advice, and not printed to paste', () => {
   const source = { mandatory_roles: 'reader', init_connect: 'CALL mysql.store_time_zone' };
   const [{ reason, objects, fix, config }, ...others] = compare(source);

@@ -5,13 +5,14 @@ import type { OldObject } from './old-object.ts';
 
 type Settings = Record<string, ConfigValue>;
 
-/** What RadonDB writes into every my.cnf, as far as applications notice it and our default differs. */
+/** What RadonDB writes into every my.cnf, as far as applications notice it and ours can differ. */
 const BUILT_IN: Readonly<Settings> = {
   default_time_zone: '+08:00',
   transaction_isolation: 'READ-COMMITTED',
   // RadonDB adds NO_ENGINE_SUBSTITUTION, with which ENGINE=MyISAM would fail on a member.
   sql_mode: 'STRICT_TRANS_TABLES',
   explicit_defaults_for_timestamp: 'OFF',
+  character_set_server: 'utf8mb4',
   max_allowed_packet: '1G',
   max_connections: '1024',
   wait_timeout: '3600',

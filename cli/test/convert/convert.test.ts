@@ -17,6 +17,7 @@ const BUILT_IN = {
   transaction_isolation: 'READ-COMMITTED',
   sql_mode: 'STRICT_TRANS_TABLES',
   explicit_defaults_for_timestamp: 'OFF',
+  character_set_server: 'utf8mb4',
   max_allowed_packet: '1G',
   max_connections: '1024',
   wait_timeout: '3600',

@@ -117,7 +117,9 @@ function differences(source: SourceSettings, target: SettingsTarget): Difference
     collation.onTarget = differs(set)
       ? `the default of ${set.onTarget}`
       : canonicalCharsetName(defaultCollation);
-  return pairs.filter(differs);
+  // mysqld does not start with a collation of another character set, and builds differ in that default.
+  const needsSet = collation && differs(collation) && !configured(target, 'character_set_server');
+  return pairs.filter((it) => differs(it) || (it === set && needsSet));
 }
 
 function differs({ name, onSource, onTarget }: Difference): boolean {
