@@ -12,6 +12,12 @@ import { NEVER } from '../support/mysqld-sandbox.ts';
 
 const seed = Number(process.env['SEED'] ?? 38);
 const newest = await serverOfSeries('9.7');
+/** All before the first hook: `after` would otherwise run early if the first suite is left out. */
+const sources = {
+  '5.7': await serverOfSeries('5.7'),
+  '8.4': await serverOfSeries('8.4'),
+  '9.7': newest,
+};
 const ROWS = 2_000;
 const BYTES = ROWS * 1_000;
 const SLOWLY = { maxBytesPerSecond: 400_000, rangeBytes: 20_000 };
@@ -33,8 +39,7 @@ before(async () => {
 });
 after(() => target?.close());
 
-for (const series of ['5.7', '8.4', '9.7'] as const) {
-  const { installation, skip } = await serverOfSeries(series);
+for (const [series, { installation, skip }] of Object.entries(sources)) {
   describe(`a long copy from MySQL ${series}`, { skip: skip || newest.skip }, () => {
     let source: BareServer;
     let logins: Parameters<typeof copySource>[0];
@@ -231,6 +236,26 @@ for (const series of ['5.7', '8.4', '9.7'] as const) {
       const { bytes } = await finish();
       assert.deepEqual(noted('is compared.*foreign key'), ['child', 'city', 'grandchild']);
       assert.ok(bytes < BYTES * 0.1, `${bytes} bytes`);
+    });
+
+    it('continues in a renamed schema, and ignores the changes of an excluded one', async (t) => {
+      const schemas = { exclude: ['shop'], renameRadondbTo: 'legacy' };
+      await source.sql(...small('a'), 'CREATE DATABASE radondb', 'USE radondb');
+      t.after(() => source.sql('DROP DATABASE radondb'));
+      await source.sql(...small('a'), ...small('cache'));
+      await copy({ schemas });
+      await source.sql(
+        'UPDATE a SET n = 1 WHERE id = 2',
+        'TRUNCATE cache',
+        'USE shop',
+        'TRUNCATE a',
+      );
+      await copy({ schemas });
+      const rows = (server, schema) =>
+        server.sql(`SELECT * FROM ${schema}.a UNION ALL SELECT * FROM ${schema}.cache`);
+      assert.deepEqual(await rows(target, 'legacy'), await rows(source, 'radondb'));
+      assert.deepEqual(await target.sql("SHOW DATABASES LIKE 'shop'"), []);
+      assert.deepEqual(new Set(notes.map((it) => it.split(' ')[0])), new Set(['radondb.cache']));
     });
 
     const CHANGE = 'UPDATE shop.big SET n = 0 WHERE id = 5';

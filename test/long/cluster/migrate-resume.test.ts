@@ -64,6 +64,9 @@ it('a copy survives a pause and crashes of the lead and the source', { skip }, a
   const last = await advance('progress after a crash of the source');
   assert.equal(last.migration.lead, lead);
 
+  // The limit would also slow down the comparison. The running attempt keeps it.
+  await demo.patch({ migration: { maxCopyMiBPerSecond: null } });
+  await demo.until('the end of the copy', ({ migration }) => migration.phase !== 'Copying');
   await source.sql('DROP EVENT shop.clear');
   assert.equal((await demo.ready()).migration.verification.equal, true);
   await source.sql('SET GLOBAL super_read_only=ON');
