@@ -9,14 +9,14 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findControlPlane } from '../../../support/kube/find.ts';
 
-const GUIDE = readFileSync(
-  new URL('../../../../docs/guides/applications.md', import.meta.url),
-  'utf8',
-);
-
 /** The code blocks of one language below a heading. */
-export function blocks(heading: string, language: string): string[] {
-  const section = GUIDE.split(/^#{2,} /m).find((text) => text.startsWith(`${heading}\n`));
+export function blocks(
+  heading: string,
+  language: string,
+  page = 'guides/applications.md',
+): string[] {
+  const guide = readFileSync(new URL(`../../../../docs/${page}`, import.meta.url), 'utf8');
+  const section = guide.split(/^#{2,} /m).find((text) => text.startsWith(`${heading}\n`));
   const fenced = new RegExp(`^\`\`\`${language}\n(.*?)^\`\`\`$`, 'gms');
   const found = [...(section ?? '').matchAll(fenced)].map((match) => match[1]);
   assert.ok(found.length > 0, `The guide has no ${language} block under "${heading}"`);
