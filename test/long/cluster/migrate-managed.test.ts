@@ -81,3 +81,12 @@ it('RDS keeps its copy when the time zone is corrected late', options, async (t)
   const [{ own }] = await query(await cutOver(), 'SELECT @@character_set_server AS own');
   assert.equal(/character_set_server/.test(warnings.join()), own !== 'utf8mb4', own);
 });
+
+it('Azure is migrated with its letter case and its generated keys', options, async (t) => {
+  const { demo, source, pasted, begin, cutOver } = await migration(t, SERVICES.azure);
+  await source.sql('CREATE TABLE shop.Keyless (a INT); INSERT INTO shop.Keyless VALUES (1)');
+  await begin({ config: await pasted() });
+  await demo.ready();
+  const rows = await query(await cutOver(), 'SELECT my_row_id, a FROM shop.KEYLESS');
+  assert.deepEqual(rows, [{ my_row_id: 1, a: 1 }]);
+});
