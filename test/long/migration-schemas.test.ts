@@ -79,7 +79,9 @@ for (const series of ['5.7', '8.0', '8.4'] as const) {
       const { accounts } = await readAccounts(logins.source, { schemas });
       const clerk = accounts.filter(({ user }) => user === 'clerk');
       const statements = [...clerk, ...applierAccounts(schemas)].flatMap((it) => it.statements);
-      await target.sql('SET sql_log_bin = 0', ...filled('radondb'), ...statements);
+      // It holds only the checkpoints of the copy.
+      await target.sql('SET sql_log_bin = 0', 'DROP DATABASE radondb');
+      await target.sql(...filled('radondb'), ...statements);
       await target.sql('SET sql_log_bin = 1', `SET GLOBAL gtid_purged = '${gtids}'`);
       await target.sql('SET GLOBAL super_read_only = ON');
       await createChannel(session, logins.source, '', schemas);
