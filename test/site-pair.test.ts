@@ -73,11 +73,10 @@ async function twoSites(t, spec, status?) {
   const shop = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: at('shop') };
   await east.client.create(MYSQL_CLUSTERS, { ...shop, spec }, east.call);
   if (status !== undefined) await east.report(status);
-  const pair = (...more) =>
-    runCli(['site', 'pair', 'shop', '--peer-context', 'west', '--timeout', '1s', ...more], env, {
-      isPlugin: true,
-    });
-  return { east, west, pair };
+  const pairHere = (...more) =>
+    runCli(['site', 'pair', 'shop', '--timeout', '1s', ...more], env, { isPlugin: true });
+  const pair = (...more) => pairHere('--peer-context', 'west', ...more);
+  return { east, west, pair, pairHere };
 }
 
 test('pairing creates the standby, matching Secrets and both addresses, and can be repeated', async (t) => {
@@ -160,6 +159,26 @@ test('neither a standby that answers nor the active site of a standby is replace
   assert.match((await pair('--peer-site', 'west')).err, /shop is still a standby/);
   assert.deepEqual((await east.shop()).sites, PROMOTED);
   await assert.rejects(east.secret('shop-link'), /not found/);
+});
+
+test('a standby elsewhere is not replaced because its location was left out', async (t) => {
+  const { east, pairHere } = await twoSites(t, { sites: PROMOTED }, { sites: ALONE });
+  const moveTo = (address) => {
+    const patch = { type: 'merge', value: { spec: { sites: { peer: { address } } } } };
+    return east.client.patch(MYSQL_CLUSTERS, at('shop'), patch, east.call);
+  };
+  for (const address of ['shop-link.other.svc:7443', '10.0.0.7:7443', PROMOTED.peer.address]) {
+    await moveTo(address);
+    for (const more of [['--secrets-only'], []])
+      assert.match((await pairHere(...more)).err, /select its location with --peer-context/);
+  }
+  assert.deepEqual((await east.shop()).sites, PROMOTED);
+  await assert.rejects(east.secret('shop-link'), /not found/);
+  assert.equal((await pairHere('--secrets-only', '--peer-namespace', 'default')).code, 0);
+  for (const address of ['lost-link:7443', 'lost-link.default.svc.cluster.local:7443']) {
+    await moveTo(address);
+    assert.equal((await pairHere('--secrets-only')).code, 0);
+  }
 });
 
 test('a cluster that has removed its standby continues with its name and term', async (t) => {

@@ -50,6 +50,7 @@ export async function pairSites(
   const isNew = declared.cluster.spec.sites === undefined;
   const isReplaced = !isNew && (existing === null || peer.name !== declared.sites.peer.name);
   if (isReplaced) requireReplaceable(declared);
+  if (isReplaced) requireLocation(declared, options);
   const active = isReplaced ? { ...declared, sites: { ...declared.sites, peer } } : declared;
   const standby = existing ?? (await newStandby(there, active, options));
   if (existing === null) requireValid(standby.cluster);
@@ -97,6 +98,18 @@ function requireReplaceable({ access, cluster, sites }: Site): void {
     throw new NotDoneError(
       `Cannot pair a new standby: ${sites.self} is still linked to ${sites.peer.name}. To keep that site, select it with --peer-context or --peer-namespace. To replace it, delete its MysqlCluster first`,
     );
+}
+
+/** A forgotten option must not replace a remote standby with one next to the active site. */
+function requireLocation({ access, sites: { peer } }: Site, options: PairOptions): void {
+  const { peerSite = peer.name, peerNamespace, peerCluster } = options;
+  if (peer.address === undefined || peerSite !== peer.name) return;
+  if (isElsewhere(options) || (peerNamespace ?? peerCluster) !== undefined) return;
+  const [service = '', namespace = access.namespace] = peer.address.replace(/:\d+$/, '').split('.');
+  if (service.endsWith(linkServiceName('')) && namespace === access.namespace) return;
+  throw new UsageError(
+    `Site ${peer.name} is at ${peer.address}, not in this namespace: select its location with --peer-context or --peer-namespace. To create a new standby here instead, pass --peer-namespace ${access.namespace}`,
+  );
 }
 
 /** The loss of a forced promotion becomes exact when the other site has fenced itself. */
