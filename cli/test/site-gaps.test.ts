@@ -52,6 +52,15 @@ test('MysqlUsers that the target lacks are named, as far as the user may list th
   assert.equal(await warnings(east, { mayList: () => false }), '');
 });
 
+test('a list that fails does not stop a switch', async () => {
+  const mayList = () => {
+    throw new ApiError({ code: 504, reason: 'Timeout', message: 'too slow' });
+  };
+  const text = await warnings({ spec: { backup }, mayList }, {});
+  assert.match(text, /warning: Site west has no spec.backup/);
+  assert.match(text, /warning: Cannot compare the MysqlUsers of the sites: .*too slow/);
+});
+
 test('a promotion repeats what the site knows of its gaps', () => {
   const conditions = [{ type: 'SiteBackupsMatch', status: 'False', message: 'No backups.' }];
   const lines = [];

@@ -3,6 +3,7 @@ import { recordOf } from '@radondb/api';
 import { SITE_CONDITIONS } from '@radondb/api/status';
 import { isForbidden, type KubeObject, keyOf, type Resource, unless } from '@radondb/kube';
 import { BACKUP_SCHEDULES, MYSQL_USERS } from '@radondb/kube/resources';
+import { messageOf } from '@radondb/runtime';
 import { conditionOf } from '../kube/await-spec.ts';
 import type { Terminal } from '../terminal.ts';
 import type { Site } from './peer.ts';
@@ -12,7 +13,14 @@ const MOST_NAMED = 10;
 /** @param to the standby, or the target of a switch */
 export async function warnOfGaps(from: Site, to: Site, terminal: Terminal): Promise<void> {
   const certificates = conditionOf(to.cluster, SITE_CONDITIONS.certificatesMatch)?.message;
-  const gaps = [await backupGap(from, to), await accountGap(from, to), certificates];
+  // A failed check must not stop a switch, which may be what fences the former active site.
+  const failed = (what: string) => (error: unknown) =>
+    `Cannot compare the ${what} of the sites: ${messageOf(error)}`;
+  const gaps = [
+    await backupGap(from, to).catch(failed('BackupSchedules')),
+    await accountGap(from, to).catch(failed('MysqlUsers')),
+    certificates,
+  ];
   for (const gap of gaps) if (gap !== undefined) warn(gap, terminal);
 }
 
