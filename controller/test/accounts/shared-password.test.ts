@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import fc from 'fast-check';
 import { PasswordSeal } from '../../src/kinds/accounts/user/seal.ts';
-import { messageOf, World } from './world.ts';
+import { DONE, messageOf, World } from './world.ts';
 
 const named = (name) => ({ namespace: 'shop', name });
 const KEY = 'k'.repeat(64);
@@ -93,6 +93,22 @@ test('a standby says when it cannot get the password, and publishes no wrong one
     assert.match(messageOf(west.read(MYSQL_USERS, named('app'))), /has not shared/);
     assert.equal(passwordOf(west), undefined);
   }
+});
+
+test('a standby asks often only until the account has arrived', async () => {
+  await using west = await aSite('west', 'Standby');
+  const delay = async () => (await west.reconcileUser('shop/app')).requeueAfterMs;
+  assert.equal(await delay(), 5_000);
+  // An older agent shares no password, and each question costs the lead a password hash.
+  west.replicatedPassword = 'set-by-an-older-agent';
+  assert.equal(await delay(), 60_000);
+});
+
+test('the active site follows a new link key while a former password is valid', async () => {
+  await using east = await aSite('east', 'Active');
+  await reconcile(east);
+  east.answer = () => ({ ...DONE, oldPasswordUntilMs: east.nowMs + 3_600_000 });
+  assert.equal((await east.reconcileUser('shop/app')).requeueAfterMs, 60_000);
 });
 
 test('a sealed password opens only for its MysqlUser', () => {

@@ -170,9 +170,13 @@ class Run {
       this.#tellWarnings(outcome.answer);
     }
     await this.#say(verdict, result.state === 'ready' ? planned.status : null);
+    const waiting = waitFor(verdict.reason, outcome, this.#deps.now());
+    const delays = [planned.requeueAfterMs, waiting.requeueAfterMs].filter(
+      (it) => it !== undefined,
+    );
     return {
-      ...(planned.requeueAfterMs && { requeueAfterMs: planned.requeueAfterMs }),
-      ...waitFor(verdict.reason, outcome, this.#deps.now()),
+      ...waiting,
+      ...(delays.length > 0 && { requeueAfterMs: Math.min(...delays) }),
       ...(requeueAfterMs && { requeueAfterMs }),
     };
   }

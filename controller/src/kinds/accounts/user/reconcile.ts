@@ -41,7 +41,9 @@ export function createMysqlUserReconcile(deps: MysqlUserDeps): Reconcile {
         const unenforced = await unenforcedHosts(deps, observation, signal);
         const isStandby = observation.cluster?.activeSite !== undefined;
         // The account of a new object can arrive from the active site at any moment.
-        const compareMs = password.kind === 'new' ? FIRST_PASSWORD_MS : COMPARE_EVERY_MS;
+        const isAwaited =
+          password.kind === 'new' && plan.do === 'say' && plan.verdict.reason !== R.passwordDiffers;
+        const compareMs = isAwaited ? FIRST_PASSWORD_MS : COMPARE_EVERY_MS;
         return {
           ...(isShared && { requeueAfterMs: COMPARE_EVERY_MS }),
           ...(unenforced.length > 0 && { requeueAfterMs: RECHECK_AGENTS_MS }),
