@@ -208,6 +208,32 @@ for (const series of ['5.7', '8.0', '8.4'] as const) {
       assert.equal(again.differences[0]?.name, 'shop.t');
     });
 
+    for (const [schemas, partitioned, plain, changed] of [
+      [{ exclude: ['staging'] }, 'shop.`p-é表`', 'staging.e', 'shop.p-é表'],
+      [{ include: ['shop'] }, 'staging.p', 'shop.e', 'shop.e'],
+    ])
+      it(`notices that a partition of ${partitioned} is exchanged with ${plain}`, async () => {
+        await source.sql(
+          ...['shop', 'staging'].flatMap(filled),
+          `CREATE TABLE ${partitioned} (id INT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 2`,
+          `CREATE TABLE ${plain} (id INT PRIMARY KEY)`,
+          `INSERT INTO ${plain} VALUES (2)`,
+        );
+        await migrate(schemas);
+        const alreadyEqual = {};
+        const onEqual = (it) => Object.assign(alreadyEqual, it);
+        await compareServers(logins, { signal: NEVER, schemas, onEqual });
+        const stamp = () => readDefinitionsStamp(logins.source, schemas, NEVER);
+        const earlier = await stamp();
+        await source.sql('TRUNCATE staging.t', 'INSERT INTO shop.t VALUES (2)');
+        assert.equal(await stamp(), earlier);
+        await source.sql(`ALTER TABLE ${partitioned} EXCHANGE PARTITION p0 WITH TABLE ${plain}`);
+        assert.equal(await apply(schemas), null);
+        assert.notEqual(await stamp(), earlier);
+        const again = await compareServers(logins, { signal: NEVER, schemas, alreadyEqual });
+        assert.equal(again.differences[0]?.name, changed);
+      });
+
     for (const schemas of [RENAMED, { ...RENAMED, include: ['shop'] }])
       it(`renames radondb wherever it is named: ${JSON.stringify(schemas)}`, async () => {
         await source.sql(

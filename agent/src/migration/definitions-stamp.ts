@@ -3,8 +3,9 @@
  * MySQL filters a statement as a whole, so one that also names an excluded table, such as a RENAME
  * TABLE, is lost without an error. It does not rewrite the bodies of stored programs either.
  */
+import { hash } from 'node:crypto';
 import type { ServerLogin } from '@radondb/mysql/client';
-import { openReader, withSessions } from '@radondb/mysql/rows';
+import { openReader, readExchangeableIds, withSessions } from '@radondb/mysql/rows';
 import { isSelectedSql, type SchemaSelection } from '@radondb/mysql/sql';
 
 const READ_MS = 120_000;
@@ -25,14 +26,19 @@ export async function readDefinitionsStamp(
   const sums = OBJECTS.map(([view, schema, columns]) => {
     const text = `CONCAT_WS(' ', _binary '', ${schema}, ${columns})`;
     // Not a sum of CRC32, which is linear and can stay the same when two tables swap their names.
-    const hash = `CAST(CONV(LEFT(SHA2(${text}, 256), 12), 16, 10) AS UNSIGNED)`;
-    return `(SELECT SUM(${hash}) FROM information_schema.${view} WHERE ${isSelectedSql(schema, selection)})`;
+    const part = `CAST(CONV(LEFT(SHA2(${text}, 256), 12), 16, 10) AS UNSIGNED)`;
+    return `(SELECT SUM(${part}) FROM information_schema.${view} WHERE ${isSelectedSql(schema, selection)})`;
   });
   const within = AbortSignal.any([outer, AbortSignal.timeout(READ_MS)]);
   return await withSessions(within, async (signal) => {
     const source = await openReader(login, signal);
     const [row = []] = await source.rows(`SELECT ${sums.join(', ')}`);
+    const listed = await source.rows(
+      `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE ${isSelectedSql('TABLE_SCHEMA', selection)}`,
+    );
+    const tables = listed.map(([schema = '', name = '']) => ({ schema, name }));
+    const ids = tables.map(await readExchangeableIds(source, tables, selection)).sort();
     await source.end();
-    return row.join(' ');
+    return hash('sha256', JSON.stringify([row, ids]), 'base64');
   });
 }

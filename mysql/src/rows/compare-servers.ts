@@ -10,6 +10,7 @@ import type { SchemaSelection } from '../sql/schema-selection.ts';
 import { displayName, readTables, type Table } from './catalog.ts';
 import { compareDefinitions } from './compare-definitions.ts';
 import { type RowOptions, rowComparer } from './compare-rows.ts';
+import { readExchangeableIds } from './exchangeable.ts';
 import { type PairOptions, ServerPair, type Side } from './server-pair.ts';
 import { executedGtids, MYSQL_8, seriesOf, withSessions } from './session.ts';
 import { TableWalk } from './table-walk.ts';
@@ -69,6 +70,8 @@ async function compare(
   const skipped = new Map([...changing].map((name) => [name, 'its definition kept changing']));
   const reported = new Set(differences.map(({ name }) => name));
   const tables = (await readTables(first.source, schemas)).filter(includes);
+  const idsOf = await readExchangeableIds(first.source, tables, schemas);
+  const identityOf = (table: Table): string => digestOf(table, idsOf(table));
   const rowOptions: RowOptions = {
     hasMysql57: Math.min(sourceSeries, targetSeries) < MYSQL_8,
     hasFullRowImages: (await first.source.value(FULL_ROW_IMAGES)) === '1',
@@ -109,8 +112,8 @@ async function compare(
 }
 
 /** A table that is rebuilt, or replaced by another one, has another identity. */
-function identityOf({ schema, name, createdAt }: Table): string {
-  return hash('sha256', JSON.stringify([schema, name, createdAt]), 'base64').slice(0, 16);
+function digestOf({ schema, name, createdAt }: Table, ids: string): string {
+  return hash('sha256', JSON.stringify([schema, name, createdAt, ids]), 'base64').slice(0, 16);
 }
 
 /** Adds the tables that an earlier run has compared to the progress with the others. */
