@@ -52,7 +52,7 @@ const selecting = (schemas, phase?) =>
 
 test('a selection of schemas must not contradict itself', () => {
   for (const [schemas, field] of [
-    [{ include: ["we`ird %_'", 'radondb'], renameRadondbTo: 'data' }],
+    [{ include: ['od d%_', 'radondb'], renameRadondbTo: 'data' }],
     [{ exclude: ['radondb'] }],
     [{ include: [] }, 'include'],
     [{ include: ['a'], exclude: ['b'] }, 'exclude'],

@@ -2436,8 +2436,8 @@ spec:
                                 maxLength: 64
                                 description: The exact name of a schema. It is not a pattern.
                                 x-kubernetes-validations:
-                                  - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
-                                    message: must be 1 to 64 characters, without control characters
+                                  - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
+                                    message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
                                     reason: FieldValueInvalid
                             exclude:
                               type: array
@@ -2450,8 +2450,8 @@ spec:
                                 maxLength: 64
                                 description: The exact name of a schema. It is not a pattern.
                                 x-kubernetes-validations:
-                                  - rule: self.matches("^[^\\x00-\\x1f\\x7f]+$")
-                                    message: must be 1 to 64 characters, without control characters
+                                  - rule: self.matches("^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$")
+                                    message: must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters
                                     reason: FieldValueInvalid
                             renameRadondbTo:
                               type: string

@@ -17,10 +17,11 @@ export const VERIFY_MIGRATION_ANNOTATION = 'radondb.com/verify-migration';
 const schemaList = (description: string) =>
   Type.Array(
     Type.String({
-      pattern: '^[^\\x00-\\x1f\\x7f]+$',
+      pattern: '^[^\\x00-\\x1f\\x22\\x27\\x3b\\x5c\\x60\\x7f]+$',
       maxLength: 64,
       description: 'The exact name of a schema. It is not a pattern.',
-      'x-radondb-message': 'must be 1 to 64 characters, without control characters',
+      'x-radondb-message':
+        'must be 1 to 64 characters, without quotes, backslashes, semicolons or control characters',
     }),
     { ...listSet, minItems: 1, maxItems: 500, description },
   );
