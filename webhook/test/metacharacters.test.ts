@@ -59,6 +59,8 @@ const DATA: readonly string[] = [
   'MysqlUser.grants.#.table',
   'MysqlUser.grants.#.columns.#',
   'MysqlDatabase.name',
+  'MysqlCluster.bootstrap.migrate.schemas.include.#',
+  'MysqlCluster.bootstrap.migrate.schemas.exclude.#',
   // Only compared with those names.
   'MysqlCluster.accounts.sharedSchemas.#.schemas.#',
   // Quoted by the agent, whose tests send them to a real mysqld.

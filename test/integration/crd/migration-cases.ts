@@ -13,6 +13,20 @@ export const MIGRATION_CASES: readonly RuleCase[] = [
   },
   {
     kind: 'MysqlCluster',
+    name: 'a selected schema with a quote in its name',
+    good: { bootstrap: { migrate: { ...migrate, schemas: { include: ['shop'] } } } },
+    bad: { bootstrap: { migrate: { ...migrate, schemas: { include: ["sh'op"] } } } },
+    refused: [{ field: 'spec.bootstrap.migrate.schemas.include[0]', message: 'without quotes' }],
+  },
+  {
+    kind: 'MysqlCluster',
+    name: 'a new name for the schema radondb with a space',
+    good: { bootstrap: { migrate: { ...migrate, schemas: { renameRadondbTo: 'data' } } } },
+    bad: { bootstrap: { migrate: { ...migrate, schemas: { renameRadondbTo: 'my data' } } } },
+    refused: [{ field: 'spec.bootstrap.migrate.schemas.renameRadondbTo', message: 'lowercase' }],
+  },
+  {
+    kind: 'MysqlCluster',
     name: 'a bootstrap with a restore and a migration',
     good: { bootstrap: { migrate } },
     bad: { bootstrap: { migrate, restore: { from: { cluster: { name: 'old' } } } } },
