@@ -40,12 +40,15 @@ for (const [series, replicas] of [
     assert.match(refused.migration.message, /Logs \(the source has logs\)/);
     await select(['logs']);
 
-    await demo.ready();
-    await source.sql('SET sql_log_bin = 0; ALTER TABLE radondb.unused DISCARD TABLESPACE');
-    assert.equal((await demo.run('migrate', 'verify', 'demo')).code, 1);
-    const { migration } = await demo.blocked('ComparisonIncomplete');
-    assert.match(migration.message, /No difference was found, but radondb.unused could not be/);
-    assert.match(await demo.ok('migrate', 'status', 'demo'), /some tables could not be compared/);
+    const { migration } = await demo.ready();
+    // MySQL 5.7 crashes when it reads such a table.
+    if (series !== '5.7') {
+      await source.sql('SET sql_log_bin = 0; ALTER TABLE radondb.unused DISCARD TABLESPACE');
+      assert.equal((await demo.run('migrate', 'verify', 'demo')).code, 1);
+      const { message } = (await demo.blocked('ComparisonIncomplete')).migration;
+      assert.match(message, /No difference was found, but radondb.unused could not be/);
+      assert.match(await demo.ok('migrate', 'status', 'demo'), /some tables could not be compared/);
+    }
     await assert.rejects(select(['logs', 'shop']), /cannot be changed once the copy has started/);
     const hashed = await source.sql(HASHED);
     assert.ok(hashed[0].n > 0);
