@@ -35,7 +35,9 @@ export async function readSome(socket: Socket, most = Number.POSITIVE_INFINITY):
     if (socket.readableEnded || socket.destroyed) throw closed(socket);
     await nextEvent(socket, 'readable');
   }
-  return socket.read(Math.min(most, socket.readableLength)) as Buffer;
+  // A larger size would raise the high-water mark for good, and a slow consumer would do so repeatedly.
+  const size = Math.min(most, socket.readableLength, socket.readableHighWaterMark);
+  return socket.read(size) as Buffer;
 }
 
 export async function readBytes(socket: Socket, length: number): Promise<Buffer> {
