@@ -34,6 +34,8 @@ export interface RunPorts {
   readonly database: ChaosDatabase;
   readonly print: (line: string) => void;
   readonly signal: AbortSignal;
+  /** Runs under load before each fault. */
+  readonly beforeFault?: () => Promise<void>;
   /** Is given everything that the clients did, when the workload has ended. */
   readonly onHistory?: (operations: readonly Operation[]) => void;
 }
@@ -86,6 +88,7 @@ export async function runChaos(options: RunOptions, ports: RunPorts): Promise<Ru
       const enough = faults.length >= options.minimumFaults;
       const allowedMs = enough ? options.budgetMs : options.limitMs;
       if (signal.aborted || nowMs() - startedAtMs > allowedMs) break;
+      await ports.beforeFault?.();
       await pause(fault.waitMs, signal);
       if (signal.aborted) break;
       const step: FaultStep = new FaultStep({ fault, workload, ports, options, startedAtMs });
