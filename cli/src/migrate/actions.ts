@@ -86,17 +86,17 @@ export async function cutOver(
   await patch(call, {
     spec: { migration: { cutOver: true, ...(acceptReadOnly && { acceptReadOnly }) } },
   });
-  const done = await follow(
-    call,
-    (migration, cluster) =>
-      migration.reason === 'RowsDiffer' ||
-      (isMigrationOver(migration) && conditionOf(cluster, 'Available')?.status === 'True'),
-  );
+  let service = 'accepts writes';
+  const done = await follow(call, (migration, cluster) => {
+    if (cluster.spec.readOnly === true) service = 'stays read-only until spec.readOnly is false';
+    const isOpen = conditionOf(cluster, 'Available')?.status === 'True';
+    return migration.reason === 'RowsDiffer' || (isMigrationOver(migration) && isOpen);
+  });
   if (done === null || !isMigrationOver(done))
     // A forgotten request would cut over whenever somebody makes the source read-only.
     throw new NotDoneError(`${name} has not cut over: ${await cancelCutOver(call)}`);
   await nameLostAccounts(call, done, named);
-  return 'cut over. The cluster accepts writes: point your applications at it, and keep the source read-only';
+  return `cut over. The cluster ${service}: point your applications at it, and keep the source read-only`;
 }
 
 /** Prints those that are not named yet, and returns them. */

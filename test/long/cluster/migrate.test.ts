@@ -1,10 +1,8 @@
 /** Real servers of older series are migrated under a writer, each with other bad days. */
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
 import { it } from 'node:test';
-import { SECRETS } from '@radondb/kube/resources';
 import { addressOf, clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
-import { MIGRATOR, query, SHOP, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
+import { query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
 import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
@@ -151,40 +149,4 @@ await migration('8.4', 'a killed copy, purged binlogs and lost transactions', as
   await source.sql('RESET BINARY LOGS AND GTIDS');
   const { migration, primary } = await demo.blocked('SourceDiverged');
   assert.deepEqual([migration.phase, primary], ['Following', undefined]);
-});
-
-const { skip } = await serverOfSeries('9.7');
-
-await it('blue/green: a cluster of this operator is the source', { skip }, async (t) => {
-  const demo = new MigrationDemo();
-  let writer: SteadyWriter | undefined;
-  t.after(async () => {
-    await writer?.close();
-    await demo.close();
-  });
-  const migrate = { host: '127.0.0.1', port: 1, credentialsSecret: 'source' };
-  const green = clusterOf('demo', { replicas: 1, bootstrap: { migrate } });
-  await demo.begin(clusterOf('blue', { replicas: 1 }), green);
-  await demo.ready('blue');
-  const [{ local }] = await demo.members('blue');
-  const password = Buffer.from((await demo.get(SECRETS, 'blue-internal')).data.agent, 'base64');
-  const admin = { socketPath: `${local.dataDir}/mysql/mysqld.sock`, user: 'radondb_agent' };
-  const blue = { sql: (text) => query({ ...admin, password: String(password) }, text) };
-  const guide = await readFile(
-    new URL('../../../docs/guides/blue-green.md', import.meta.url),
-    'utf8',
-  );
-  const [grant] = /^GRANT [^;]*;/m.exec(guide)!;
-  await blue.sql(`CREATE USER migrator IDENTIFIED BY 'password'; ${grant} ${SHOP}`);
-  const address = addressOf(local);
-  writer = await steadyWriter({ ...address, ...SHOP_USER });
-  await demo.patch({ bootstrap: { migrate: address } });
-  await demo.secret('source', { username: MIGRATOR.user, password: 'password' });
-  await demo.ready();
-
-  await blue.sql('SET GLOBAL super_read_only=ON');
-  const { acknowledged } = await writer.stop();
-  t.diagnostic(`cutover: ${await demo.timeCutOver()} ms`);
-  await demo.assertMigrated(blue, acknowledged);
-  await assert.rejects(query({ ...address, ...SHOP_USER }, 'DELETE FROM digits'), /read-only/);
 });

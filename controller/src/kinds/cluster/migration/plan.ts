@@ -162,7 +162,7 @@ function statusOf(
   const { verification, completed } = told;
   const known = { ...kept, ...(verification && { verification }) };
   if (completed !== undefined) {
-    const message = 'The cluster has taken over from the source and accepts writes.';
+    const message = 'The cluster has taken over from the source.';
     return { phase: 'Completed', message, ...known, ...listsOf(told), completed };
   }
   if (told.stage === 'cutting-over')
