@@ -17,6 +17,7 @@ import { type Outcome, runScenario } from './run-scenario.ts';
 import type { Scenario } from './scenario.ts';
 import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
+import { BINLOG_SCENARIOS } from './scenarios/binlog.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
 import { HOST_SCENARIOS } from './scenarios/hosts.ts';
@@ -37,6 +38,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...TLS_SCENARIOS,
   ...LOG_SCENARIOS,
   ...HOST_SCENARIOS,
+  ...BINLOG_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
   ...STORAGE_SCENARIOS,

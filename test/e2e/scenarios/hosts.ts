@@ -12,9 +12,14 @@ import type { Scenario, Stage } from '../scenario.ts';
 /** In the pod network, but on no node. The test's own network namespace gets it. */
 const INSIDE = '10.244.200.1';
 
-async function declare({ nodes, mysql }: Stage, name: string, hosts: string[]): Promise<void> {
+export async function declare(
+  { nodes, mysql }: Stage,
+  name: string,
+  hosts: string[],
+  more: object = {},
+): Promise<void> {
   const metadata = { name, namespace: mysql.namespace };
-  const spec = { clusterRef: { name: mysql.name }, passwordSecretRef: { name }, hosts };
+  const spec = { clusterRef: { name: mysql.name }, passwordSecretRef: { name }, hosts, ...more };
   await applyTo(nodes.kubectl, join(nodes.folder, 'user.json'), [
     { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { password: PASSWORD } },
     { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec },
