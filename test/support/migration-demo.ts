@@ -40,7 +40,12 @@ export class MigrationDemo extends DemoCluster {
       this.#access ??= await connectKube(context, { requestTimeout: 30_000 });
       return Boolean(await this.get(MYSQL_CLUSTERS, clusters[0].metadata.name));
     };
-    await this.eventually('the API', () => connect().catch(() => sleep(500, false)), WAIT_MS);
+    try {
+      await this.eventually('the API', () => connect().catch(() => sleep(500, false)), WAIT_MS);
+    } catch (cause) {
+      const log = await readFile(join(this.data, 'logs/box.log'), 'utf8').catch(String);
+      throw new Error(`up printed: ${(await this.#starting).err}\n${log.slice(-3_000)}`, { cause });
+    }
   }
 
   /** Stops and starts the members, the controller and the API. */

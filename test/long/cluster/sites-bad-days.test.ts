@@ -332,6 +332,8 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await write(east);
     await create({ sites: undefined });
     assert.match(await reports(west, 'SitesMissing'), /Restore spec.sites with active: east/);
+    // The agent reports this before its mysqld has started.
+    await eventually('mysqld runs', async () => Boolean(await query(west, 'SELECT 1', 'agent')));
     await assert.rejects(insert(west), /read-only|offline/);
     await setSites(west, spec.sites);
     await replicates(east, west);
