@@ -129,10 +129,12 @@ spec:
             status:
               type: object
               description: Observed state of the backup.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -724,10 +726,12 @@ spec:
             status:
               type: object
               description: Observed state of the schedule.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -5639,10 +5643,12 @@ spec:
             status:
               type: object
               description: Observed state of the cluster.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -6948,10 +6954,12 @@ spec:
             status:
               type: object
               description: Observed state of the schema.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -7374,10 +7382,12 @@ spec:
             status:
               type: object
               description: Observed state of the account.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -7923,10 +7933,12 @@ spec:
             status:
               type: object
               description: Observed state of the restore.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

@@ -42,11 +42,11 @@ describe('in Argo CD', () => {
 
 const STATUSES = [undefined, 'True', 'False', 'Unknown'] as const;
 
-/** 3 × 2 × 2 × 4 × 4 × 4 objects. `test/long/kstatus.test.ts` compares the scripts with kstatus. */
+/** 4 × 2 × 2 × 4 × 4 × 4 objects. `test/long/kstatus.test.ts` compares the scripts with kstatus. */
 async function inEveryState(customization: Customization): Promise<void> {
   const { kind } = customization;
   let count = 0;
-  for (const observedGeneration of [undefined, 1, 2]) {
+  for (const observedGeneration of [undefined, -1, 1, 2]) {
     for (const isDeleted of [false, true]) {
       for (const paused of kind === 'MysqlCluster' ? [false, true] : [false]) {
         for (const ready of STATUSES) {
@@ -90,7 +90,7 @@ async function inEveryState(customization: Customization): Promise<void> {
       }
     }
   }
-  assert.equal(count, kind === 'MysqlCluster' ? 768 : 384);
+  assert.equal(count, kind === 'MysqlCluster' ? 1024 : 512);
 }
 
 function describeActions(customization: Customization): void {

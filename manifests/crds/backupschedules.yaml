@@ -162,10 +162,12 @@ spec:
             status:
               type: object
               description: Observed state of the schedule.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

@@ -66,7 +66,7 @@ describe('the operator for one namespace', { skip: await whyNoControlPlane() }, 
     const refused = (controller?.log() ?? '').split('\n').filter((line) => /forbidden/i.test(line));
     assert.deepEqual(refused, []);
     const elsewhere = await run('get', '-n', 'elsewhere', 'myc/single', '-o', 'json');
-    assert.equal(JSON.parse(elsewhere).status, undefined);
+    assert.deepEqual(JSON.parse(elsewhere).status, { observedGeneration: -1 });
     const made = await run('get', '-n', 'elsewhere', 'sts,svc,cm,secret', '-o', 'name');
     assert.doesNotMatch(made, /single/);
   });

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
+import { customResourceDefinition, KINDS } from '@radondb/api/crd';
 import { findOnPath } from '@radondb/tools';
 import { readCustomizations } from '../support/argocd/customizations.ts';
 
@@ -16,12 +17,9 @@ const HEALTH = {
 
 /** The fixtures that the scripts judge differently, with the status that kstatus gives them. */
 const DIFFERENCES = {
-  // kstatus takes an object without conditions for a ready one.
-  'MysqlCluster/no_status': 'Current',
+  // kstatus takes an observed object without conditions for a ready one. The controller writes none.
   'MysqlCluster/no_conditions': 'Current',
-  'MysqlDatabase/no_status': 'Current',
   'MysqlDatabase/no_conditions': 'Current',
-  'MysqlUser/no_status': 'Current',
   'MysqlUser/no_conditions': 'Current',
   // It has no status for Suspended.
   'MysqlCluster/paused': 'Current',
@@ -37,6 +35,12 @@ const DIFFERENCES = {
   'MysqlUser/standby': 'InProgress',
 };
 
+/** What the API server gives an object that has no status. */
+function defaultStatusOf(kind) {
+  const [version] = customResourceDefinition(KINDS.find((it) => it.kind === kind)).spec.versions;
+  return version.schema.openAPIV3Schema.properties.status.default;
+}
+
 test('kstatus agrees with the health of every fixture, except for the listed ones', {
   skip,
 }, () => {
@@ -44,7 +48,7 @@ test('kstatus agrees with the health of every fixture, except for the listed one
     healthTests.map(({ inputPath, healthStatus }) => ({
       name: `${kind}/${inputPath.replace(/^testdata\/|\.yaml$/g, '')}`,
       health: healthStatus.status,
-      object: object('health', inputPath),
+      object: { status: defaultStatusOf(kind), ...object('health', inputPath) },
     })),
   );
   const statuses = execFileSync('go', ['run', '-mod=readonly', '-trimpath', './kstatus'], {

@@ -85,7 +85,13 @@ const KIND_WORDS = 'Kind of the object.';
 function objectSchema(schema: JsonSchema): JsonSchema {
   const properties = isSchema(schema['properties']) ? schema['properties'] : {};
   const { apiVersion: _version, kind: _kind, metadata, ...own } = properties;
-  const translated = structuralSchema({ ...schema, properties: own, required: ['spec'] });
+  // Without an observedGeneration, kstatus (Flux, `helm --wait`) takes a new object for ready.
+  const status = { ...(own['status'] as JsonSchema), default: { observedGeneration: -1 } };
+  const translated = structuralSchema({
+    ...schema,
+    properties: { ...own, status },
+    required: ['spec'],
+  });
   return {
     ...translated,
     properties: {

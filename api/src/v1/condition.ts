@@ -27,7 +27,8 @@ export const conditionsSchema = Type.Array(conditionSchema, {
 });
 
 export const observedGenerationSchema = Type.Integer({
-  description: 'The metadata.generation that this status is based on.',
+  description:
+    'The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.',
 });
 
 export type Condition = Static<typeof conditionSchema>;

@@ -88,6 +88,35 @@ export function describeShape(target: () => KubectlTarget): void {
       });
     });
 
+    it('a new object of every kind as unobserved, until its status is applied', async () => {
+      const clusterRef = { name: 'demo' };
+      const specs = {
+        MysqlCluster: {},
+        MysqlUser: { clusterRef },
+        MysqlDatabase: { clusterRef },
+        Backup: { clusterRef },
+        BackupSchedule: { clusterRef, schedule: '@daily' },
+        Restore: { clusterRef, clusterId: 'c.1' },
+      };
+      for (const { kind, singular } of KINDS) {
+        const object = objectOf(kind, 'unseen', specs[kind]);
+        const created = await run(
+          target(),
+          ['create', ...IN, '-o', 'json', '-f', '-'],
+          JSON.stringify({ ...object, status: { observedGeneration: 1 } }),
+        );
+        assert.deepEqual(JSON.parse(created).status, { observedGeneration: -1 }, kind);
+        assert.deepEqual((await read(singular, 'unseen')).status, { observedGeneration: -1 }, kind);
+        await run(
+          target(),
+          ['apply', ...IN, '--server-side', '--force-conflicts', '--subresource=status', '-f', '-'],
+          JSON.stringify({ ...object, spec: undefined, status: { observedGeneration: 1 } }),
+        );
+        assert.deepEqual((await read(singular, 'unseen')).status, { observedGeneration: 1 }, kind);
+        await run(target(), ['delete', singular, 'unseen', ...IN]);
+      }
+    });
+
     it('settings of mysqld as they were written: text, numbers, booleans', async () => {
       const config = { sql_mode: 'ANSI', long_query_time: 0.5, max_connections: 9, log_bin: true };
       await apply('MysqlCluster', 'settings', { mysql: { config } });

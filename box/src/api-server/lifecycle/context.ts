@@ -41,7 +41,12 @@ export function timestamp(now: number): string {
 
 /** The stored form as this resource's version shows it. */
 export function served(resource: Resource, object: KubeObject): KubeObject {
-  return resource.fromStored?.(object) ?? object;
+  const shown = resource.fromStored?.(object) ?? object;
+  // The object can have been stored before its definition had this default.
+  const status = resource.schema.properties?.['status']?.default;
+  return status === undefined || shown['status'] !== undefined
+    ? shown
+    : { ...shown, status: structuredClone(status) };
 }
 
 export function stored(resource: Resource, object: KubeObject): KubeObject {

@@ -4865,10 +4865,12 @@ spec:
             status:
               type: object
               description: Observed state of the cluster.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -6346,10 +6348,12 @@ spec:
             status:
               type: object
               description: Observed state of the account.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -6651,10 +6655,12 @@ spec:
             status:
               type: object
               description: Observed state of the schema.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -6829,10 +6835,12 @@ spec:
             status:
               type: object
               description: Observed state of the backup.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -7426,10 +7434,12 @@ spec:
             status:
               type: object
               description: Observed state of the schedule.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map
@@ -7936,10 +7946,12 @@ spec:
             status:
               type: object
               description: Observed state of the restore.
+              default:
+                observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
-                  description: The metadata.generation that this status is based on.
+                  description: The metadata.generation that this status is based on, or -1 until the controller has reconciled the object.
                 conditions:
                   type: array
                   x-kubernetes-list-type: map

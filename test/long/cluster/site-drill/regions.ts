@@ -32,7 +32,8 @@ export class Region {
     );
     const { err } = await this.box.run('up', '--detach', '--timeout', '1s', '--file', file);
     assert.match(err, /startup continues in the background/);
-    const isReconciled = async () => (await this.get(MYSQL_CLUSTERS, 'idle')).status !== undefined;
+    const isReconciled = async () =>
+      (await this.get(MYSQL_CLUSTERS, 'idle')).status.observedGeneration > 0;
     await this.box.eventually('the operator runs', () => isReconciled().catch(() => false));
     await (await kubectlOf(this.box))('delete', 'myc', 'idle', '--wait=false');
   }
