@@ -245,6 +245,9 @@ suite("a user's certificate", () => {
     const world = await aCluster({ tls: { certManager: { issuerRef }, extraNames: ['10.0.0.7'] } });
     const { spec } = world.get(CERTIFICATES, 'demo-server-certificate');
     assert.deepEqual([spec.issuerRef, spec.ipAddresses], [issuerRef, ['10.0.0.7']]);
+    // A Vault role requires a common name by default.
+    assert.equal(spec.commonName, 'demo-primary');
+    assert.ok(spec.dnsNames.includes(spec.commonName));
     const conditions = [{ type: 'Ready', status: 'False', message: 'Issuer not found' }];
     world.edit(CERTIFICATES, 'demo-server-certificate', { status: { conditions } });
     assert.match((await run(world)).message, /Issuer not found/);

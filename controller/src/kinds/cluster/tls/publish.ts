@@ -6,6 +6,7 @@ import {
   certManagerName,
   clientBundle,
   credentialsSecretName,
+  primaryServiceName,
   TLS_FILES,
   tlsSecretName,
 } from '@radondb/api';
@@ -99,6 +100,8 @@ function certificate(
   const spec = {
     secretName: name,
     issuerRef,
+    // Vault and Venafi require one. Unlike the qualified names, this one always fits in 64 bytes.
+    commonName: primaryServiceName(owner.name),
     dnsNames: all.filter((it) => isIP(it) === 0),
     ...(ipAddresses.length > 0 && { ipAddresses }),
     usages: ['digital signature', 'key encipherment', 'server auth'],
