@@ -15,9 +15,12 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       interval: 15s
+      # An external label of Thanos can overwrite cluster, so mysql_cluster repeats the name.
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
           targetLabel: cluster
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
+          targetLabel: mysql_cluster
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_reader]
           targetLabel: reader
 ---
@@ -42,6 +45,8 @@ spec:
       relabelings:
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
           targetLabel: cluster
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
+          targetLabel: mysql_cluster
 ---
 # The controller and the webhook.
 apiVersion: monitoring.coreos.com/v1

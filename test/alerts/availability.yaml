@@ -8,6 +8,20 @@ RadonDBNoPrimary:
       radondb_fenced{demo-0}: 0
       radondb_mysqld_up{demo-0}: 1 1 0 0
     fires: ["{demo}"]
+  - when: cluster names the Kubernetes cluster, and another database of the namespace is healthy
+    at: 3m
+    series:
+      radondb_epoch{demo-0,cluster="eu"}: 4
+      radondb_primary{demo-0,cluster="eu"}: 1
+      radondb_open{demo-0,cluster="eu"}: 1
+      radondb_fenced{demo-0,cluster="eu"}: 0
+      radondb_mysqld_up{demo-0,cluster="eu"}: 0
+      radondb_epoch{other-0,cluster="eu"}: 4
+      radondb_primary{other-0,cluster="eu"}: 1
+      radondb_open{other-0,cluster="eu"}: 1
+      radondb_fenced{other-0,cluster="eu"}: 0
+      radondb_mysqld_up{other-0,cluster="eu"}: 1
+    fires: ['{demo,cluster="eu"}']
   - when: the cluster is a standby
     at: 3m
     series:
@@ -38,6 +52,12 @@ RadonDBNoPrimary:
     fires: []
 
 RadonDBNoMemberAnswers:
+  - when: the scrape configuration sets no mysql_cluster
+    at: 2m
+    series:
+      up{demo-0,mysql_cluster="",job="radondb-system/radondb-members"}: 0
+      up{other-0,mysql_cluster="",job="radondb-system/radondb-members"}: 1
+    fires: ['{demo,mysql_cluster=""}']
   - when: only an exporter sidecar answers
     at: 2m
     series:

@@ -3,31 +3,31 @@ groups:
   - name: radondb-mysql
     rules:
       - alert: RadonDBNoPrimary
-        expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0 unless on (namespace, cluster) max by (namespace, cluster) (radondb_site_active) == 0
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster, mysql_cluster) (radondb_epoch) > 0 unless on (namespace, cluster, mysql_cluster) max by (namespace, cluster, mysql_cluster) (radondb_site_active) == 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not accept writes"
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes"
           description: "No primary has accepted writes for 30 s. Failover normally takes about 1 s. Run kubectl radondb status and check the condition Available."
       - alert: RadonDBNoMemberAnswers
-        expr: max by (namespace, cluster) (up{job=~".*/radondb-members"}) < 1
+        expr: max by (namespace, cluster, mysql_cluster) (up{job=~".*/radondb-members"}) < 1
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "No member of {{ $labels.namespace }}/{{ $labels.cluster }} answers"
+          summary: "No member of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} answers"
           description: "The pods exist, but Prometheus cannot reach their agents. Check the nodes, then run kubectl radondb logs."
       - alert: RadonDBDiskFull
-        expr: max by (namespace, cluster) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1) > 0
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1) > 0
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not accept writes: the disk of its primary is full"
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes: the disk of its primary is full"
           description: "Increase spec.storage.size or free space on the volume. Writes resume automatically."
       - alert: RadonDBCommitsHang
-        expr: max by (namespace, cluster) (radondb_commits_hang) > 0
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_commits_hang) > 0
         for: 30s
         labels: { severity: critical }
         annotations:
-          summary: "Commits of {{ $labels.namespace }}/{{ $labels.cluster }} are blocked: too few members acknowledge them"
+          summary: "Commits of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} are blocked: too few members acknowledge them"
           description: "The primary is up, but too few replicas are connected. Run kubectl radondb status to see which, and bring one back."
       - alert: RadonDBWritesUnacknowledged
         expr: increase(radondb_semi_sync_unsafe_commits_total[1h]) > 0
@@ -36,11 +36,11 @@ groups:
           summary: "{{ $labels.namespace }}/{{ $labels.pod }} confirmed commits that no replica had received"
           description: "An rpl_semi_sync_* variable was changed manually, which triggered a failover. Check that the writes from that time exist on all members."
       - alert: RadonDBNotRedundant
-        expr: count by (namespace, cluster) (radondb_mysqld_up{reader=""} == 1 and radondb_amnesiac == 0) < max by (namespace, cluster) (radondb_voters)
+        expr: count by (namespace, cluster, mysql_cluster) (radondb_mysqld_up{reader=""} == 1 and radondb_amnesiac == 0) < max by (namespace, cluster, mysql_cluster) (radondb_voters)
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has fewer healthy members than voters"
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has fewer healthy members than voters"
           description: "Losing another member may stop writes. Members normally recover automatically; run kubectl radondb status to see what blocks them."
       - alert: RadonDBReplicationStopped
         expr: (radondb_receiver_running == 0 or radondb_applier_running == 0) and on (namespace, pod) radondb_mysqld_up == 1
@@ -57,18 +57,18 @@ groups:
           summary: "{{ $labels.namespace }}/{{ $labels.pod }} is more than a minute behind"
           description: "The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers."
       - alert: RadonDBNeedsAttention
-        expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+        expr: max by (namespace, cluster, mysql_cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $labels.type }}, {{ $labels.reason }}"
-          description: "See the condition of that type for what to do: kubectl describe myc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }}: {{ $labels.type }}, {{ $labels.reason }}"
+          description: "See the condition of that type for what to do: kubectl describe myc {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}."
       - alert: RadonDBFailsOverAgainAndAgain
-        expr: max by (namespace, cluster) (increase(radondb_failovers_total{kind="failover"}[1h])) > 3
+        expr: max by (namespace, cluster, mysql_cluster) (increase(radondb_failovers_total{kind="failover"}[1h])) > 3
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} had {{ $value | humanize }} failovers within an hour"
-          description: "kubectl radondb explain {{ $labels.cluster }} shows the cause of each. CPU starvation and slow disks are the usual causes."
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} had {{ $value | humanize }} failovers within an hour"
+          description: "kubectl radondb explain {{ $labels.mysql_cluster }} shows the cause of each. CPU starvation and slow disks are the usual causes."
       - alert: RadonDBVolumeFillsUp
         expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"} / kubelet_volume_stats_capacity_bytes < 0.15 and on (namespace, persistentvolumeclaim) label_replace(radondb_voters, "persistentvolumeclaim", "data-$1", "pod", "(.+)") > 0
         for: 15m

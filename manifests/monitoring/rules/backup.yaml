@@ -3,27 +3,27 @@ groups:
     rules:
       - alert: RadonDBBackupTooOld
         expr: |
-          time() - max by (namespace, cluster) (radondb_backup_last_success_timestamp_seconds)
-            > max by (namespace, cluster) (radondb_backup_max_age_seconds)
+          time() - max by (namespace, cluster, mysql_cluster) (radondb_backup_last_success_timestamp_seconds)
+            > max by (namespace, cluster, mysql_cluster) (radondb_backup_max_age_seconds)
         for: 1h
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has no recent backup"
+          summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has no recent backup"
           description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
       - alert: RadonDBBackupFailed
-        expr: max by (namespace, cluster) (radondb_backup_failed) == 1
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_failed) == 1
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The last backup of {{ $labels.namespace }}/{{ $labels.cluster }} failed"
+          summary: "The last backup of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} failed"
           description: The status of the Backup names the cause.
       - alert: RadonDBBackupVerificationFailed
-        expr: max by (namespace, cluster) (radondb_backup_verification_failed) == 1
+        expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_verification_failed) == 1
         for: 5m
         labels:
           severity: critical
         annotations:
-          summary: "A backup of {{ $labels.namespace }}/{{ $labels.cluster }} did not pass verification"
+          summary: "A backup of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} did not pass verification"
           description: The backup or its archive could not be restored, or a table failed its check.

@@ -24,23 +24,23 @@ groups:
           summary: "A transaction on {{ $labels.namespace }}/{{ $labels.pod }} has been open for {{ $value | humanizeDuration }}"
           description: "It can hold locks, keeps undo logs from being purged, and can block a switchover. Run kubectl radondb top to find its session."
       - alert: RadonDBCertificateExpires
-        expr: min by (namespace, cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+        expr: min by (namespace, cluster, mysql_cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "A member certificate of {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}"
+          summary: "A member certificate of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} expires in {{ $value | humanizeDuration }}"
           description: "The operator renews certificates four months early. Check that the controller is running, and run kubectl radondb status."
       - alert: RadonDBServerCertificateExpires
         # Relative to the lifetime, because some issuers make certificates that last a day.
         expr: |
-          min by (namespace, cluster) (
+          min by (namespace, cluster, mysql_cluster) (
             mysql_global_status_ssl_server_not_after{job=~".*/radondb-members"} - time()
               < clamp_max((mysql_global_status_ssl_server_not_after - mysql_global_status_ssl_server_not_before) / 6, 14 * 86400)
           )
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The certificate that {{ $labels.namespace }}/{{ $labels.cluster }} presents to clients expires in {{ $value | humanizeDuration }}"
+          summary: "The certificate that {{ $labels.namespace }}/{{ $labels.mysql_cluster }} presents to clients expires in {{ $value | humanizeDuration }}"
           description: "Renew the certificate in the Secret of spec.tls. The condition CertificatesReady shows why a new one is not in use."
       - alert: RadonDBWebhookCertificateExpires
         expr: min by (namespace) (radondb_webhook_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400

@@ -70,7 +70,7 @@ export function renderRunbookIndex(files: readonly RuleFile[]): string {
 # Alert runbook
 
 Each entry says when an alert fires and what to do. To install the alerts, see
-[Monitor a cluster](../guides/monitor.md).
+[Monitor a cluster](../guides/monitor.md). In the commands, \`NAME\` is the alert's label \`mysql_cluster\`.
 
 | Alert | Severity | Area |
 | --- | --- | --- |

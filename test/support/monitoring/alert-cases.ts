@@ -26,9 +26,11 @@ export function labelsOf(text) {
       continue;
     }
     const cluster = name.replace(/(-reader)?-\d+$/, '');
-    Object.assign(labels, { namespace: 'shop', cluster }, cluster === name ? {} : { pod: name });
+    const pod = cluster === name ? {} : { pod: name };
+    Object.assign(labels, { namespace: 'shop', cluster, mysql_cluster: cluster }, pod);
   }
-  return labels;
+  // As in Prometheus, an empty value removes the label.
+  return Object.fromEntries(Object.entries(labels).filter(([, value]) => value !== ''));
 }
 
 /** Annotations are left out, so that the cases do not repeat their text. */

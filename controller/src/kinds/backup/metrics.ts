@@ -36,7 +36,7 @@ export function registerBackupMetrics(registry: Registry, caches: Caches): void 
     new Gauge({
       name,
       help,
-      labelNames: ['namespace', 'cluster'],
+      labelNames: ['namespace', 'cluster', 'mysql_cluster'],
       registers: [registry],
       collect() {
         // The gauges are collected in order, so the first reads the caches for all of them.
@@ -44,7 +44,7 @@ export function registerBackupMetrics(registry: Registry, caches: Caches): void 
         this.reset();
         for (const [key, values] of scraped) {
           const { namespace = '', name: cluster } = nameOfKey(key);
-          this.set({ namespace, cluster }, values[which]);
+          this.set({ namespace, cluster, mysql_cluster: cluster }, values[which]);
         }
       },
     });

@@ -21,7 +21,7 @@ export function registerConditionMetrics(registry: Registry, caches: Pick<Source
   new Gauge({
     name: 'radondb_automation_condition',
     help: '1 for each condition of storage, autoscaling, maintenance, roles and sites, with its reason.',
-    labelNames: ['namespace', 'cluster', 'condition', 'reason'],
+    labelNames: ['namespace', 'cluster', 'mysql_cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {
       this.reset();
@@ -29,7 +29,7 @@ export function registerConditionMetrics(registry: Registry, caches: Pick<Source
         const { namespace = '', name } = cluster.metadata;
         for (const { type, reason } of storedStatus({ cluster }).conditions ?? [])
           if (TYPES.includes(type))
-            this.set({ namespace, cluster: name, condition: type, reason }, 1);
+            this.set({ namespace, cluster: name, mysql_cluster: name, condition: type, reason }, 1);
       }
     },
   });

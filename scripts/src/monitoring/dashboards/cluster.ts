@@ -1,7 +1,7 @@
 /** The dashboard of one cluster. */
 import { chart, dashboard, firingAlerts, labelVariable, type Rows, stat } from './panels.ts';
 
-const CLUSTER = 'namespace="$namespace", cluster="$cluster"';
+const CLUSTER = 'namespace="$namespace", mysql_cluster="$cluster"';
 
 const of = (metric: string, labels = ''): string =>
   `${metric}{${CLUSTER}${labels && `, ${labels}`}}`;
@@ -129,7 +129,7 @@ export const CLUSTER_UID = 'radondb-cluster';
 export function clusterDashboard(): object {
   const variables = [
     labelVariable('namespace', 'radondb_epoch'),
-    labelVariable('cluster', 'radondb_epoch{namespace="$namespace"}'),
+    labelVariable('mysql_cluster', 'radondb_epoch{namespace="$namespace"}').name('cluster'),
   ];
   return dashboard({ uid: CLUSTER_UID, title: 'RadonDB MySQL / Cluster' }, variables, ROWS);
 }

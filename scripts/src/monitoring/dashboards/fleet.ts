@@ -19,9 +19,9 @@ const NAMESPACES = 'namespace=~"$namespace"';
 const MEMBERS = `${NAMESPACES}, job=~".*/radondb-members"`;
 
 const of = (metric: string): string => `${metric}{${MEMBERS}}`;
-const sum = (expr: string): string => `sum by (namespace, cluster) (${expr})`;
-const max = (expr: string): string => `max by (namespace, cluster) (${expr})`;
-const highest = (expr: string) => ({ '{{namespace}}/{{cluster}}': `topk(10, ${expr})` });
+const sum = (expr: string): string => `sum by (namespace, mysql_cluster) (${expr})`;
+const max = (expr: string): string => `max by (namespace, mysql_cluster) (${expr})`;
+const highest = (expr: string) => ({ '{{namespace}}/{{mysql_cluster}}': `topk(10, ${expr})` });
 
 const QUERIES = sum(`rate(${of('mysql_global_status_questions')}[$__rate_interval])`);
 const LAG = max(of('radondb_replica_lag_seconds'));
@@ -47,7 +47,9 @@ const COLUMNS: readonly (readonly [title: string, unit: string, expr: string])[]
 ];
 
 function clusterTable(): TableBuilder {
-  const variables = ['namespace', 'cluster'].map((it) => `var-${it}=\${__data.fields.${it}}`);
+  const variables = Object.entries({ namespace: 'namespace', cluster: 'mysql_cluster' }).map(
+    ([variable, label]) => `var-${variable}=\${__data.fields.${label}}`,
+  );
   const url = `/d/${CLUSTER_UID}?\${datasource:queryparam}&${variables.join('&')}`;
   const table = new TableBuilder()
     .title('Clusters')

@@ -22,14 +22,14 @@ export function registerVerifyMetrics(registry: Registry, caches: Pick<Sources, 
   for (const { of, ...metric } of METRICS)
     new Gauge({
       ...metric,
-      labelNames: ['namespace', 'cluster'],
+      labelNames: ['namespace', 'cluster', 'mysql_cluster'],
       registers: [registry],
       collect() {
         this.reset();
         for (const cluster of caches.of(MYSQL_CLUSTERS).store.values()) {
           const { verify } = storedStatus({ cluster });
           const { namespace = '', name } = cluster.metadata;
-          if (verify !== undefined) this.set({ namespace, cluster: name }, of(verify));
+          if (verify !== undefined) this.set({ namespace, cluster: name, mysql_cluster: name }, of(verify));
         }
       },
     });
