@@ -23,6 +23,11 @@ spec:
           targetLabel: mysql_cluster
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_reader]
           targetLabel: reader
+        # Not the role itself, because that would start new series at every change of primary.
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_role]
+          regex: delayed
+          targetLabel: delayed
+          replacement: "true"
 ---
 # The sidecars that spec.monitoring.exporter adds. They are a separate job, so that a running
 # exporter does not count as an agent that answers.

@@ -160,6 +160,19 @@ RadonDBReplicaLags:
       radondb_replica_lag_seconds{demo-1}: 120
       radondb_receiver_running{demo-2}: 1
     fires: ["{demo-1}", "{demo-2}"]
+  - when: readers are delayed on purpose, and one has reported no lag yet
+    at: 11m
+    series:
+      radondb_receiver_running{demo-reader-0,reader="true",delayed="true"}: 1
+      radondb_replica_lag_seconds{demo-reader-0,reader="true",delayed="true"}: 3600
+      radondb_receiver_running{demo-reader-1,reader="true",delayed="true"}: 1
+    fires: []
+  - when: a reader without a delay is two minutes behind
+    at: 11m
+    series:
+      radondb_receiver_running{demo-reader-0,reader="true"}: 1
+      radondb_replica_lag_seconds{demo-reader-0,reader="true"}: 120
+    fires: ['{demo-reader-0,reader="true"}']
   - when: a replica is half a minute behind
     at: 11m
     series:
@@ -177,7 +190,24 @@ RadonDBNeedsAttention:
     at: 11m
     series:
       radondb_finding{demo-1,type="Available",reason="NoQuorum"}: 1
+      radondb_finding{demo-1,type="SiteBlocked",reason="Diverged"}: 1
     fires: []
+  - when: RadonDBDiskFull reports the primary, and RadonDBVolumeFillsUp a replica
+    at: 11m
+    series:
+      radondb_finding{demo-0,type="DiskSpace",reason="DiskFull"}: 1
+      radondb_primary{demo-0}: 1
+      radondb_finding{demo-1,type="DiskSpace",reason="DiskNearlyFull"}: 1
+      kubelet_volume_stats_available_bytes{namespace="shop",persistentvolumeclaim="data-demo-1"}: 4
+      kubelet_volume_stats_capacity_bytes{namespace="shop",persistentvolumeclaim="data-demo-1"}: 100
+    fires: []
+  - when: the disk of a replica is full, and the kubelet has no statistics of its volume
+    at: 11m
+    series:
+      radondb_finding{demo-1,type="DiskSpace",reason="DiskFull"}: 1
+      radondb_primary{demo-0}: 1
+      radondb_primary{demo-1}: 0
+    fires: ['{demo,type="DiskSpace",reason="DiskFull"}']
 
 RadonDBFailsOverAgainAndAgain:
   - when: there were four failovers in an hour

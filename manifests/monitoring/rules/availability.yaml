@@ -50,14 +50,23 @@ groups:
           summary: "{{ $labels.namespace }}/{{ $labels.pod }} has stopped replicating"
           description: "If it does not recover automatically, check kubectl radondb logs, then run kubectl radondb rebuild."
       - alert: RadonDBReplicaLags
-        expr: radondb_replica_lag_seconds > 60 or (radondb_receiver_running == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
+        expr: radondb_replica_lag_seconds{delayed=""} > 60 or (radondb_receiver_running{delayed=""} == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.namespace }}/{{ $labels.pod }} is more than a minute behind"
-          description: "The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers."
+          description: "The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started."
       - alert: RadonDBNeedsAttention
-        expr: max by (namespace, cluster, mysql_cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+        # DiskSpace counts only where neither RadonDBDiskFull nor RadonDBVolumeFillsUp reports it.
+        expr: |
+          max by (namespace, cluster, mysql_cluster, type, reason) (
+            radondb_finding{type!~"MigrationBlocked|SiteBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted|DiskSpace"}
+            or (
+              radondb_finding{type="DiskSpace"}
+              unless on (namespace, pod) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1)
+              unless on (namespace, pod) label_replace(kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"} / kubelet_volume_stats_capacity_bytes < 0.15, "pod", "$1", "persistentvolumeclaim", "data-(.+)")
+            )
+          ) > 0
         for: 10m
         labels: { severity: warning }
         annotations:
