@@ -4,6 +4,8 @@ import { readFile } from 'node:fs/promises';
 import { type KnownAccounts, RouteTable } from '@radondb/agent/proxy';
 import { createPeerClient, type PeerClient, type PeerEndpoint } from '@radondb/agent-client';
 import {
+  CONDITION_REASONS,
+  type Condition,
   computeStatus,
   MEMBER_PORTS,
   type MysqlCluster,
@@ -11,7 +13,7 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { isMigrating } from '@radondb/api/status';
+import { isMigrating, isSiteCondition } from '@radondb/api/status';
 import { INITIALIZED } from '@radondb/api/v1';
 import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
@@ -293,7 +295,7 @@ const PENDING = {
 type Status = NonNullable<MysqlCluster['status']>;
 
 /** What the members know is fresher here; what only the controller knows (rollouts, pauses) stands in the object. */
-function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) {
+export function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) {
   const { generation } = metadata as { readonly generation?: number };
   const isCurrent =
     stored?.observedGeneration === generation &&
@@ -309,11 +311,24 @@ function conditionsOf(seen: Status, { metadata, status: stored }: MysqlCluster) 
   // Healthy members are not Ready before spec.initSql has run.
   const script = stored?.conditions?.find(({ type }) => type === INITIALIZED);
   if (script?.status === 'False' && isReady(seen.conditions)) return stored?.conditions ?? [];
+  const overruled = stored?.observedGeneration === generation ? stallOf(stored?.conditions) : [];
   const own = (seen.conditions ?? []).map((it) =>
-    it.type === 'Ready' && it.status === 'True' && isCurrent !== true ? { ...it, ...PENDING } : it,
+    it.type === 'Ready' && it.status === 'True' && isCurrent !== true
+      ? { ...it, ...PENDING }
+      : (overruled.find(({ type }) => type === it.type) ?? it),
   );
   const types = new Set(own.map(({ type }) => type));
   return [...own, ...(stored?.conditions ?? []).filter(({ type }) => !types.has(type))];
+}
+
+/** Stalled and Reconciling, if the controller is stalled for a reason that the members do not report. */
+function stallOf(stored: readonly Condition[] = []): readonly Condition[] {
+  const { loginsRefused, settingsRejected, memberFailed } = CONDITION_REASONS;
+  const sites = stored.filter(({ type }) => isSiteCondition(type)).map(({ reason }) => reason);
+  const reported: readonly string[] = [loginsRefused, settingsRejected, memberFailed, ...sites];
+  const stalled = stored.find(({ type, status }) => type === 'Stalled' && status === 'True');
+  if (stalled === undefined || reported.includes(stalled.reason)) return [];
+  return stored.filter(({ type }) => type === 'Stalled' || type === 'Reconciling');
 }
 
 /** Pods have addresses of their own; from outside a member's mysqld is reached at a port of 127.0.0.1. */
