@@ -10,25 +10,25 @@ spec:
     - name: radondb-archive
       rules:
         - alert: RadonDBArchiveStalled
-          expr: max by (namespace, cluster) (radondb_archive_problem{reason!="ArchiveGap"}) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_archive_problem{reason!="ArchiveGap"}) > 0
           for: 5m
           labels:
             severity: critical
           annotations:
-            summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.cluster }} is stalled
+            summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is stalled
             description: New transactions cannot be restored from the store, and binlogs accumulate on the members. Run kubectl radondb status and check the condition Archiving.
             runbook: docs/runbook/archive.md#radondbarchivestalled
         - alert: RadonDBArchiveGap
-          expr: max by (namespace, cluster) (radondb_archive_problem{reason="ArchiveGap"}) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_archive_problem{reason="ArchiveGap"}) > 0
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.cluster }} has a gap
+            summary: The binlog archive of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} has a gap
             description: Times after the gap cannot be restored until the next backup has ended. Check that a backup is running.
             runbook: docs/runbook/archive.md#radondbarchivegap
         - alert: RadonDBBinlogsPurgedEarly
-          expr: max by (namespace, cluster, pod) (increase(radondb_binlog_purged_files_total{needed="true"}[1h])) > 0
+          expr: max by (namespace, cluster, mysql_cluster, pod) (increase(radondb_binlog_purged_files_total{needed="true"}[1h])) > 0
           labels:
             severity: warning
           annotations:
@@ -38,58 +38,58 @@ spec:
     - name: radondb-automation
       rules:
         - alert: RadonDBReadersAtMaximum
-          expr: max by (namespace, cluster) (radondb_automation_condition{condition="Autoscaling",reason="MaximumReached"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="Autoscaling",reason="MaximumReached"}) == 1
           for: 30m
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} needs more readers than it may have"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} needs more readers than it may have"
             description: The read load is above its target. Raise spec.readers.autoscale.maxReplicas or the target, or reduce the load.
             runbook: docs/runbook/automation.md#radondbreadersatmaximum
         - alert: RadonDBNonPromotablePrimary
-          expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"NonPromotablePrimary|NoPromotableVoter"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{reason=~"NonPromotablePrimary|NoPromotableVoter"}) == 1
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The primary of {{ $labels.namespace }}/{{ $labels.cluster }} is a non-promotable voter
+            summary: The primary of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is a non-promotable voter
             description: No promotable voter can take over. Run kubectl radondb status to see the state of the other voters.
             runbook: docs/runbook/automation.md#radondbnonpromotableprimary
     - name: radondb-mysql
       rules:
         - alert: RadonDBNoPrimary
-          expr: max by (namespace, cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster) (radondb_epoch) > 0 unless on (namespace, cluster) max by (namespace, cluster) (radondb_site_active) == 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_primary * radondb_open * (1 - radondb_fenced) * radondb_mysqld_up) < 1 and max by (namespace, cluster, mysql_cluster) (radondb_epoch) > 0 unless on (namespace, cluster, mysql_cluster) max by (namespace, cluster, mysql_cluster) (radondb_site_active) == 0
           for: 30s
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not accept writes"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes"
             description: No primary has accepted writes for 30 s. Failover normally takes about 1 s. Run kubectl radondb status and check the condition Available.
             runbook: docs/runbook/availability.md#radondbnoprimary
         - alert: RadonDBNoMemberAnswers
-          expr: max by (namespace, cluster) (up{job=~".*/radondb-members"}) < 1
+          expr: max by (namespace, cluster, mysql_cluster) (up{job=~".*/radondb-members"}) < 1
           for: 1m
           labels:
             severity: critical
           annotations:
-            summary: No member of {{ $labels.namespace }}/{{ $labels.cluster }} answers
+            summary: No member of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} answers
             description: The pods exist, but Prometheus cannot reach their agents. Check the nodes, then run kubectl radondb logs.
             runbook: docs/runbook/availability.md#radondbnomemberanswers
         - alert: RadonDBDiskFull
-          expr: max by (namespace, cluster) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1) > 0
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not accept writes: the disk of its primary is full"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not accept writes: the disk of its primary is full"
             description: Increase spec.storage.size or free space on the volume. Writes resume automatically.
             runbook: docs/runbook/availability.md#radondbdiskfull
         - alert: RadonDBCommitsHang
-          expr: max by (namespace, cluster) (radondb_commits_hang) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_commits_hang) > 0
           for: 30s
           labels:
             severity: critical
           annotations:
-            summary: "Commits of {{ $labels.namespace }}/{{ $labels.cluster }} are blocked: too few members acknowledge them"
+            summary: "Commits of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} are blocked: too few members acknowledge them"
             description: The primary is up, but too few replicas are connected. Run kubectl radondb status to see which, and bring one back.
             runbook: docs/runbook/availability.md#radondbcommitshang
         - alert: RadonDBWritesUnacknowledged
@@ -101,12 +101,12 @@ spec:
             description: An rpl_semi_sync_* variable was changed manually, which triggered a failover. Check that the writes from that time exist on all members.
             runbook: docs/runbook/availability.md#radondbwritesunacknowledged
         - alert: RadonDBNotRedundant
-          expr: count by (namespace, cluster) (radondb_mysqld_up{reader=""} == 1 and radondb_amnesiac == 0) < max by (namespace, cluster) (radondb_voters)
+          expr: count by (namespace, cluster, mysql_cluster) (radondb_mysqld_up{reader=""} == 1 and radondb_amnesiac == 0) < max by (namespace, cluster, mysql_cluster) (radondb_voters)
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has fewer healthy members than voters"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has fewer healthy members than voters"
             description: Losing another member may stop writes. Members normally recover automatically; run kubectl radondb status to see what blocks them.
             runbook: docs/runbook/availability.md#radondbnotredundant
         - alert: RadonDBReplicationStopped
@@ -119,30 +119,38 @@ spec:
             description: If it does not recover automatically, check kubectl radondb logs, then run kubectl radondb rebuild.
             runbook: docs/runbook/availability.md#radondbreplicationstopped
         - alert: RadonDBReplicaLags
-          expr: radondb_replica_lag_seconds > 60 or (radondb_receiver_running == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
+          expr: radondb_replica_lag_seconds{delayed=""} > 60 or (radondb_receiver_running{delayed=""} == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
           for: 10m
           labels:
             severity: warning
           annotations:
             summary: "{{ $labels.namespace }}/{{ $labels.pod }} is more than a minute behind"
-            description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. Silence this alert for delayed readers.
+            description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started.
             runbook: docs/runbook/availability.md#radondbreplicalags
         - alert: RadonDBNeedsAttention
-          expr: max by (namespace, cluster, type, reason) (radondb_finding{type!~"MigrationBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted"}) > 0
+          expr: |
+            max by (namespace, cluster, mysql_cluster, type, reason) (
+              radondb_finding{type!~"MigrationBlocked|SiteBlocked|SourceInUse|Redundant|Available|ReplicationHealthy|MembersAsWanted|DiskSpace"}
+              or (
+                radondb_finding{type="DiskSpace"}
+                unless on (namespace, pod) (radondb_finding{reason="DiskFull"} and on (namespace, pod) radondb_primary == 1)
+                unless on (namespace, pod) label_replace(kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"} / kubelet_volume_stats_capacity_bytes < 0.15, "pod", "$1", "persistentvolumeclaim", "data-(.+)")
+              )
+            ) > 0
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }}: {{ $labels.type }}, {{ $labels.reason }}"
-            description: "See the condition of that type for what to do: kubectl describe myc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }}: {{ $labels.type }}, {{ $labels.reason }}"
+            description: "See the condition of that type for what to do: kubectl describe myc {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}."
             runbook: docs/runbook/availability.md#radondbneedsattention
         - alert: RadonDBFailsOverAgainAndAgain
-          expr: max by (namespace, cluster) (increase(radondb_failovers_total{kind="failover"}[1h])) > 3
+          expr: max by (namespace, cluster, mysql_cluster) (increase(radondb_failovers_total{kind="failover"}[1h])) > 3
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} had {{ $value | humanize }} failovers within an hour"
-            description: kubectl radondb explain {{ $labels.cluster }} shows the cause of each. CPU starvation and slow disks are the usual causes.
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} had {{ $value | humanize }} failovers within an hour"
+            description: kubectl radondb explain {{ $labels.mysql_cluster }} shows the cause of each. CPU starvation and slow disks are the usual causes.
             runbook: docs/runbook/availability.md#radondbfailsoveragainandagain
         - alert: RadonDBVolumeFillsUp
           expr: kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data-.+"} / kubelet_volume_stats_capacity_bytes < 0.15 and on (namespace, persistentvolumeclaim) label_replace(radondb_voters, "persistentvolumeclaim", "data-$1", "pod", "(.+)") > 0
@@ -157,95 +165,95 @@ spec:
       rules:
         - alert: RadonDBBackupTooOld
           expr: |
-            time() - max by (namespace, cluster) (radondb_backup_last_success_timestamp_seconds)
-              > max by (namespace, cluster) (radondb_backup_max_age_seconds)
+            time() - max by (namespace, cluster, mysql_cluster) (radondb_backup_last_success_timestamp_seconds)
+              > max by (namespace, cluster, mysql_cluster) (radondb_backup_max_age_seconds)
           for: 1h
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has no recent backup"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has no recent backup"
             description: There is no usable backup, or the newest one is older than spec.backup.maxAge.
             runbook: docs/runbook/backup.md#radondbbackuptooold
         - alert: RadonDBBackupFailed
-          expr: max by (namespace, cluster) (radondb_backup_failed) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_failed) == 1
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The last backup of {{ $labels.namespace }}/{{ $labels.cluster }} failed
+            summary: The last backup of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} failed
             description: The status of the Backup names the cause.
             runbook: docs/runbook/backup.md#radondbbackupfailed
         - alert: RadonDBBackupVerificationFailed
-          expr: max by (namespace, cluster) (radondb_backup_verification_failed) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_backup_verification_failed) == 1
           for: 5m
           labels:
             severity: critical
           annotations:
-            summary: A backup of {{ $labels.namespace }}/{{ $labels.cluster }} did not pass verification
+            summary: A backup of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} did not pass verification
             description: The backup or its archive could not be restored, or a table failed its check.
             runbook: docs/runbook/backup.md#radondbbackupverificationfailed
     - name: radondb-binlog
       rules:
         - alert: RadonDBBinlogEndpointDown
-          expr: max by (namespace, cluster) (radondb_binlog_endpoint_up) == 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_binlog_endpoint_up) == 0
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The binlog endpoint of {{ $labels.namespace }}/{{ $labels.cluster }} is down
+            summary: The binlog endpoint of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is down
             description: Consumers cannot read the binary log. Run kubectl radondb status and check the condition BinlogEndpointReady.
             runbook: docs/runbook/binlog.md#radondbbinlogendpointdown
         - alert: RadonDBBinlogConsumerLags
           expr: |
-            max by (namespace, cluster, user, server_id) (radondb_binlog_consumer_lag_seconds) > 300
+            max by (namespace, cluster, mysql_cluster, user, server_id) (radondb_binlog_consumer_lag_seconds) > 300
             and
-            max by (namespace, cluster, user, server_id) (max_over_time(radondb_binlog_consumer_connected[10m])) == 1
+            max by (namespace, cluster, mysql_cluster, user, server_id) (max_over_time(radondb_binlog_consumer_connected[10m])) == 1
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The binlog consumer {{ $labels.user }} of {{ $labels.namespace }}/{{ $labels.cluster }} is lagging
+            summary: The binlog consumer {{ $labels.user }} of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is lagging
             description: The consumer with server ID {{ $labels.server_id }} is {{ $value | humanizeDuration }} behind. Check its log and the system that it writes to.
             runbook: docs/runbook/binlog.md#radondbbinlogconsumerlags
         - alert: RadonDBBinlogConsumerDisconnected
           expr: |
-            max by (namespace, cluster, user, server_id) (radondb_binlog_consumer_lag_seconds) > 600
+            max by (namespace, cluster, mysql_cluster, user, server_id) (radondb_binlog_consumer_lag_seconds) > 600
             and
-            max by (namespace, cluster, user, server_id) (max_over_time(radondb_binlog_consumer_connected[10m])) == 0
+            max by (namespace, cluster, mysql_cluster, user, server_id) (max_over_time(radondb_binlog_consumer_connected[10m])) == 0
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The binlog consumer {{ $labels.user }} of {{ $labels.namespace }}/{{ $labels.cluster }} is disconnected
+            summary: The binlog consumer {{ $labels.user }} of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is disconnected
             description: The consumer with server ID {{ $labels.server_id }} is not reading, and the members keep binlogs for it. Run kubectl radondb status for its last error.
             runbook: docs/runbook/binlog.md#radondbbinlogconsumerdisconnected
     - name: radondb-mysql-migration
       rules:
         - alert: RadonDBMigrationBlocked
-          expr: max by (namespace, cluster, reason) (radondb_finding{type="MigrationBlocked"}) > 0
+          expr: max by (namespace, cluster, mysql_cluster, reason) (radondb_finding{type="MigrationBlocked"}) > 0
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: "The migration into {{ $labels.namespace }}/{{ $labels.cluster }} is blocked: {{ $labels.reason }}"
+            summary: "The migration into {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is blocked: {{ $labels.reason }}"
             description: The source may purge binlogs that the cluster still needs. Run kubectl radondb migrate status for the cause.
             runbook: docs/runbook/migration.md#radondbmigrationblocked
         - alert: RadonDBMigrationLags
-          expr: max by (namespace, cluster) (radondb_migration_lag_seconds) > 300
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_migration_lag_seconds) > 300
           for: 30m
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} is more than five minutes behind the source of its migration"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} is more than five minutes behind the source of its migration"
             description: A cutover would have to wait for that. Run kubectl radondb migrate status, and check that the lag falls.
             runbook: docs/runbook/migration.md#radondbmigrationlags
         - alert: RadonDBMigrationSourceInUse
-          expr: max by (namespace, cluster) (radondb_migration_source_writable > 0 or radondb_migration_source_written > 0)
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_migration_source_writable > 0 or radondb_migration_source_written > 0)
           labels:
             severity: critical
           annotations:
-            summary: The server that {{ $labels.namespace }}/{{ $labels.cluster }} has replaced is writable or has taken writes
-            description: "Writes to that server do not reach the cluster. See the condition SourceInUse: kubectl describe myc {{ $labels.cluster }} -n {{ $labels.namespace }}."
+            summary: The server that {{ $labels.namespace }}/{{ $labels.mysql_cluster }} has replaced is writable or has taken writes
+            description: "Writes to that server do not reach the cluster. See the condition SourceInUse: kubectl describe myc {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}."
             runbook: docs/runbook/migration.md#radondbmigrationsourceinuse
     - name: radondb-server
       rules:
@@ -276,17 +284,17 @@ spec:
             description: It can hold locks, keeps undo logs from being purged, and can block a switchover. Run kubectl radondb top to find its session.
             runbook: docs/runbook/server.md#radondblongtransaction
         - alert: RadonDBCertificateExpires
-          expr: min by (namespace, cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
+          expr: min by (namespace, cluster, mysql_cluster) (radondb_certificate_expiry_timestamp_seconds) - time() < 30 * 86400
           for: 10m
           labels:
             severity: warning
           annotations:
-            summary: A member certificate of {{ $labels.namespace }}/{{ $labels.cluster }} expires in {{ $value | humanizeDuration }}
+            summary: A member certificate of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} expires in {{ $value | humanizeDuration }}
             description: The operator renews certificates four months early. Check that the controller is running, and run kubectl radondb status.
             runbook: docs/runbook/server.md#radondbcertificateexpires
         - alert: RadonDBServerCertificateExpires
           expr: |
-            min by (namespace, cluster) (
+            min by (namespace, cluster, mysql_cluster) (
               mysql_global_status_ssl_server_not_after{job=~".*/radondb-members"} - time()
                 < clamp_max((mysql_global_status_ssl_server_not_after - mysql_global_status_ssl_server_not_before) / 6, 14 * 86400)
             )
@@ -294,7 +302,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: The certificate that {{ $labels.namespace }}/{{ $labels.cluster }} presents to clients expires in {{ $value | humanizeDuration }}
+            summary: The certificate that {{ $labels.namespace }}/{{ $labels.mysql_cluster }} presents to clients expires in {{ $value | humanizeDuration }}
             description: Renew the certificate in the Secret of spec.tls. The condition CertificatesReady shows why a new one is not in use.
             runbook: docs/runbook/server.md#radondbservercertificateexpires
         - alert: RadonDBWebhookCertificateExpires
@@ -309,105 +317,105 @@ spec:
     - name: radondb-mysql-sites
       rules:
         - alert: RadonDBSiteLinkDown
-          expr: max by (namespace, cluster) (radondb_site_link_up) == 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_site_link_up) == 0
           for: 2m
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} cannot reach its other site"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} cannot reach its other site"
             description: The lag of the standby is unknown. Run kubectl radondb site status for the cause.
             runbook: docs/runbook/sites.md#radondbsitelinkdown
         - alert: RadonDBStandbyLags
-          expr: max by (namespace, cluster) (radondb_site_lag_seconds) > 60 or (max by (namespace, cluster) (radondb_site_link_up) == 1 unless on (namespace, cluster) radondb_site_lag_seconds)
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_site_lag_seconds) > 60 or (max by (namespace, cluster, mysql_cluster) (radondb_site_link_up) == 1 unless on (namespace, cluster, mysql_cluster) radondb_site_lag_seconds)
           for: 5m
           labels:
             severity: warning
           annotations:
-            summary: The standby of {{ $labels.namespace }}/{{ $labels.cluster }} is more than a minute behind, or does not replicate
+            summary: The standby of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is more than a minute behind, or does not replicate
             description: A forced promotion would lose the missing writes. Run kubectl radondb site status at the standby.
             runbook: docs/runbook/sites.md#radondbstandbylags
         - alert: RadonDBSiteBlocked
-          expr: max by (namespace, cluster, reason) (radondb_finding{type="SiteBlocked"}) > 0
+          expr: max by (namespace, cluster, mysql_cluster, reason) (radondb_finding{type="SiteBlocked"}) > 0
           for: 1m
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} does not agree with its other site: {{ $labels.reason }}"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not agree with its other site: {{ $labels.reason }}"
             description: The standby may not be protecting your data. The condition SiteBlocked says what to do.
             runbook: docs/runbook/sites.md#radondbsiteblocked
         - alert: RadonDBSiteSwitchStuck
-          expr: max by (namespace, cluster) (radondb_finding{type="SiteSwitching",reason="HandedOver"}) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_finding{type="SiteSwitching",reason="HandedOver"}) > 0
           for: 30s
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.namespace }}/{{ $labels.cluster }} has stopped writes for a site switch that has not finished"
+            summary: "{{ $labels.namespace }}/{{ $labels.mysql_cluster }} has stopped writes for a site switch that has not finished"
             description: Probably neither site accepts writes. Repair the link, or copy status.sites.token to the other site.
             runbook: docs/runbook/sites.md#radondbsiteswitchstuck
         - alert: RadonDBSiteCredentialsDiffer
-          expr: max by (namespace, cluster) (radondb_site_credentials_differ) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_site_credentials_differ) > 0
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The two sites of {{ $labels.namespace }}/{{ $labels.cluster }} have different application passwords
+            summary: The two sites of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} have different application passwords
             description: A promotion would change the password. Run kubectl radondb site pair --secrets-only at the active site.
             runbook: docs/runbook/sites.md#radondbsitecredentialsdiffer
         - alert: RadonDBSiteWithoutBackups
-          expr: max by (namespace, cluster, reason) (radondb_automation_condition{condition="SiteBackupsMatch"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster, reason) (radondb_automation_condition{condition="SiteBackupsMatch"}) == 1
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: "Only one site of {{ $labels.namespace }}/{{ $labels.cluster }} has backups: {{ $labels.reason }}"
+            summary: "Only one site of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} has backups: {{ $labels.reason }}"
             description: While the other site is active, no backups are taken and no binlogs are archived. Set spec.backup and create a BackupSchedule at both sites.
             runbook: docs/runbook/sites.md#radondbsitewithoutbackups
         - alert: RadonDBSiteCertificatesDiffer
-          expr: max by (namespace, cluster, reason) (radondb_automation_condition{condition="SiteCertificatesMatch"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster, reason) (radondb_automation_condition{condition="SiteCertificatesMatch"}) == 1
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: "Clients of {{ $labels.namespace }}/{{ $labels.cluster }} that verify TLS can fail after a site switch: {{ $labels.reason }}"
+            summary: "Clients of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} that verify TLS can fail after a site switch: {{ $labels.reason }}"
             description: The condition SiteCertificatesMatch says what to do.
             runbook: docs/runbook/sites.md#radondbsitecertificatesdiffer
     - name: radondb-storage
       rules:
         - alert: RadonDBVolumeCannotGrow
-          expr: max by (namespace, cluster) (radondb_automation_condition{condition="VolumesExpanded"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="VolumesExpanded"}) == 1
           for: 20m
           labels:
             severity: warning
           annotations:
-            summary: A volume of {{ $labels.namespace }}/{{ $labels.cluster }} is not being expanded
+            summary: A volume of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not being expanded
             description: A full volume stops writes. Run kubectl radondb status to see the cause, such as a reached maximum, a quota or an error of the provider.
             runbook: docs/runbook/storage.md#radondbvolumecannotgrow
         - alert: RadonDBVolumeReplacementRefused
-          expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{reason=~"DataDoesNotFit|TooManyVoters"}) == 1
           for: 15m
           labels:
             severity: warning
           annotations:
-            summary: The volumes of {{ $labels.namespace }}/{{ $labels.cluster }} cannot be replaced
+            summary: The volumes of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} cannot be replaced
             description: The volumes keep their old size or class. Run kubectl radondb status to see what to change in the spec.
             runbook: docs/runbook/storage.md#radondbvolumereplacementrefused
         - alert: RadonDBLostMemberNotReplaced
-          expr: max by (namespace, cluster) (radondb_automation_condition{reason=~"RepairBlocked|NodeUnknown"}) == 1
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{reason=~"RepairBlocked|NodeUnknown"}) == 1
           for: 30m
           labels:
             severity: warning
           annotations:
-            summary: A lost member of {{ $labels.namespace }}/{{ $labels.cluster }} is not being replaced
+            summary: A lost member of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} is not being replaced
             description: The cluster runs with fewer copies of its data. Run kubectl radondb status to see what the replacement is waiting for.
             runbook: docs/runbook/storage.md#radondblostmembernotreplaced
     - name: radondb-verify
       rules:
         - alert: RadonDBMembersDiffer
-          expr: max by (namespace, cluster) (radondb_verify_differing_members) > 0
+          expr: max by (namespace, cluster, mysql_cluster) (radondb_verify_differing_members) > 0
           for: 1m
           labels:
             severity: critical
           annotations:
-            summary: Members of {{ $labels.namespace }}/{{ $labels.cluster }} have different rows
+            summary: Members of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} have different rows
             description: A failover could change what clients read. Run kubectl radondb status to see the members, the tables and the command that rebuilds them.
             runbook: docs/runbook/verify.md#radondbmembersdiffer
