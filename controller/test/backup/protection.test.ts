@@ -107,7 +107,9 @@ describe('BackupRecent and the metrics', () => {
       verification_failed: 1,
     }))
       assert.ok(
-        lines.includes(`radondb_backup_${name}{namespace="shop",cluster="demo",mysql_cluster="demo"} ${value}`),
+        lines.includes(
+          `radondb_backup_${name}{namespace="shop",cluster="demo",mysql_cluster="demo"} ${value}`,
+        ),
         name,
       );
   });

@@ -93,7 +93,10 @@ suite('automatic expansion', () => {
     assert.equal(notes(world, 'StorageProblem').length, 1);
     const registry = new Registry();
     registerConditionMetrics(registry, { of: () => ({ store: [world.cluster] }) });
-    assert.match(await registry.metrics(), /,cluster="demo",mysql_cluster="demo",.*reason="MaximumSizeReached"} 1\n/);
+    assert.match(
+      await registry.metrics(),
+      /,cluster="demo",mysql_cluster="demo",.*reason="MaximumSizeReached"} 1\n/,
+    );
     world.spec({ storage: { expand: { maximum: '30Gi' } } });
     await world.until(isAtRest(world));
     assert.equal(world.requestOf('demo-0'), '14Gi');

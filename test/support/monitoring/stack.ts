@@ -16,7 +16,13 @@ export type MonitoringStack = Awaited<ReturnType<typeof startMonitoring>>;
 export function memberTarget(cluster, { name, local }) {
   return {
     targets: [`${local.mysqlAddress.split(':')[0]}:9104`],
-    labels: { job: 'radondb-system/radondb-members', namespace: 'default', cluster, mysql_cluster: cluster, pod: name },
+    labels: {
+      job: 'radondb-system/radondb-members',
+      namespace: 'default',
+      cluster,
+      mysql_cluster: cluster,
+      pod: name,
+    },
   };
 }
 

@@ -29,7 +29,8 @@ export function registerVerifyMetrics(registry: Registry, caches: Pick<Sources, 
         for (const cluster of caches.of(MYSQL_CLUSTERS).store.values()) {
           const { verify } = storedStatus({ cluster });
           const { namespace = '', name } = cluster.metadata;
-          if (verify !== undefined) this.set({ namespace, cluster: name, mysql_cluster: name }, of(verify));
+          if (verify !== undefined)
+            this.set({ namespace, cluster: name, mysql_cluster: name }, of(verify));
         }
       },
     });
