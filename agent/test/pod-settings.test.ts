@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
-import { type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
+import { ADMIN_PORT, type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
 import { ConfigError } from '@radondb/runtime';
 import { readSettings } from '../src/config/config.ts';
 import { keepStarted } from '../src/config/started-with.ts';
@@ -100,7 +100,8 @@ suite('an agent in a pod', () => {
     assert.equal(config.member, 'demo-1');
     assert.deepEqual([config.raftId, config.mysqld.serverId], [2, 101]);
     assert.deepEqual(config.listen.raft, { host: '0.0.0.0', port: MEMBER_PORTS.raft });
-    assert.deepEqual(config.listen.admin, { host: '127.0.0.1', port: MEMBER_PORTS.admin });
+    assert.deepEqual(config.listen.admin, { host: '127.0.0.1', port: ADMIN_PORT });
+    assert.ok(pod?.myCnf.includes(`admin_port = ${ADMIN_PORT}\n`));
     assert.equal(config.peers[2]?.host, 'demo-2.demo-members.shop.svc');
     assert.equal(config.tls.certFile, join(root, 'tls', 'demo-1.crt'));
     assert.deepEqual(config.mysqld.command, { file: '/usr/sbin/mysqld', args: [] });

@@ -17,7 +17,7 @@ import { type ConfigValue, configSchema, MYSQL_VERSIONS } from './v1/values.ts';
 /** Ports of a member's pod. They are the same everywhere: each pod has an address of its own. */
 export const MEMBER_PORTS = Object.freeze({
   mysql: 3306,
-  /** mysqld's admin interface: loopback, the agent's own way in. */
+  /** Only agents before 0.2.0 use it; see `ADMIN_PORT`. A change would restart every cluster. */
   admin: 33062,
   primaryProxy: 6446,
   replicasProxy: 6447,
@@ -25,6 +25,12 @@ export const MEMBER_PORTS = Object.freeze({
   api: 8443,
   metrics: 9104,
 });
+
+/**
+ * mysqld's admin interface: loopback, the agent's own way in. It is below Linux's ephemeral ports
+ * (32768 to 60999), or an outgoing connection could take it while mysqld is down.
+ */
+export const ADMIN_PORT = 23062;
 
 export type MemberPortName = keyof typeof MEMBER_PORTS;
 

@@ -2,6 +2,7 @@
 
 import { join } from 'node:path';
 import {
+  ADMIN_PORT,
   type ClusterConfig,
   type ClusterConfigMember,
   DEFAULT_MYSQL_CLUSTER_SPEC,
@@ -61,7 +62,7 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
       raft: at(ports.raft),
       api: at(ports.api),
       mysql: at(ports.mysql),
-      admin: { host: place.loopbackHost, port: ports.admin },
+      admin: { host: place.loopbackHost, port: ADMIN_PORT },
       primaryProxy: at(ports.primaryProxy),
       replicasProxy: at(ports.replicasProxy),
       metrics: at(ports.metrics),
@@ -121,7 +122,7 @@ export function podMyCnf(cluster: ClusterConfig, place: PodPlace): string {
     ports: {
       mysql: cluster.ports.mysql,
       mysqlHost: place.listenHost,
-      admin: cluster.ports.admin,
+      admin: ADMIN_PORT,
       adminHost: place.loopbackHost,
     },
     reportHost: hostOf(me, place),

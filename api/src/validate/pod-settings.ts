@@ -1,7 +1,7 @@
 /** Refuses what collides with the operator's part of a pod, or reaches the node or its keys. */
 
 import { RELAY_PORT } from '../agent-protocol/host-patterns.ts';
-import { MEMBER_PORTS } from '../cluster-config.ts';
+import { ADMIN_PORT, MEMBER_PORTS } from '../cluster-config.ts';
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import { internalSecretName, possibleMembers, tlsSecretName } from '../names.ts';
 import { referencesIn } from '../references.ts';
@@ -32,6 +32,7 @@ export const RESERVED_VARIABLE =
   /^(RADONDB_(?!LOG_LEVEL$).*|(MALLOC|NODE|UV|LD|GLIBC|OPENSSL|MYSQL|KUBERNETES)_.*|PATH|GCONV_PATH|LOCPATH|UMASK|UMASK_DIR)$/;
 const RESERVED_PORTS: readonly number[] = [
   ...Object.values(MEMBER_PORTS),
+  ADMIN_PORT,
   LINK_PORT,
   EXPORTER_PORT,
 ];

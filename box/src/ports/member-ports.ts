@@ -1,4 +1,4 @@
-import { MEMBER_PORTS } from '@radondb/api';
+import { ADMIN_PORT, MEMBER_PORTS } from '@radondb/api';
 import { PortInUseError } from '../errors.ts';
 import { portsInUse } from './require-free.ts';
 
@@ -11,7 +11,7 @@ import { portsInUse } from './require-free.ts';
  */
 export async function requireMemberPorts(
   address: string,
-  ports: Readonly<Record<string, number>> = MEMBER_PORTS,
+  ports: Readonly<Record<string, number>> = { ...MEMBER_PORTS, admin: ADMIN_PORT },
 ): Promise<void> {
   const named = Object.entries(ports).map(([what, port]) => ({ port, what }));
   const complaints = await portsInUse(address, named);
