@@ -36,7 +36,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W = 1 for five voters',
     rules: { waitFor: () => 1 },
     seeds: 2_000,
-    pinned: 19,
+    pinned: 89,
     world: { voters: 5 },
   },
   {
@@ -177,7 +177,7 @@ export const MUTATIONS: readonly Mutation[] = [
         decideRewind({ ...facts, starts: { unfinished: 0, inThisBoot: true } }),
     },
     seeds: 5_000,
-    pinned: 382,
+    pinned: 3004,
   },
   {
     rule: 'I12',
@@ -268,7 +268,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'the barrier waits for the old W only',
     rules: { changeRaisesW: false },
     seeds: 5_000,
-    pinned: 361,
+    pinned: 705,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -300,7 +300,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'W falls by an entry that is not newer',
     rules: { waitFollowsVersions: false },
     seeds: 5_000,
-    pinned: 361,
+    pinned: 705,
     world: { voters: 4, readers: 1, changes: true },
   },
   {
@@ -308,7 +308,7 @@ export const MUTATIONS: readonly Mutation[] = [
     what: 'a change is taken back while its entry may still be committed',
     rules: { aChangeGivenUpEndsWithAnEntry: false },
     seeds: 40_000,
-    pinned: 853,
+    pinned: 1984,
     world: { voters: 4, readers: 1, changes: true },
   },
   {

@@ -52,7 +52,7 @@ export const SHRINKS_IN_AMBUSH = { ...AMBUSHED, ambushedTo: 3 };
 
 const TUNED: Readonly<Record<string, Tuning>> = {
   'I1: a commit returns one acknowledgement early': { from: 12, within: 300 },
-  'I2: W = 1 for five voters': { from: 20, within: 300 },
+  'I2: W = 1 for five voters': { from: 31, within: 300 },
   'I2: a reader acknowledges': {
     world: { voters: 3, spares: 2, faults: { 'other voters': 20 } },
     from: 144,
@@ -78,7 +78,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
     from: 512,
     within: 300,
   },
-  'I5: the elected drops its relay log without applying it': { from: 171, within: 300 },
+  'I5: the elected drops its relay log without applying it': { from: 184, within: 300 },
   'I5: a promise drops the relay log': { from: 4, within: 300 },
   'I5: a relay log with void content is applied': {
     world: { voters: 5, faults: HOLDERS_FAIL },
@@ -96,7 +96,7 @@ const TUNED: Readonly<Record<string, Tuning>> = {
   'I8: an emptied disk still counts as the last primary’s': { from: 14, within: 300 },
   'I8: a mysqld that was down already is recorded as stopped and synced': {
     world: { voters: 5, faults: STOPS },
-    from: 165,
+    from: 288,
     within: 300,
   },
   'I9: mysqld exits, is started again and serves the same epoch (X10)': { from: 216, within: 300 },

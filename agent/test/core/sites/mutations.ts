@@ -35,7 +35,7 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
     rule: 'D2',
     what: 'a transaction leaves the site before it is committed',
     noticed: /diverged by/,
-    pinned: 18,
+    pinned: 73,
     world: { rules: { onlyCommittedLeave: false } },
   },
   {
