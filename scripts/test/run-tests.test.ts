@@ -8,7 +8,7 @@ import { aFolder } from '../../tools/test/builders.ts';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
 import { slowestFirst } from '../src/testing/file-times.ts';
 import { runTier } from '../src/testing/run-tier.ts';
-import { runTestFile } from '../src/testing/test-process.ts';
+import { runTestFile, SharedProcess } from '../src/testing/test-process.ts';
 import { countRecords, parseRecords, type TestRecord } from '../src/testing/test-record.ts';
 import { listTestFiles } from '../src/testing/tiers.ts';
 
@@ -136,7 +136,7 @@ test('a failing test, a crash, and a file without tests each fail the run', asyn
   assert.match(stdout, /failed: raft\/test\/a\.test\.ts\n {4}bad: so bad\n/);
   assert.match(stdout, /failed: raft\/test\/b\.test\.ts: it ended with 7/);
   assert.match(stdout, /failed: raft\/test\/c\.test\.ts: there is not one test in it/);
-  assert.match(stdout, /failed: raft\/test\/d\.test\.ts: it ended with 1/);
+  assert.match(stdout, /failed: raft\/test\/d\.test\.ts\n.*Cannot find module/);
   assert.match(stdout, /\n0 passed, 4 failed, 0 skipped\n$/);
   assert.equal(code, 1);
 });
@@ -177,6 +177,62 @@ test('hangs', async () => {
   assert.deepEqual(result.problems, ['it took longer than 1.5 s and was killed']);
   assert.equal(result.failed >= 1, true);
   assert.ok(result.durationMs < 600_000, 'the child held the run up');
+});
+
+/** Runs the files in order, and returns each result with the ID of its process. */
+async function runShared(t: TestContext, files: Record<string, string>, timeoutMs = 60_000) {
+  const bodies = Object.entries(files).map(([file, text]) => [
+    file,
+    `console.log('pid', process.pid);\n${text}`,
+  ]);
+  const root = await aRepository(t, Object.fromEntries(bodies));
+  await using shared = new SharedProcess();
+  const results = [];
+  for (const file of Object.keys(files)) {
+    const result = await shared.run({ root, file, timeoutMs, signal: t.signal });
+    results.push({ ...result, pid: Number(/pid (\d+)/.exec(result.output)?.[1]) });
+  }
+  return results;
+}
+
+test('files share a process, but not their hooks, counts or output', async (t) => {
+  const [a, b] = await runShared(t, {
+    'a.ts': `test.beforeEach(() => console.log('hook of a'));
+test('one', () => { setTimeout(() => console.log('late in a'), 50); });`,
+    'b.ts': "test('two', () => {}); test('three', () => {});",
+  });
+  assert.equal(b.pid, a.pid);
+  assert.deepEqual([a.passed, a.failed, b.passed, b.failed], [1, 0, 2, 0]);
+  assert.match(a.output, /hook of a.*late in a/s);
+  assert.doesNotMatch(b.output, /hook of a|late in a/);
+  assert.throws(() => process.kill(a.pid, 0), { code: 'ESRCH' });
+});
+
+test('a file that fails in any way or changes the environment is the last of its process', async (t) => {
+  const one = "test('one', () => {});";
+  const results = await runShared(t, {
+    'good.ts': one,
+    'bad.ts': "test('bad', () => { throw new Error('so bad'); });",
+    'import.ts': `${one} throw new Error('after a test');`,
+    'late.ts': "test('one', () => { setTimeout(() => { throw new Error('too late'); }, 50); });",
+    'hook.ts': `${one} test.after(() => { throw new Error('in a hook'); });`,
+    'env.ts': `${one} process.env.LEFT_BEHIND = '1';`,
+    'clean.ts': `${one} if (process.env.LEFT_BEHIND) throw new Error('inherited');`,
+  });
+  assert.deepEqual(
+    results.map(({ failed }) => failed),
+    [0, 1, 1, 1, 1, 0, 0],
+  );
+  assert.equal(new Set(results.map(({ pid }) => pid)).size, 6);
+  assert.match(results[1].output, /so bad.*earlier files in this process: good\.ts\n$/s);
+  assert.match(results[2].output, /after a test/);
+  assert.match(results[3].output, /too late/);
+});
+
+test('a file that keeps a shared process alive has failed', async (t) => {
+  const leak = "test('one', () => { setInterval(() => {}, 1000); });";
+  const [result] = await runShared(t, { 'a.ts': leak }, 1500);
+  assert.deepEqual(result.problems, ['it took longer than 1.5 s and was killed']);
 });
 
 test('files that start whole clusters run one at a time, after the others', async (t) => {

@@ -1,4 +1,4 @@
-import { type FileResult, runProgram, runTestFile } from './test-process.ts';
+import { type FileResult, runProgram, runTestFile, SharedProcess } from './test-process.ts';
 import { CHAOS_MAIN, runsAlone, TIER_SETTINGS, type TierName } from './tiers.ts';
 
 /** What became of a tier. `skipped`: not one of its files was run. */
@@ -36,9 +36,10 @@ export async function runTier(options: RunTierOptions): Promise<TierResult> {
   const startedAt = performance.now();
   const results: FileResult[] = [];
   const work = async (queue: string[]) => {
+    await using shared = settings.sharesProcesses ? new SharedProcess() : null;
     for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
       if (signal.aborted) return;
-      const result = await runOne(options, file, settings.fileTimeoutMs);
+      const result = await runOne(options, file, settings.fileTimeoutMs, shared);
       results.push(result);
       if (!signal.aborted) print(describeFile(result, options.isVerbose));
     }
@@ -55,6 +56,7 @@ async function runOne(
   options: RunTierOptions,
   file: string,
   timeoutMs: number,
+  shared: SharedProcess | null,
 ): Promise<FileResult> {
   const { root, signal, print } = options;
   const process = { root, file, timeoutMs, signal };
@@ -62,7 +64,7 @@ async function runOne(
     // Minutes long, and its own lines are what a person watches.
     return await runProgram({ ...process, args: ['--short'], onOutput: print });
   }
-  const result = await runTestFile(process);
+  const result = await (shared?.run(process) ?? runTestFile(process));
   return options.failsOnSkip ? failRequiredSkips(result) : result;
 }
 

@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { killGroup } from '@radondb/tools';
+import { type Ended, ProcessGroup, type WatchOptions } from './process-group.ts';
+import type { SharedProcessRequest } from './shared-process-main.ts';
 import {
   countRecords,
   type FailedTest,
@@ -25,35 +25,62 @@ export type FileResult = {
   readonly output: string;
 };
 
-export type TestProcessOptions = {
+export type TestProcessOptions = WatchOptions & {
   /** The repository's root; also the working directory. */
   readonly root: string;
   readonly file: string;
-  readonly timeoutMs: number;
-  readonly signal: AbortSignal;
-  /** Called with output as it comes. */
-  readonly onOutput?: (text: string) => void;
 };
 
-type Ended = { readonly code: number | null; readonly output: string; readonly isLate: boolean };
-
-// What a test's clean-up may take after SIGTERM before the rest is killed.
-const GRACE_MS = 5_000;
+const SHARED_MAIN = fileURLToPath(new URL('shared-process-main.ts', import.meta.url));
 const REPORTER = fileURLToPath(new URL('event-reporter.ts', import.meta.url));
 
 /** Runs one test file in a process group of its own and counts what its tests did. */
 export async function runTestFile(options: TestProcessOptions): Promise<FileResult> {
-  const dir = await mkdtemp(join(tmpdir(), 'radondb-tests-'));
-  const startedAt = performance.now();
-  try {
-    const records = join(dir, 'records');
-    const ended = await runGroup(options, [
+  return await countTests(options, (records) =>
+    new ProcessGroup(options.root, [
       '--test-reporter=spec',
       '--test-reporter-destination=stdout',
       `--test-reporter=${REPORTER}`,
       `--test-reporter-destination=${records}`,
       options.file,
-    ]);
+    ]).watch(options),
+  );
+}
+
+/** Runs test files one after another in one process, and starts another when that has ended. */
+export class SharedProcess {
+  #group: ProcessGroup | undefined;
+  #files: string[] = [];
+
+  async run(options: TestProcessOptions): Promise<FileResult> {
+    if (this.#group === undefined || this.#group.hasEnded) {
+      this.#group = new ProcessGroup(options.root, [SHARED_MAIN], { hasChannel: true });
+      this.#files = [];
+    }
+    const [group, { file }] = [this.#group, options];
+    const result = await countTests(options, (records) =>
+      group.watch(options, JSON.stringify({ file, records } satisfies SharedProcessRequest)),
+    );
+    const earlier = this.#files.join(' ');
+    this.#files.push(file);
+    if (result.failed === 0 || earlier === '') return result;
+    return { ...result, output: `${result.output}earlier files in this process: ${earlier}\n` };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#group?.close();
+  }
+}
+
+async function countTests(
+  options: TestProcessOptions,
+  run: (records: string) => Promise<Ended>,
+): Promise<FileResult> {
+  const dir = await mkdtemp(join(tmpdir(), 'radondb-tests-'));
+  const startedAt = performance.now();
+  try {
+    const records = join(dir, 'records');
+    const ended = await run(records);
     const counts = countRecords(parseRecords(await readFile(records, 'utf8').catch(() => '')));
     const problems = problemsOf(ended, counts, options.timeoutMs);
     return {
@@ -76,7 +103,9 @@ export async function runProgram(
   options: TestProcessOptions & { readonly args: readonly string[] },
 ): Promise<FileResult> {
   const startedAt = performance.now();
-  const ended = await runGroup(options, [options.file, ...options.args]);
+  const ended = await new ProcessGroup(options.root, [options.file, ...options.args]).watch(
+    options,
+  );
   const late = ended.isLate ? [lateMessage(options.timeoutMs)] : [];
   const isPassed = ended.code === 0 && !ended.isLate;
   return {
@@ -101,50 +130,4 @@ function problemsOf(ended: Ended, counts: TestCounts, timeoutMs: number): string
 
 function lateMessage(timeoutMs: number): string {
   return `it took longer than ${timeoutMs / 1000} s and was killed`;
-}
-
-async function runGroup(options: TestProcessOptions, args: readonly string[]): Promise<Ended> {
-  const env = { ...process.env };
-  // Set when this runner itself runs in a test: the child would then speak node's own protocol.
-  delete env['NODE_TEST_CONTEXT'];
-  // Most of a short test's time is stripping types and compiling. Its children inherit the cache.
-  env['NODE_COMPILE_CACHE'] ??= join(options.root, '.build/compile-cache');
-  const child = spawn(process.execPath, ['--conditions=@radondb/source', ...args], {
-    cwd: options.root,
-    detached: true,
-    env,
-    stdio: ['ignore', 'pipe', 'pipe'],
-  });
-  let output = '';
-  const onText = (text: string) => {
-    output += text;
-    options.onOutput?.(text);
-  };
-  child.stdout.setEncoding('utf8').on('data', onText);
-  child.stderr.setEncoding('utf8').on('data', onText);
-  let isLate = false;
-  let grace: NodeJS.Timeout | undefined;
-  const stop = () => {
-    killGroup(child.pid, 'SIGTERM');
-    grace = setTimeout(() => killGroup(child.pid, 'SIGKILL'), GRACE_MS);
-  };
-  const limit = setTimeout(() => {
-    isLate = true;
-    stop();
-  }, options.timeoutMs);
-  options.signal.addEventListener('abort', stop, { once: true });
-  if (options.signal.aborted) stop();
-  try {
-    const code = await new Promise<number | null>((resolve, reject) => {
-      child.once('error', reject);
-      // What a test left behind in its group holds the pipes open, and would hold 'close' up.
-      child.once('exit', () => killGroup(child.pid, 'SIGKILL'));
-      child.once('close', (it) => resolve(it));
-    });
-    return { code, output, isLate };
-  } finally {
-    clearTimeout(limit);
-    clearTimeout(grace);
-    options.signal.removeEventListener('abort', stop);
-  }
 }

@@ -15,15 +15,18 @@ export type TierSettings = {
   readonly needsMysqld: boolean;
   /** How many files run at once. */
   readonly concurrency: number;
+  /** Files that run one after another use the same process. */
+  readonly sharesProcesses?: true;
   /** A file that takes longer is killed and has failed. */
   readonly fileTimeoutMs: number;
 };
 
 export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
-  // Many unit tests wait for timers, sockets or the disk, so two files share each processor.
+  // Many unit tests wait for timers, sockets or the disk, so three files share each processor.
   unit: {
     needsMysqld: false,
-    concurrency: Math.min(2 * availableParallelism(), 8),
+    concurrency: Math.min(3 * availableParallelism(), 8),
+    sharesProcesses: true,
     fileTimeoutMs: 300_000,
   },
   smoke: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 420_000 },
