@@ -14,7 +14,9 @@ const REASON_MS = 5_000;
 const REASONS =
   /closed client sessions: (?!the connection to)|agent is shutting down|mysqld exited|killing mysqld|election started/;
 /** Release 0.1.0 has other messages. */
-const FORMER_REASONS = new RegExp(`${REASONS.source}|cluster log: revoke|clients are shut out`);
+const FORMER_REASONS = new RegExp(
+  `${REASONS.source}|cluster log: revoke|clients are shut out|proxy cut connections off`,
+);
 
 export async function checkRound(stage: Stage): Promise<void> {
   // The status can be older than a fault, but no write or session is.
