@@ -155,7 +155,7 @@ export interface MysqldServer {
       readonly beforeSwap: (unsound: string | null) => Promise<void>;
       /** The donor is of another cluster, so the clone gets this one's internal passwords. */
       readonly isForeign?: boolean;
-      readonly onProgress?: (p: { bytesDone: number; bytesTotal: number }) => void;
+      readonly onProgress?: (progress: CloneProgress) => void;
     },
   ): Promise<string | null>;
   /** Like `clone`, but the new data is what `loader` writes to a new server. It resumes. */
@@ -436,4 +436,11 @@ export type Peers = AgentClient<'member', string, [options?: CallOptions]>;
 export interface SettingChange {
   readonly name: string;
   readonly value: SettingLiteral | null;
+}
+
+export interface CloneProgress {
+  readonly bytesDone: number;
+  readonly bytesTotal: number;
+  /** The copy has not started, because the donor is serving another clone. */
+  readonly isDonorBusy?: true;
 }

@@ -149,7 +149,7 @@ describe('a clone', { skip }, () => {
     assert.deepEqual(await folders(), ['mysql']);
   });
 
-  it('ends only when no commit of its donor waits for an acknowledgement', async () => {
+  it('ends only when no commit of its donor waits for an acknowledgement, and the next one waits for it', async () => {
     const { user, password } = sandbox.credentials.application;
     const app = await primary.client(user, password);
     const late = await sandbox.running('late');
@@ -175,10 +175,21 @@ describe('a clone', { skip }, () => {
       });
     // Looks come five times a second; without a commit in its way it ends after one or two.
     await eventually('everything is copied', async () => looks > 25 || ended, 180_000);
+    const isQueued = Promise.withResolvers();
+    const next = await sandbox.running('next');
+    await next.server.kill();
+    const nextClone = next.server.clone(primary.source, {
+      signal: NEVER,
+      beforeSwap: NOTHING,
+      onProgress: ({ isDonorBusy }) => isDonorBusy && isQueued.resolve(),
+    });
+    await Promise.race([isQueued.promise, nextClone]);
     assert.equal(ended, false);
     await donor.server.sql.follow(primary.source, { acknowledge: true });
     await waiting;
-    await clone;
+    await Promise.all([clone, nextClone]);
+    const { executed } = await primary.server.sql.content();
+    assert.ok(equalGtids((await next.server.scan()).binlog, executed));
   });
 
   it('whose swap was cut short between its renames is put in place by whoever looks next', async () => {

@@ -72,7 +72,8 @@ async function clone(
       await answerForNothing(context, primaryship, signal);
       if (unsound !== null) await file.update({ unsound });
     },
-    onProgress: ({ bytesDone, bytesTotal }) => {
+    onProgress: ({ bytesDone, bytesTotal, isDonorBusy }) => {
+      if (isDonorBusy) memory.rebuild.progress = `waiting for another clone of ${donor} to finish`;
       if (bytesTotal > 0) memory.rebuild.progress = `${mib(bytesDone)} of ${mib(bytesTotal)} MiB`;
     },
   });
@@ -87,6 +88,7 @@ async function clone(
     throw error;
   } finally {
     memory.rebuild.isCloning = false;
+    memory.rebuild.progress = null;
   }
   memory.rebuild.clonedAtMs = context.clock.monotonicMs();
   memory.mysqld.hasData = await server.hasData();
@@ -99,7 +101,6 @@ async function clone(
     ...(file.record.outdated === true && { outdated: false }),
   });
   memory.rebuild.reset();
-  memory.rebuild.progress = null;
   memory.mysqld.forgetStartFailure();
   settle(context, 'Redundant');
   settle(context, ROOM_FINDING);

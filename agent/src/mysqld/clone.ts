@@ -2,7 +2,7 @@ import { rm } from 'node:fs/promises';
 import path from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isEmptyGtids, subtractGtids } from '@radondb/api/gtid';
-import { CloneError, quote, quoteAccount } from '@radondb/mysql/client';
+import { CloneError, isDonorBusy, quote, quoteAccount } from '@radondb/mysql/client';
 import {
   killServersOf,
   logSize,
@@ -14,7 +14,7 @@ import { messageOf } from '@radondb/runtime';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
-import type { ReplicationSource } from '../ports.ts';
+import type { CloneProgress, ReplicationSource } from '../ports.ts';
 import { recordBase } from './disk-content.ts';
 import { readDonorGtids } from './donor-gtids.ts';
 import { recordEmptiedTables } from './emptied-tables.ts';
@@ -27,6 +27,7 @@ import { adoptionFileContent } from './site-accounts.ts';
 /** To start a server and to end it. The cloned one recovers first and flushes last, as any of its size: a copy of hours must not be thrown away for that. */
 const PATIENCE_MS = { scratch: 60_000, closed: 600_000 } as const;
 const PROGRESS_EVERY_MS = 200;
+const BUSY_RETRY_MS = 2_000;
 /** A clone of terabytes takes hours; the signal ends it. */
 const CLONE_MS = 2_147_000_000;
 const KILL_MS = 10_000;
@@ -40,7 +41,7 @@ export interface CloneContext {
   /** The donor is of another cluster, and has other internal passwords. */
   readonly isForeign?: boolean;
   readonly connection: (dataFolder: string) => MysqldSqlAdapter;
-  readonly onProgress: (progress: { bytesDone: number; bytesTotal: number }) => void;
+  readonly onProgress: (progress: CloneProgress) => void;
 }
 
 /** Removes what an interrupted clone or initialise left. Its servers too: they would hold the ports. */
@@ -81,7 +82,7 @@ export async function fetchClone(
     await withServer(
       context,
       { folder: layout.scratch, mode: 'scratch', end: 'kill' },
-      async (sql) => await takeClone(sql, donor, context),
+      async (sql) => await takeCloneWhenFree(sql, donor, context),
     );
     await removeDurably(layout.scratch);
     // The donor's uuid is not cloned; should that ever change, two members would hand out the same GTIDs (I11).
@@ -122,6 +123,24 @@ export async function fetchClone(
       : new CloneError(`clone of ${donor.host}:${donor.port} failed: ${messageOf(error)}`, {
           cause: error,
         });
+  }
+}
+
+/** After a restore or a scale-up, several members need the same donor, possibly for hours each. */
+async function takeCloneWhenFree(
+  sql: MysqldSqlAdapter,
+  donor: ReplicationSource,
+  context: CloneContext,
+): Promise<void> {
+  for (;;) {
+    try {
+      return await takeClone(sql, donor, context);
+    } catch (error) {
+      if (!isDonorBusy(error)) throw error;
+    }
+    context.onProgress({ bytesDone: 0, bytesTotal: 0, isDonorBusy: true });
+    await removeDurably(context.layout.incoming);
+    await delay(BUSY_RETRY_MS, undefined, { signal: context.signal });
   }
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   CloneError,
-  MysqlStatementError,
+  isDonorBusy,
   OWN_DEFAULTS,
   only,
   quote,
@@ -28,8 +28,6 @@ import type { BackupSource, Donor, Job } from './job.ts';
 const PLUGINS = '--plugin-load=semisync_source.so;semisync_replica.so;mysql_clone.so';
 /** The empty server is thrown away, so nothing of it has to be durable. */
 const SCRATCH_ARGS = ['--innodb-flush-method=nosync', '--innodb-doublewrite=OFF'];
-const ER_CLONE_DONOR = 3862;
-const DONOR_BUSY = /\b3634\b/;
 const INTERRUPTED = /could not find existing clone/;
 /** A donor keeps the state of a killed recipient for five minutes. */
 const BUSY_PATIENCE_MS = 6 * 60_000;
@@ -107,10 +105,7 @@ async function cloneWhenFree(job: Job, order: CloneOrder, connections: Connectio
     try {
       return await clone(job, order, connections);
     } catch (error) {
-      const isFromDonor = error instanceof MysqlStatementError && error.errno === ER_CLONE_DONOR;
-      if (!isFromDonor || !DONOR_BUSY.test(error.message) || performance.now() > deadline) {
-        throw error;
-      }
+      if (!isDonorBusy(error) || performance.now() > deadline) throw error;
     }
     job.report({ phase: 'Waiting', message: `${order.donor.member} is serving another clone` });
     await rm(order.folder, { recursive: true, force: true });

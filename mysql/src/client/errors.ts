@@ -29,6 +29,12 @@ const ER_CLONE_DONOR = 3862;
 
 const NO_SPACE = /No space left on device|\berrno:? 28\b/i;
 
+/** A donor serves one clone at a time, and reports ER_CLONE_TOO_MANY_CONCURRENT_CLONES to others. */
+export function isDonorBusy(error: unknown): boolean {
+  const isFromDonor = error instanceof MysqlStatementError && error.errno === ER_CLONE_DONOR;
+  return isFromDonor && /\b3634\b/.test(error.message);
+}
+
 /** A clone failed; the data that was there before is there still. */
 export class CloneError extends Error {
   readonly code = 'CLONE';
