@@ -147,13 +147,20 @@ export class World implements AsyncDisposable {
     this.#list(resource).find((object) => keyOf(object.metadata) === keyOf(name));
 
   async reconcileUser(key: string, client: KubeClient = this.client): Promise<ReconcileResult> {
+    return await this.userController({ client })(key);
+  }
+
+  /** Unlike `reconcileUser`, it keeps its memory from one call to the next. */
+  userController({ client = this.client, read = this.read }) {
     const store = this.#store(MYSQL_USERS, USER_INDICES);
     const deps = {
       ...this.#deps(client),
+      read,
       usersOf: usersOf(store),
       databasesIn: databasesIn(this.#store(MYSQL_DATABASES, DATABASE_INDICES)),
     };
-    return await createMysqlUserReconcile(deps)(key, this.#context());
+    const reconcile = createMysqlUserReconcile(deps);
+    return (key: string) => reconcile(key, this.#context());
   }
 
   async reconcileDatabase(key: string, client: KubeClient = this.client): Promise<ReconcileResult> {

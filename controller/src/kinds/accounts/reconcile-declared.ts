@@ -76,22 +76,40 @@ export interface Published {
 }
 
 export function reconcileDeclared(kind: DeclaredKind, deps: DeclaredDeps): Reconcile {
+  const memories = new Map<string, Memory>();
   return async (key, { signal }) => {
     const object = deps.read(kind.resource, nameOfKey(key));
-    if (object === undefined) return { outcome: 'gone' };
-    return await new Run(kind, deps, object, signal).run();
+    if (object === undefined) {
+      memories.delete(key);
+      return { outcome: 'gone' };
+    }
+    const memory = memories.get(key) ?? { replacedVersion: undefined };
+    memories.set(key, memory);
+    return await new Run(kind, deps, { object, memory }, signal).run();
   };
+}
+
+interface Memory {
+  /** The resourceVersion that the latest write of the status has replaced. */
+  replacedVersion: string | undefined;
 }
 
 class Run {
   readonly #kind: DeclaredKind;
   readonly #deps: DeclaredDeps;
   readonly #signal: AbortSignal;
+  readonly #memory: Memory;
   #object: KubeObject;
   #planned: Planned | undefined;
   #published: Published | undefined;
 
-  constructor(kind: DeclaredKind, deps: DeclaredDeps, object: KubeObject, signal: AbortSignal) {
+  constructor(
+    kind: DeclaredKind,
+    deps: DeclaredDeps,
+    { object, memory }: { readonly object: KubeObject; readonly memory: Memory },
+    signal: AbortSignal,
+  ) {
+    this.#memory = memory;
     this.#kind = kind;
     this.#deps = deps;
     this.#object = object;
@@ -212,7 +230,7 @@ class Run {
 
   async #say(verdict: Verdict, fields: Readonly<Record<string, unknown>> | null): Promise<void> {
     const { apiVersion, kind, metadata } = this.#object;
-    const { name, namespace = 'default', generation } = metadata;
+    const { name, namespace = 'default', generation, resourceVersion } = metadata;
     const before = recordOf(this.#object['status']);
     const { conditions: known, observedGeneration: _known, ...kept } = before;
     const said = this.#published?.verdict ? { ...verdict, keepsReady: false } : verdict;
@@ -229,15 +247,19 @@ class Run {
       ...this.#published?.status,
     };
     const status = Object.fromEntries(Object.entries(all).filter(([, it]) => it !== undefined));
-    if (isDeepStrictEqual(before, status)) return;
+    // A change of the status starts no reconcile, so a stale cache must cause a conflict and a retry.
+    const isStale = this.#memory.replacedVersion === resourceVersion;
+    if (!isStale && isDeepStrictEqual(before, status)) return;
     if (verdict.state === 'stalled' && !isStalledSo(before, verdict))
       this.#tell('Warning', E.stalled, verdict.message);
     const { client } = this.#deps;
-    const object = { apiVersion, kind, metadata: { name, namespace }, status };
-    await client.apply(this.#kind.resource, object, {
+    const object = { apiVersion, kind, metadata: { name, namespace, resourceVersion }, status };
+    const written = await client.apply(this.#kind.resource, object, {
       ...{ signal: this.#signal, fieldManager: STATUS_MANAGER },
       ...{ force: true, subresource: 'status' },
     });
+    const hasChanged = written.metadata.resourceVersion !== resourceVersion;
+    this.#memory.replacedVersion = hasChanged ? resourceVersion : undefined;
   }
 
   #tellWarnings({ warnings = [] }: AccountsAnswer): void {
