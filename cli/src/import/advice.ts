@@ -4,7 +4,8 @@ import type { SqlError } from '@radondb/mysql/client';
 const DENIED =
   'Import has only the privileges of the application account. If the account may not create the database, declare it as a MysqlDatabase, or load the dump into another one with --database.';
 const PACKET = 'Raise spec.mysql.config.max_allowed_packet.';
-const FAILOVER = 'The primary is changing. Wait until the cluster is ready.';
+const READ_ONLY =
+  'If spec.readOnly is set, remove it. Otherwise the primary is changing, so wait until the cluster is ready.';
 const LONG_KEY =
   'Index a prefix of the column, or keep it unique with a key on a generated column that holds its hash.';
 const CHECK = 'Remove the CHECK constraint, or enforce it with a trigger.';
@@ -27,9 +28,9 @@ const ADVICE: Readonly<Record<number, string>> = {
   1227: 'Import has only the privileges of the application account. Remove the statement from the file.',
   1273: 'Replace the collation in the file with one that SHOW COLLATION lists.',
   1286: 'Replace the engine with InnoDB.',
-  1290: FAILOVER,
+  1290: READ_ONLY,
   1301: PACKET,
-  1836: FAILOVER,
+  1836: READ_ONLY,
   3102: 'Make it an ordinary column, or compute the value in a view.',
   3750: 'Give the table a primary key.',
   3763: 'Make it an ordinary column, or compute the value in a view.',
