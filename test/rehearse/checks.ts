@@ -8,6 +8,8 @@ import { addressOf, holds, type Site, until } from './site.ts';
 import type { Stage } from './stage.ts';
 
 const ACCESS_MS = 120_000;
+/** For an unknown user, MySQL 8.4 picks a random plugin, which may not be loaded (1524). */
+const REFUSED_LOGIN = [1045, 1524, 3118];
 /** How far apart a closed session and its reason may be. */
 const REASON_MS = 5_000;
 /** What an agent or a proxy logs when it closes the sessions of a primary. */
@@ -133,7 +135,7 @@ async function checkLogins({ accounts, formerAppPasswords }: Stage, site: Site, 
     site
       .session(async () => true, { ...address, user, password })
       .catch((error) =>
-        [1045, 3118].includes(error.cause?.errno) ? false : Promise.reject(error),
+        REFUSED_LOGIN.includes(error.cause?.errno) ? false : Promise.reject(error),
       );
   const app = { password: null, former: formerAppPasswords };
   for (const [user, { password, former }] of [...accounts, ['app', app] as const]) {
