@@ -39,7 +39,7 @@ const PASSING: ReadonlySet<number> = new Set([
   1053, 1317, 3032, 3169,
 ]);
 /** This one account or its schema was changed. Replicas and clients have others. */
-const OF_ACCOUNT: ReadonlySet<number> = new Set([1044, 1045, 1049, 1820, 1862, 3118, 3955]);
+const OF_ACCOUNT: ReadonlySet<number> = new Set([1044, 1045, 1049, 1524, 1820, 1862, 3118, 3955]);
 
 /** Never rejects. */
 export async function tryLogin({ caFile, ...login }: Login): Promise<LoginOutcome> {

@@ -91,6 +91,10 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     /error (1045|1130|3118|1862)/,
     'Check the user and password, and that the account is unlocked and may connect from this address.',
   ],
+  [
+    /error 1524/,
+    'Check that the user exists and uses caching_sha2_password. MySQL 8.4 also gives this error for unknown users.',
+  ],
   [/error 3159/, 'The source requires TLS. Choose a TLS mode other than Disabled.'],
   [
     /does not support secure/i,

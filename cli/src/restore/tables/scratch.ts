@@ -17,7 +17,8 @@ const NAME_LENGTH = 40;
 const DELETION_MS = 5 * 60_000;
 const LOGIN_MS = 60_000;
 const LOOK_EVERY_MS = 250;
-const ACCESS_DENIED = 'MySQL error 1045:';
+/** MySQL 8.4 can report error 1524 for an account that does not exist yet. */
+const ACCESS_DENIED = /MySQL error (1045|1524):/;
 
 /** Always the same, so that a workload identity can trust its ServiceAccount. */
 export function scratchName(cluster: string): string {
@@ -62,7 +63,7 @@ export async function connectToScratch(login: Login, signal: AbortSignal): Promi
       return await connectToPrimary(login);
     } catch (error) {
       // A failed login ends the connection, so its SqlError has no errno.
-      const isDenied = messageOf(error).includes(ACCESS_DENIED);
+      const isDenied = ACCESS_DENIED.test(messageOf(error));
       if (!isDenied || performance.now() > endMs) throw error;
       await sleep(LOOK_EVERY_MS, undefined, { signal });
     }
