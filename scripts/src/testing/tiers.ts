@@ -33,7 +33,8 @@ export const TIER_SETTINGS: Readonly<Record<TierName, TierSettings>> = {
   // These mostly wait for servers to start and for timeouts.
   integration: { needsMysqld: true, concurrency: 3, fileTimeoutMs: 600_000 },
   chaos: { needsMysqld: true, concurrency: 1, fileTimeoutMs: 900_000 },
-  long: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 900_000 },
+  // With an empty cache, some of these first build a program with Go.
+  long: { needsMysqld: true, concurrency: 2, fileTimeoutMs: 1_800_000 },
 };
 
 const { workspaces } = JSON.parse(
