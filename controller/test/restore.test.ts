@@ -150,6 +150,12 @@ describe('spec.bootstrap.restore', () => {
     assert.equal(plan({ last: open }).status.phase, 'Skipped');
   });
 
+  it('does not hide why a cluster on retained volumes has no primary', () => {
+    const status = { restore: plan({ last: { disk: null } }).status };
+    assert.equal(status.restore.phase, 'Restoring');
+    assert.equal(plan({ status, last: { disk: { hasData: true } } }).status, undefined);
+  });
+
   it('retries after a pause, unless the failure is permanent', () => {
     const failing = (mayPass) => ({
       restore: { id: plan({}).actions[0].order.id, state: 'failed', failure: { mayPass } },

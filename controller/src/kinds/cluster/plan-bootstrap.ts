@@ -46,6 +46,8 @@ export function planBootstrap(
   const own = first?.restore?.id === id ? first.restore : null;
   if (openPrimary(observation) !== null) return only(outcomeOf(before, own));
   if (before?.cutover?.from === kept.clusterId || kept.isRestoring !== true) return only(before);
+  // Nothing is restored onto retained volumes, so the members explain why there is no primary yet.
+  if (reports.some(hasData)) return only(undefined);
   const { bootstrapSnapshot: snapshot } = observation;
   if (snapshot !== undefined && 'problem' in snapshot)
     return only({
@@ -56,8 +58,14 @@ export function planBootstrap(
   // A reader's data is also evidence that the cluster is not new.
   const readers = own?.isEmpty === true ? (kept.readers ?? []) : [];
   const all = [...reports, ...readers.map(({ name }) => observation.reports.get(name) ?? null)];
-  if (first === null || !all.every(isEmpty))
-    return only({ phase: 'Restoring', message: 'Waiting for all members to start without data.' });
+  if (first === null || !all.every(isEmpty)) {
+    const reader = all.find(hasData)?.member;
+    const message =
+      reader === undefined
+        ? 'Waiting for all members to start. Volumes that already have data are kept.'
+        : `The store and the voters are empty, but ${reader} has data, so the cluster does not start empty.`;
+    return only({ phase: 'Restoring', message });
+  }
   const reported =
     own && statusOf(own, { first, retryAt: before?.retryAt, nowMs: observation.nowMs });
   if (reported !== null) return only(reported);
@@ -132,6 +140,10 @@ function statusOf(
   if (!mayPass) return { phase: 'Failed', reason, message };
   const { nowMs, retryAt = new Date(nowMs + RETRY_MS).toISOString() } = seen;
   return nowMs < Date.parse(retryAt) ? { phase: 'Failed', reason, message, retryAt } : null;
+}
+
+function hasData(report: MemberReport | null): boolean {
+  return report?.disk?.hasData === true;
 }
 
 function isEmpty(report: MemberReport | null): boolean {
