@@ -36,8 +36,7 @@ export function planBootstrap(
 ): BootstrapPlan {
   const before = (observation.cluster['status'] as MysqlClusterStatus | undefined)?.restore;
   const only = (status: BootstrapStatus | undefined): BootstrapPlan => ({ status, actions: [] });
-  const isOver = before?.phase === 'Restored' || before?.phase === 'Skipped';
-  if (cluster?.spec.bootstrap?.restore === undefined || kept === null || isOver)
+  if (cluster?.spec.bootstrap?.restore === undefined || kept === null || isOver(before))
     return only(before);
   const { restore } = cluster.spec.bootstrap;
   const id = attemptId(cluster);
@@ -58,14 +57,7 @@ export function planBootstrap(
   // A reader's data is also evidence that the cluster is not new.
   const readers = own?.isEmpty === true ? (kept.readers ?? []) : [];
   const all = [...reports, ...readers.map(({ name }) => observation.reports.get(name) ?? null)];
-  if (first === null || !all.every(isEmpty)) {
-    const reader = all.find(hasData)?.member;
-    const message =
-      reader === undefined
-        ? 'Waiting for all members to start. Volumes that already have data are kept.'
-        : `The store and the voters are empty, but ${reader} has data, so the cluster does not start empty.`;
-    return only({ phase: 'Restoring', message });
-  }
+  if (first === null || !all.every(isEmpty)) return only(waitingFor(all));
   const reported =
     own && statusOf(own, { first, retryAt: before?.retryAt, nowMs: observation.nowMs });
   if (reported !== null) return only(reported);
@@ -142,6 +134,19 @@ function statusOf(
   return nowMs < Date.parse(retryAt) ? { phase: 'Failed', reason, message, retryAt } : null;
 }
 
+function isOver(status: BootstrapStatus | undefined): boolean {
+  return status?.phase === 'Restored' || status?.phase === 'Skipped';
+}
+
+function waitingFor(reports: readonly (MemberReport | null)[]): BootstrapStatus {
+  const reader = reports.find(hasData)?.member;
+  const message =
+    reader === undefined
+      ? 'Waiting for all members to start. Volumes that already have data are kept.'
+      : `The store and the voters are empty, but ${reader} has data, so the cluster does not start empty.`;
+  return { phase: 'Restoring', message };
+}
+
 function hasData(report: MemberReport | null): boolean {
   return report?.disk?.hasData === true;
 }
@@ -152,7 +157,7 @@ function isEmpty(report: MemberReport | null): boolean {
 
 /** The conditions that a restore explains better than the members' reports. */
 export function bootstrapConditions(status: BootstrapStatus | undefined) {
-  if (status === undefined || status.phase === 'Restored' || status.phase === 'Skipped') return [];
+  if (status === undefined || isOver(status)) return [];
   const isFailed = status.phase === 'Failed';
   const reason = isFailed ? 'RestoreFailed' : 'Restoring';
   const message = isFailed ? `The restore failed: ${status.message}` : status.message;
