@@ -11,10 +11,10 @@ import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
 const SOURCE = join(import.meta.dirname, '../support/aged-archive-process.ts');
 
 test('a million segments cost as much as 20,000', async (t) => {
-  // The agent's workers are bundled too, and have the same option.
+  // The agent's workers are bundled too, and have these options in a member of 1Gi.
   const program = await bundleAgent(SOURCE, join(aFolder(t), 'program.mjs'));
   const measure = async (size) => {
-    const args = ['--max-semi-space-size=2', program, String(size)];
+    const args = ['--max-semi-space-size=2', '--max-old-space-size=128', program, String(size)];
     const run = promisify(execFile)(process.execPath, args, { signal: t.signal });
     return JSON.parse((await run).stdout);
   };
