@@ -362,7 +362,7 @@ for (const [series, { installation, skip }] of Object.entries(sources)) {
     });
 
     it('reads compressed, tagged and very large transactions', {
-      skip: series === '5.7',
+      skip: series === '5.7' && 'optional: MySQL 5.7 has no compressed or tagged transactions',
     }, async () => {
       await source.sql(
         'CREATE TABLE doc (j JSON, b LONGBLOB, id INT PRIMARY KEY)',

@@ -98,6 +98,12 @@ export function describeShape(target: () => KubectlTarget): void {
         BackupSchedule: { clusterRef, schedule: '@daily' },
         Restore: { clusterRef, clusterId: 'c.1' },
       };
+      // Some installations of kubectl run the server's version, and before 1.32 it cannot apply a status.
+      const { clientVersion } = JSON.parse(await run(target(), ['version', '-o', 'json']));
+      const write =
+        Number.parseInt(clientVersion.minor, 10) >= 32
+          ? ['apply', '--server-side', '--force-conflicts']
+          : ['patch', '--type=merge', '-p', '{"status":{"observedGeneration":1}}'];
       for (const { kind, singular } of KINDS) {
         const object = objectOf(kind, 'unseen', specs[kind]);
         const created = await run(
@@ -109,7 +115,7 @@ export function describeShape(target: () => KubectlTarget): void {
         assert.deepEqual((await read(singular, 'unseen')).status, { observedGeneration: -1 }, kind);
         await run(
           target(),
-          ['apply', ...IN, '--server-side', '--force-conflicts', '--subresource=status', '-f', '-'],
+          [...write, ...IN, '--subresource=status', '-f', '-'],
           JSON.stringify({ ...object, spec: undefined, status: { observedGeneration: 1 } }),
         );
         assert.deepEqual((await read(singular, 'unseen')).status, { observedGeneration: 1 }, kind);
