@@ -42,7 +42,7 @@ describe('administration of a cluster', { skip }, () => {
       adminKubeconfigPath: join(demo.data, 'kubeconfig'),
       directory: demo.folder,
     };
-    const { code, stdout, stderr } = await kubectl(target, args, { stdin });
+    const { code, stdout, stderr } = await kubectl(target, args, { stdin, timeoutMs: 330_000 });
     assert.equal(code, 0, stderr);
     return stdout;
   }
@@ -112,7 +112,8 @@ describe('administration of a cluster', { skip }, () => {
   });
 
   it('a table without a primary key is reported, and the cluster stays Ready', async () => {
-    await kube(['wait', '--for=condition=TablesWithoutPrimaryKey', 'myc/demo', '--timeout=50s']);
+    // The agent pauses for a hundred times the duration of its last check.
+    await kube(['wait', '--for=condition=TablesWithoutPrimaryKey', 'myc/demo', '--timeout=300s']);
     await kube(['wait', '--for=condition=Ready', 'myc/demo', '--timeout=50s']);
     assert.match((await demo.run('doctor')).out, /without a primary key.*app\.keyless/u);
   });
