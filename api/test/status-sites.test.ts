@@ -78,6 +78,17 @@ test('the active site stays Ready without its standby', () => {
   assert.equal(condition(status, 'SiteLinked'), 'False PeerUnreachable');
 });
 
+test('an active site does not claim that a standby in a later term follows it', () => {
+  const withPeerIn = (term) =>
+    statusOf({
+      spec: { sites: { ...WEST, active: 'west' } },
+      site: { role: 'active', active: 'west', lead: null },
+      link: { ...UP, peer: { role: 'standby', term } },
+    });
+  assert.equal(condition(withPeerIn(1), 'StandbyCurrent'), 'True StandbyFollowing');
+  assert.equal(condition(withPeerIn(9), 'StandbyCurrent'), 'False StandbyStopped');
+});
+
 test('a switch that the members have not made yet is not Ready', () => {
   const status = statusOf({ spec: { sites: { ...WEST, active: 'west', term: 2 } } });
   assert.equal(condition(status, 'Ready'), 'False SiteSwitchPending');

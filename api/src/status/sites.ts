@@ -162,6 +162,10 @@ function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): Con
   const lead = status?.role === 'Standby' ? primaryOf(view) : null;
   if (lead?.mysql?.sqlRunning === false && lead.mysql.lastError !== null)
     return say('False', 'StandbyStopped', `${lead.member} cannot apply: ${lead.mysql.lastError}`);
+  if (isBehindItsStandby(status)) {
+    const message = `The standby is in a later term and does not replicate from this site. If this site was re-created without its data, promote the standby.`;
+    return say('False', 'StandbyStopped', message);
+  }
   const archiveError = lead?.link?.archive?.error;
   const archive =
     status?.via === 'archive'
@@ -183,6 +187,11 @@ function standbyCurrent(view: ClusterView, status: SitesStatus | undefined): Con
     return say('False', 'StandbyLagging', message);
   }
   return say('True', 'StandbyFollowing', `The standby follows ${status.active}.`);
+}
+
+function isBehindItsStandby(status: SitesStatus | undefined): boolean {
+  if (status?.role !== 'Active' || status.peer?.role !== 'Standby') return false;
+  return status.peer.term > status.term;
 }
 
 function specMissing({ active, term }: SitesStatus): ConditionDraft {
