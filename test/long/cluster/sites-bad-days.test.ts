@@ -44,8 +44,18 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     east.box.eventually(what, () => look().catch(() => false));
   const insert = (site: Site) => query(site, `INSERT INTO app.t VALUES (${++lastRow})`);
   const roleOf = async (site: Site) => (await site.status()).sites?.role;
-  const switchTo = (site: Site) =>
-    command(east, 'site', 'switch', 'east', '--to', site.name, '--timeout', '60s');
+  const switchTo = async (site: Site, retries = 2) => {
+    // The command refuses to switch until the status shows that a cut link is back.
+    await replicates(site === east ? west : east, site);
+    await site.until('its link is up', (it) => it.sites?.link === 'Up');
+    try {
+      return await command(east, 'site', 'switch', 'east', '--to', site.name, '--timeout', '60s');
+    } catch (error) {
+      // A request that was sent during the cut can time out after it.
+      if (retries === 0 || !String(error).includes('its link is down')) throw error;
+      return await switchTo(site, retries - 1);
+    }
+  };
   const promote = (site: Site) =>
     command(site, 'site', 'promote', site.name, '--accept-data-loss', '--timeout', '60s');
 
@@ -110,7 +120,9 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
     await replicates(east, west);
   });
-  afterEach(() => sites.mendLink());
+  afterEach(() => {
+    if ([east, west].some(({ relay }) => relay.isCut || relay.cutsWhen)) sites.mendLink();
+  });
   after(() => sites.close());
 
   it('shows role, link and lag in the metrics and on the status page', async (t) => {
@@ -309,6 +321,17 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     assert.ok(wasArchived, 'the diverged row must have been in the archive');
   });
 
+  it('restores from that timeline without the discarded transactions', async () => {
+    await command(east, 'backup', 'create', 'east');
+    await write(east);
+    const rows = await query(east, 'SELECT n FROM app.t');
+    const now = new Date();
+    await east.until('it is archived', (it) => new Date(it.recoverable?.at(-1)?.to) >= now);
+    const table = ['--table', 'app.t', '--as', 'restored', '--to-time', now.toISOString()];
+    await command(east, 'restore', 'east', ...table, '--yes', '--timeout', '200s');
+    assert.deepEqual(await query(east, 'SELECT n FROM app.restored'), rows);
+  });
+
   it('clones again when neither the binlog nor the archive has what it lacks', async () => {
     const clones = await counter(west, 'logs/agent.log', '"msg":"clone completed"');
     // A stopped agent cannot apply the archive before it is deleted.
@@ -354,19 +377,44 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
     await replicates(east, west);
   });
 
-  it('keeps its data when the active site is created again, empty', async () => {
-    await hasAllRows(west);
+  async function createEastAgain(change: object = {}): Promise<void> {
     const { dataDir } = await firstMember(east);
     const create = await prune(east);
     await withKube(east, ({ client, call }) =>
       client.delete(PERSISTENT_VOLUME_CLAIMS, named('data-east-0'), call),
     );
     await eventually('the folder is removed', async () => !existsSync(dataDir));
-    await create();
+    await create(change);
+  }
+
+  it('keeps its data when the active site is created again, empty', async () => {
+    await hasAllRows(west);
+    await createEastAgain();
     assert.match(await reports(west, 'NoActiveSite'), /Promote the one that has the data/);
     assert.deepEqual([await roleOf(west), await roleOf(east)], ['Standby', 'Standby']);
     await promote(west);
     await write(west);
     await hasAllRows(west);
+  });
+
+  it('also keeps it if the link is down meanwhile, and the empty site accepts writes', async () => {
+    await switchTo(east);
+    await replicates(east, west);
+    sites.cutLink();
+    // Without an answer from the other site, only the manifest of the first term opens a new site.
+    const { spec } = await objectOf(east);
+    await createEastAgain({ sites: { ...spec.sites, term: 1, discard: undefined } });
+    const create = () => query(east, 'CREATE TABLE app.t (n INT PRIMARY KEY)');
+    await eventually('the empty site accepts a write', async () => Boolean(await create()));
+    sites.mendLink();
+    await reports(west, 'StaleTerm');
+    assert.match(await reports(east, 'StandbyStopped'), /later term/);
+    await promote(west);
+    await write(west);
+    await hasAllRows(west);
+    await east.until('it is fenced', (it) => it.sites?.role === 'Standby');
+    // The fence may kill mysqld.
+    await eventually('mysqld runs', async () => Boolean(await query(east, 'SELECT 1', 'agent')));
+    await assert.rejects(insert(east), /read-only|offline/);
   });
 });
