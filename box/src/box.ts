@@ -90,8 +90,9 @@ export async function startBox(options: BoxOptions): Promise<Box> {
     );
   }
   const layout = await openDataFolder(options.dataFolder);
+  const log = createBoxLog(layout.boxLog);
   const lock = await takeLock(layout, options.command);
-  const box = new RunningBox(layout, lock, options);
+  const box = new RunningBox(layout, lock, log, options);
   try {
     await box.start();
     return box;
@@ -115,11 +116,11 @@ class RunningBox implements Box {
   readonly #ended = new AbortController();
   #phase: BoxInfo['phase'] = 'starting';
 
-  constructor(layout: BoxLayout, lock: Lock, options: BoxOptions) {
+  constructor(layout: BoxLayout, lock: Lock, log: Logger, options: BoxOptions) {
     this.layout = layout;
     this.#lock = lock;
     this.#options = options;
-    this.#log = createBoxLog(layout.boxLog);
+    this.#log = log;
   }
 
   get page(): string | null {

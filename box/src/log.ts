@@ -1,3 +1,5 @@
+import { mkdirSync, openSync } from 'node:fs';
+import { dirname } from 'node:path';
 import { dropUnwritable } from '@radondb/api';
 import { loggedErr, loggedError } from '@radondb/runtime';
 import { type Logger, pino } from 'pino';
@@ -6,13 +8,10 @@ const UNWRITTEN_BYTES = 1024 ** 2;
 
 /** The box's own log, in the form of the agents' so that both can be read together. */
 export function createBoxLog(file: string, { sync = false } = {}): Logger {
-  const output = pino.destination({
-    ...{ dest: file, append: true, sync, mkdir: true, mode: 0o600 },
-    maxLength: UNWRITTEN_BYTES,
-  });
-  // That there can be no file is an error of whoever begins, and told at once or instead of "ready".
-  if (sync) dropUnwritable(output);
-  else output.once('ready', () => dropUnwritable(output));
+  // pino would open the file in the background, and throw if the process exits before that.
+  mkdirSync(dirname(file), { recursive: true });
+  const dest = openSync(file, 'a', 0o600);
+  const output = dropUnwritable(pino.destination({ dest, sync, maxLength: UNWRITTEN_BYTES }));
   const err = pino.stdSerializers.wrapErrorSerializer(loggedErr);
   return pino({ name: 'box', base: {}, serializers: { err, error: loggedError } }, output);
 }
