@@ -69,7 +69,7 @@ function conflict({ wanted, peer }: SiteView, site: SiteState): Finding | null {
   if (site.role === 'standby' && peer?.role === 'active' && peer.term < site.term)
     return blocked(
       'StaleTerm',
-      `Site ${site.peer} is active in term ${peer.term}, but this site has reached term ${site.term}. Set spec.sites.term to ${next} on both sites.`,
+      `Site ${site.peer} is active in term ${peer.term}, but this site has reached term ${site.term}. If ${site.peer} was re-created without its data, promote this site. Otherwise, set spec.sites.term to ${next} on both sites.`,
     );
   return null;
 }

@@ -103,6 +103,13 @@ test('a reverted commit changes no role', () => {
   assert.deepEqual(decide(active, {}), ['rest', 'StaleTerm']);
 });
 
+test('a standby advises its own promotion if the active site is back in an earlier term', () => {
+  const view = { state: standby, wanted: wanted(), peer: east({ term: 1 }), isLinkUp: true };
+  const { reason, message } = siteFinding({ ...view, token: null });
+  assert.equal(reason, 'StaleTerm');
+  assert.match(message, /If east was re-created without its data, promote this site/);
+});
+
 test('D6: a source that is re-created is not followed, even with a leftover discard', () => {
   const empty = { ...WRITER, clusterId: 'new', uuid: V, base: `${V}:1` };
   const diverged = opened(standby, { kind: 'follow', writer: empty }, `${U}:1-9`);
