@@ -32,3 +32,11 @@ test('panels fit the grid and do not overlap', () => {
     }
   }
 });
+
+test('the highest lag of a cluster leaves out delayed readers', () => {
+  const summaries = panelQueries('demo').filter(
+    ({ query }) => query.includes('radondb_replica_lag_seconds') && !query.includes('by (pod)'),
+  );
+  assert.equal(summaries.length, 3);
+  for (const { name, query } of summaries) assert.match(query, /delayed=""/, name);
+});

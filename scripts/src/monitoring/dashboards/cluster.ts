@@ -15,6 +15,7 @@ const perPod = (expr: string) => ({ '{{pod}}': byPod(expr) });
 const STATEMENTS = 'command=~"select|insert|update|delete|replace|commit|rollback"';
 const VOLUME_USED = `1 - ${of('radondb_volume_available_bytes')} / radondb_volume_capacity_bytes`;
 const RECOVERABLE = `${of('radondb_recoverable_to_timestamp_seconds')} - (radondb_recoverable_from_timestamp_seconds > 0)`;
+const HIGHEST_LAG = `max(${of('radondb_replica_lag_seconds', 'delayed=""')})`;
 const FLAG = { redFrom: 1 };
 /** The value is 0 until there is a backup. */
 const latest = (name: string): string => `max(${of(`radondb_backup_last_${name}`)} > 0)`;
@@ -25,7 +26,7 @@ const ROWS: Rows = {
     stat('Members up', 'none', `sum(${of('radondb_mysqld_up')})`),
     firingAlerts(CLUSTER),
     stat('Queries', 'ops', `sum(${rate(status('questions'))})`),
-    stat('Highest lag', 's', `max(${of('radondb_replica_lag_seconds')})`, { redFrom: 60 }),
+    stat('Highest lag', 's', HIGHEST_LAG, { redFrom: 60 }),
     stat('Fullest volume', 'percentunit', `max(${VOLUME_USED})`, { redFrom: 0.85 }),
   ],
   Load: [

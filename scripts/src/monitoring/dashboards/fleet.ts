@@ -24,7 +24,7 @@ const max = (expr: string): string => `max by (namespace, mysql_cluster) (${expr
 const highest = (expr: string) => ({ '{{namespace}}/{{mysql_cluster}}': `topk(10, ${expr})` });
 
 const QUERIES = sum(`rate(${of('mysql_global_status_questions')}[$__rate_interval])`);
-const LAG = max(of('radondb_replica_lag_seconds'));
+const LAG = max(`radondb_replica_lag_seconds{${MEMBERS}, delayed=""}`);
 const CONNECTIONS = max(
   `${of('mysql_global_status_threads_connected')} / mysql_global_variables_max_connections`,
 );
