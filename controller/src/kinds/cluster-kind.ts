@@ -81,7 +81,7 @@ export const mysqlClusterKind: Kind = {
     }),
 };
 
-function clusterKeys({ metadata }: KubeObject): readonly string[] {
+export function clusterKeys({ metadata }: KubeObject): readonly string[] {
   const name = metadata.labels?.[CLUSTER_LABEL];
   if (name === undefined) return [];
   return [keyOf({ name, ...(metadata.namespace && { namespace: metadata.namespace }) })];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { BACKUPS } from '@radondb/kube/resources';
+import { CLUSTER_LABEL } from '@radondb/api';
+import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Registry } from 'prom-client';
 import { registerBackupMetrics } from '../../src/kinds/backup/metrics.ts';
 import { BackupWorld } from './world.ts';
@@ -97,7 +98,10 @@ describe('BackupRecent and the metrics', () => {
 
     const registry = new Registry();
     const { backups } = await world.deps();
-    const of = (resource) => ({ store: resource === BACKUPS ? backups : new Set(['shop/demo']) });
+    const of = (resource) => ({
+      store: resource === BACKUPS ? backups : new Set(['shop/demo']),
+      onEvent: () => {},
+    });
     registerBackupMetrics(registry, { of, read: world.read, hasSynced: true });
     const lines = (await registry.metrics()).split('\n');
     for (const [name, value] of Object.entries({
@@ -112,6 +116,40 @@ describe('BackupRecent and the metrics', () => {
         ),
         name,
       );
+  });
+
+  it('are computed again only after the cluster, its ConfigMap or a Backup has changed', async (t) => {
+    await using world = await BackupWorld.start({ automatic: false });
+    await world.addBackup('a');
+    const { backups } = await world.deps();
+    const handlers = new Map();
+    const of = (resource) => ({
+      store: resource === BACKUPS ? backups : new Set(['shop/demo']),
+      onEvent: (handler) => handlers.set(resource, handler),
+    });
+    const registry = new Registry();
+    registerBackupMetrics(registry, { of, read: world.read, hasSynced: true });
+    const reads = t.mock.method(backups, 'byIndex').mock;
+    const first = await registry.metrics();
+    assert.equal(await registry.metrics(), first);
+    assert.equal(reads.callCount(), 1);
+
+    for (const [resource, name] of [
+      [MYSQL_CLUSTERS, 'demo'],
+      [CONFIG_MAPS, 'demo-config'],
+      [BACKUPS, 'a'],
+    ]) {
+      reads.resetCalls();
+      const object = structuredClone(world.read(resource, { namespace: 'shop', name }));
+      object.metadata.labels = { [CLUSTER_LABEL]: 'demo' };
+      const metadata = { ...object.metadata, namespace: 'other' };
+      handlers.get(resource)({ type: 'added', object: { ...object, metadata } });
+      await registry.metrics();
+      assert.equal(reads.callCount(), 0, resource.kind);
+      handlers.get(resource)({ type: 'updated', object, old: object });
+      await registry.metrics();
+      assert.equal(reads.callCount(), 1, resource.kind);
+    }
   });
 });
 

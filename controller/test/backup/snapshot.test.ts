@@ -237,6 +237,7 @@ describe('a Backup with spec.snapshot', () => {
         const [registry, { backups }] = [new Registry(), await world.deps()];
         const of = (resource) => ({
           store: resource === BACKUPS ? backups : new Set(['shop/demo']),
+          onEvent: () => {},
         });
         registerBackupMetrics(registry, { of, read: world.read, hasSynced: true });
         return Number(/^radondb_backup_failed\S* (\d)/m.exec(await registry.metrics())[1]);

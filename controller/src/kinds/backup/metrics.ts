@@ -1,11 +1,18 @@
-/** Metrics of each cluster that has `spec.backup`, computed from the caches at each scrape. */
+/** Metrics of each cluster that has `spec.backup`, computed from the caches. */
 
 import { SCHEDULE_LABEL } from '@radondb/api/v1';
-import { nameOfKey } from '@radondb/kube';
-import { BACKUPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { type KubeObject, keyOf, keysFrom, nameOfKey } from '@radondb/kube';
+import { BACKUPS, CONFIG_MAPS, MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import { Gauge, type Registry } from 'prom-client';
 import type { Sources } from '../../sources.ts';
-import { backupsOf, isSnapshot, isUsable, type StoredBackup } from '../stored-backups.ts';
+import { clusterKeys } from '../cluster-kind.ts';
+import {
+  backupsOf,
+  clusterKeyOf,
+  isSnapshot,
+  isUsable,
+  type StoredBackup,
+} from '../stored-backups.ts';
 import { isFailure } from './outcome.ts';
 import { currentBackups, inCurrentTimeline, maxAgeMs } from './protection.ts';
 import { isStandby, readSourceCluster } from './source-cluster.ts';
@@ -29,7 +36,7 @@ type Values = Readonly<Record<keyof typeof METRICS, number>>;
 type Caches = Pick<Sources, 'of' | 'read' | 'hasSynced'>;
 
 export function registerBackupMetrics(registry: Registry, caches: Caches): void {
-  let scraped: (readonly [string, Values])[] = [];
+  const known = rememberValues(caches);
   const names = Object.keys(METRICS) as readonly (keyof Values)[];
   for (const which of names) {
     const [name, help] = METRICS[which];
@@ -39,10 +46,11 @@ export function registerBackupMetrics(registry: Registry, caches: Caches): void 
       labelNames: ['namespace', 'cluster', 'mysql_cluster'],
       registers: [registry],
       collect() {
-        // The gauges are collected in order, so the first reads the caches for all of them.
-        if (which === names[0]) scraped = caches.hasSynced ? [...valuesOf(caches)] : [];
         this.reset();
-        for (const [key, values] of scraped) {
+        if (!caches.hasSynced) return;
+        for (const key of caches.of(MYSQL_CLUSTERS).store.keys()) {
+          const values = known(key);
+          if (values === null) continue;
           const { namespace = '', name: cluster } = nameOfKey(key);
           this.set({ namespace, cluster, mysql_cluster: cluster }, values[which]);
         }
@@ -51,33 +59,45 @@ export function registerBackupMetrics(registry: Registry, caches: Caches): void 
   }
 }
 
-function* valuesOf(caches: Caches): Iterable<readonly [string, Values]> {
+/** Reading the Backups of 1,000 clusters at each scrape would block the event loop for seconds. */
+function rememberValues(caches: Caches): (key: string) => Values | null {
+  const known = new Map<string, Values | null>();
+  for (const [resource, keysOf] of [
+    [MYSQL_CLUSTERS, ({ metadata }: KubeObject) => [keyOf(metadata)]],
+    [CONFIG_MAPS, clusterKeys],
+    [BACKUPS, (backup: KubeObject) => [clusterKeyOf(backup)]],
+  ] as const)
+    keysFrom({ source: caches.of(resource), keysOf }).onKey((key) => known.delete(key));
+  return (key) => {
+    if (!known.has(key)) known.set(key, valuesOf(caches, key));
+    return known.get(key) ?? null;
+  };
+}
+
+function valuesOf(caches: Caches, key: string): Values | null {
   const seconds = (time: string | undefined): number => Date.parse(time ?? '') / 1_000 || 0;
-  for (const key of caches.of(MYSQL_CLUSTERS).store.keys()) {
-    const cluster = readSourceCluster(caches.read, key);
-    if (cluster?.spec.backup === undefined || isStandby(cluster.object.status)) continue;
-    const all = inCurrentTimeline(cluster, backupsOf(caches.of(BACKUPS).store, key));
-    const current = currentBackups(cluster, all);
-    const newest = current.findLast(isUsable)?.status;
-    // No later snapshot follows a failed one that a user has asked for.
-    const isPast = ({ metadata, status }: StoredBackup): boolean =>
-      status?.failure !== undefined &&
-      metadata.labels?.[SCHEDULE_LABEL] === undefined &&
-      seconds(status.completedAt) < seconds(newest?.completedAt);
-    const snapshots = all.filter((it) => isSnapshot(it) && !isPast(it));
-    // A good snapshot must not hide a failed backup in the store, nor the reverse.
-    const methods = [current, snapshots].map((it) => it.map(({ status }) => status));
-    const outcomes = methods.map(
-      (of) => of.findLast((it) => it?.verification)?.verification?.outcome,
-    );
-    const values = {
-      success: seconds(newest?.consistentAt),
-      maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
-      size: newest?.storedBytes ?? 0,
-      duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
-      failed: Number(methods.some((of) => of.findLast((it) => it?.completedAt)?.failure)),
-      unverified: Number(outcomes.some((it) => isFailure(it) || it === 'Incomplete')),
-    };
-    yield [key, values];
-  }
+  const cluster = readSourceCluster(caches.read, key);
+  if (cluster?.spec.backup === undefined || isStandby(cluster.object.status)) return null;
+  const all = inCurrentTimeline(cluster, backupsOf(caches.of(BACKUPS).store, key));
+  const current = currentBackups(cluster, all);
+  const newest = current.findLast(isUsable)?.status;
+  // No later snapshot follows a failed one that a user has asked for.
+  const isPast = ({ metadata, status }: StoredBackup): boolean =>
+    status?.failure !== undefined &&
+    metadata.labels?.[SCHEDULE_LABEL] === undefined &&
+    seconds(status.completedAt) < seconds(newest?.completedAt);
+  const snapshots = all.filter((it) => isSnapshot(it) && !isPast(it));
+  // A good snapshot must not hide a failed backup in the store, nor the reverse.
+  const methods = [current, snapshots].map((it) => it.map(({ status }) => status));
+  const outcomes = methods.map(
+    (of) => of.findLast((it) => it?.verification)?.verification?.outcome,
+  );
+  return {
+    success: seconds(newest?.consistentAt),
+    maxAge: maxAgeMs(cluster.spec.backup) / 1_000,
+    size: newest?.storedBytes ?? 0,
+    duration: seconds(newest?.completedAt) - seconds(newest?.startedAt),
+    failed: Number(methods.some((of) => of.findLast((it) => it?.completedAt)?.failure)),
+    unverified: Number(outcomes.some((it) => isFailure(it) || it === 'Incomplete')),
+  };
 }
