@@ -1,7 +1,7 @@
 #!/usr/bin/env -S node --conditions=@radondb/source
 import { randomBytes } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
-import { dropUnwritable } from '@radondb/api';
+import { compileParsers, dropUnwritable } from '@radondb/api';
 import { createKubeClient, createRuntimeMetrics, createTransport, runElected } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 /** The controller: wiring, signals and exit codes only. */
@@ -27,6 +27,7 @@ async function main(): Promise<number> {
   setFlagsFromString('--no-maglev');
   // By default, the heap may grow to several times the size of the caches between collections.
   setFlagsFromString('--heap-growing-percent=20');
+  compileParsers(true);
   let settings: Settings;
   try {
     settings = readSettings(process.argv.slice(2), process.env);

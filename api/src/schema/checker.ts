@@ -29,9 +29,16 @@ export function makeChecker(schema: TSchema): Checker {
   };
 }
 
+let areParsersCompiled = false;
+
+/** For a process that parses many values and can afford a stall at the first use of each schema. */
+export function compileParsers(isOn: boolean): void {
+  areParsersCompiled = isOn;
+}
+
 /**
- * A parse function: the value itself with its type, or the error that `refuse` makes. It interprets
- * the schema, because compiling that of a member report would stall an agent for 250 ms.
+ * A parse function: the value itself with its type, or the error that `refuse` makes. By default it
+ * interprets the schema, because compiling that of a member report would stall an agent for 250 ms.
  */
 export function makeParser<Schema extends TSchema>(
   schema: Schema,
@@ -39,7 +46,7 @@ export function makeParser<Schema extends TSchema>(
 ): (value: unknown) => Static<Schema> {
   const check = makeChecker(schema);
   return (value) => {
-    const problems = Check(schema, value) ? [] : check(value);
+    const problems = !areParsersCompiled && Check(schema, value) ? [] : check(value);
     if (problems.length > 0) throw refuse(problems);
     return value as Static<Schema>;
   };
