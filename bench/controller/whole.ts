@@ -27,6 +27,9 @@ const CONTROLLER = fileURLToPath(new URL('../../controller/src/main.ts', import.
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const NAMESPACE = 'fleet';
 const SCRAPE_PAUSE_MS = 2_000;
+const QUEUED = /^workqueue_depth\{[^}]*name="mysqlcluster"[^}]*\} (\S+)$/gm;
+const RECONCILES =
+  /^controller_runtime_reconcile_total\{[^}]*controller="mysqlcluster"[^}]*\} (\S+)$/gm;
 const MIB = 1024 * 1024;
 
 const { values } = parseArgs({
@@ -38,6 +41,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '30' },
     /** Seconds without a change that are measured; 1,000 clusters are all looked at within 30. */
     rest: { type: 'string', default: '35' },
+    /** The time limit of each step. */
     minutes: { type: 'string', default: '10' },
     profile: { type: 'string' },
     metrics: { type: 'string' },
@@ -51,7 +55,6 @@ const [clusters, rate, seconds] = [values.clusters, values.rate, values.seconds]
   number,
 ];
 const restMs = Number(values.rest) * 1_000;
-const deadline = performance.now() + Number(values.minutes) * 60_000;
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const load = (): string => loadavg()[0]?.toFixed(1) ?? '?';
 const logger = pino({ level: 'warn' }, pino.destination(2));
@@ -99,7 +102,8 @@ try {
     async () => {
       // A scrape reads every cluster, so frequent ones would be most of what is measured.
       await sleep(SCRAPE_PAUSE_MS, undefined, { signal });
-      return (await reconciles(controller)) >= clusters && (await isIdle(controller));
+      const text = await scrape(controller);
+      return sumOf(text, RECONCILES) >= clusters && sumOf(text, QUEUED) === 0;
     },
     () => '',
   );
@@ -109,9 +113,9 @@ try {
   if (restMs > 0) {
     // A whole round of looks, so that each cluster is looked at once at its own time.
     const rest = cpuTimes(controller.pid);
-    const looks = await reconciles(controller);
+    const looks = await metric(controller, RECONCILES);
     await sleep(restMs, undefined, { signal });
-    const looked = ((await reconciles(controller)) - looks) / (restMs / 1_000);
+    const looked = ((await metric(controller, RECONCILES)) - looks) / (restMs / 1_000);
     print(`at rest   ${looked.toFixed(0)} looks a second, ${await memoryOf(controller)}`);
     print(`  ${cpusBetween(rest, cpuTimes(controller.pid))}, load ${load()}`);
   }
@@ -292,29 +296,22 @@ async function startController(program: string): Promise<Running> {
   };
 }
 
-async function metric(running: Running | null, pattern: RegExp): Promise<number> {
-  if (running === null) return 0;
-  const text = await fetch(metricsOf(running))
+async function scrape(running: Running): Promise<string> {
+  return await fetch(metricsOf(running))
     .then((it) => it.text())
     .catch(() => '');
+}
+
+function sumOf(text: string, pattern: RegExp): number {
   return [...text.matchAll(pattern)].reduce((sum, [, value]) => sum + Number(value), 0);
+}
+
+async function metric(running: Running, pattern: RegExp): Promise<number> {
+  return sumOf(await scrape(running), pattern);
 }
 
 function metricsOf({ port }: Running): string {
   return `http://127.0.0.1:${port}/metrics`;
-}
-
-/** Nothing waits for a worker. */
-async function isIdle(running: Running | null): Promise<boolean> {
-  return (
-    (await metric(running, /^workqueue_depth\{[^}]*name="mysqlcluster"[^}]*\} (\S+)$/gm)) === 0
-  );
-}
-
-async function reconciles(running: Running | null): Promise<number> {
-  const mine =
-    /^controller_runtime_reconcile_total\{[^}]*controller="mysqlcluster"[^}]*\} (\S+)$/gm;
-  return await metric(running, mine);
 }
 
 async function memoryOf(running: Running): Promise<string> {
@@ -336,6 +333,7 @@ async function until(
   holds: () => boolean | Promise<boolean>,
   describe: () => string,
 ): Promise<void> {
+  const deadline = performance.now() + Number(values.minutes) * 60_000;
   while (!(await holds())) {
     if (performance.now() > deadline) throw new Error(`not in time: ${what}: ${describe()}`);
     // What is asked may be the controller, which has other things to do.
