@@ -115,6 +115,8 @@ describe('a replica', { skip }, () => {
     });
     const { executed, retrieved } = await b.server.sql.content();
     assert.ok(containsGtids(unionGtids(told, executed, retrieved), all), 'nothing goes in silence');
+    // `follow` restarted the applier, which counts as running until its second failure has stopped it.
+    await b.server.sql.stopApplier();
     await locally('DELETE FROM shop.t WHERE id = 4');
     admin.destroy();
     await b.server.sql.startApplier();
