@@ -125,7 +125,7 @@ class Controller implements RunningController {
       await Promise.all(sources.map((source) => source.whenSynced(ended)));
       // In one turn with the first look, so that nothing falls between it and the events.
       unsubscribe = sources.map((source) => source.onKey((key) => this.enqueue(key)));
-      this.#enqueueAll();
+      for (const key of this.#allKeys()) this.enqueue(key);
       cancelResync = this.#resyncLater();
       this.#pool.start();
       logger.info({ controller: name }, 'controller started');
@@ -154,16 +154,16 @@ class Controller implements RunningController {
     for (const each of this.#underWay) each.abort(reason);
   }
 
-  #enqueueAll(): void {
-    for (const source of this.#options.sources)
-      for (const key of source.allKeys()) this.enqueue(key);
+  #allKeys(): readonly string[] {
+    return this.#options.sources.flatMap((source) => [...source.allKeys()]);
   }
 
   #resyncLater(): () => void {
     // Spread, so that controllers that started together do not resync together.
     const delayMs = this.#times.resyncMs * (0.9 + this.#random() / 5);
     let cancel = this.#clock.setTimer(delayMs, () => {
-      this.#enqueueAll();
+      // Queued as events, the keys of a large fleet would delay the next real event.
+      this.#pool.spread(this.#allKeys(), delayMs / 4);
       cancel = this.#resyncLater();
     });
     return () => cancel();

@@ -18,6 +18,7 @@ import { aConfigMap, aFakeApi, aPod, aStored, silent, type TestApi } from './sup
 import { forEachCrashPoint } from './support/crashing-client.ts';
 import { create, put, remove } from './support/direct.ts';
 import { eventually } from './support/eventually.ts';
+import { ManualClock } from './support/manual-clock.ts';
 import { QUICK } from './support/mirror.ts';
 
 const TIMES = { ...CONTROLLER_TIMES, backoff: { baseMs: 1, maxMs: 20 } };
@@ -255,6 +256,24 @@ describe('the controller harness', () => {
     };
     start(api, reconcile, { times: { ...TIMES, resyncMs: 10 } });
     await eventually('it was looked at again', () => runs >= 3);
+  });
+
+  it('does not make a change wait for the resync of all other objects', async () => {
+    await using api = await aFakeApi();
+    for (let index = 0; index < 50; index += 1) create(api.server, aConfigMap(`map-${index}`));
+    const keys: string[] = [];
+    const reconcile: Reconcile = async (key) => {
+      await Promise.resolve();
+      if (keys.push(key) === 51) controller.enqueue('changed');
+      return DONE;
+    };
+    const clock = new ManualClock();
+    const { controller } = start(api, reconcile, { workers: 1, clock, random: () => 0.5 });
+    await eventually('each was reconciled once', () => keys.length === 50);
+    clock.advance(TIMES.resyncMs);
+    clock.advance(TIMES.resyncMs / 2);
+    await eventually('each was reconciled again', () => keys.length === 101);
+    assert.equal(keys.indexOf('changed'), 51);
   });
 });
 

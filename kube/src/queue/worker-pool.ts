@@ -51,6 +51,15 @@ export class WorkerPool {
     this.#pump();
   }
 
+  /** Schedules the keys evenly over a period. A key that is already scheduled earlier stays so. */
+  spread(keys: readonly string[], periodMs: number): void {
+    const { queue, clock } = this.#options;
+    const now = clock.now();
+    for (const [index, key] of keys.entries())
+      queue.addAfter(key, (periodMs * (index + 1)) / keys.length, now);
+    this.#pump();
+  }
+
   /** Takes no more keys. Resolves when the work under way has ended, however long that takes. */
   stop(): Promise<void> {
     this.#isStopped = true;
