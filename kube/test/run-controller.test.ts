@@ -258,6 +258,21 @@ describe('the controller harness', () => {
     await eventually('it was looked at again', () => runs >= 3);
   });
 
+  it('lets the event loop run between reconciles that only read the caches', async () => {
+    await using api = await aFakeApi();
+    for (let index = 0; index < 50; index += 1) create(api.server, aConfigMap(`map-${index}`));
+    let runs = 0;
+    const firstTurn = Promise.withResolvers<number>();
+    const reconcile: Reconcile = () => {
+      runs += 1;
+      if (runs === 1) setImmediate(() => firstTurn.resolve(runs));
+      return Promise.resolve(DONE);
+    };
+    start(api, reconcile, { workers: 4 });
+    assert.equal(await firstTurn.promise, 4);
+    await eventually('each was reconciled', () => runs === 50);
+  });
+
   it('does not make a change wait for the resync of all other objects', async () => {
     await using api = await aFakeApi();
     for (let index = 0; index < 50; index += 1) create(api.server, aConfigMap(`map-${index}`));

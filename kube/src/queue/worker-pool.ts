@@ -1,4 +1,5 @@
 /** Works a key queue off with a fixed number of workers. The shell of KeyQueue: clock, timers, promises. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Clock } from '../clock.ts';
 import type { KeyQueue, TakenKey } from './key-queue.ts';
 
@@ -88,6 +89,8 @@ export class WorkerPool {
     const { queue, clock, work } = this.#options;
     this.#startedAt.set(taken.key, clock.now());
     const result = await work(taken);
+    // Work that only reads the caches never waits. Thousands of such keys would block the lease renewal.
+    await nextTurn();
     this.#startedAt.delete(taken.key);
     const now = clock.now();
     if (result.kind === 'failed') {
