@@ -43,6 +43,8 @@ export class SyntheticNodes {
   #addresses = 0;
   /** Agents that answer. */
   agents = 0;
+  /** The clusters whose agents have received a request. */
+  readonly polled = new Set<string>();
 
   constructor(client: KubeClient, logger: Logger, signal: AbortSignal) {
     this.#client = client;
@@ -137,6 +139,7 @@ export class SyntheticNodes {
       (request, response) => {
         const caller = (request.socket as TLSSocket).getPeerCertificate().subject.CN;
         const answer = caller === 'operator/controller' ? answers.get(request.url) : undefined;
+        this.polled.add(cluster);
         request.resume();
         response.writeHead(answer === undefined ? 403 : 200).end(answer);
       },

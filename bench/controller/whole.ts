@@ -26,7 +26,6 @@ import { SyntheticNodes } from './synthetic-nodes.ts';
 const CONTROLLER = fileURLToPath(new URL('../../controller/src/main.ts', import.meta.url));
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const NAMESPACE = 'fleet';
-const SCRAPE_PAUSE_MS = 2_000;
 const QUEUED = /^workqueue_depth\{[^}]*name="mysqlcluster"[^}]*\} (\S+)$/gm;
 const RECONCILES =
   /^controller_runtime_reconcile_total\{[^}]*controller="mysqlcluster"[^}]*\} (\S+)$/gm;
@@ -95,19 +94,15 @@ try {
   );
   print(`machine   load ${load()} before the cold start`);
   const startedAt = performance.now();
+  nodes.polled.clear();
   const beforeStart = cpuTimes(null);
   controller = await startController(program);
   await until(
-    'every cluster was looked at',
-    async () => {
-      // A scrape reads every cluster, so frequent ones would be most of what is measured.
-      await sleep(SCRAPE_PAUSE_MS, undefined, { signal });
-      const text = await scrape(controller);
-      return sumOf(text, RECONCILES) >= clusters && sumOf(text, QUEUED) === 0;
-    },
-    () => '',
+    'every cluster has been polled',
+    () => nodes.polled.size >= clusters,
+    () => `${nodes.polled.size} of ${clusters} have`,
   );
-  print(`cold start  ${since(startedAt)} from exec until every cluster was reconciled`);
+  print(`cold start  ${since(startedAt)} from exec until every cluster was polled`);
   print(`  ${cpusBetween(beforeStart, cpuTimes(controller.pid))}`);
   print(`  ${await memoryOf(controller)}`);
   if (restMs > 0) {
@@ -117,6 +112,7 @@ try {
     await sleep(restMs, undefined, { signal });
     const looked = ((await metric(controller, RECONCILES)) - looks) / (restMs / 1_000);
     print(`at rest   ${looked.toFixed(0)} looks a second, ${await memoryOf(controller)}`);
+    print(`  ${await metric(controller, QUEUED)} clusters are overdue`);
     print(`  ${cpusBetween(rest, cpuTimes(controller.pid))}, load ${load()}`);
   }
   const beforeChanges = cpuTimes(controller.pid);
@@ -282,7 +278,7 @@ async function startController(program: string): Promise<Running> {
     lines.on('line', (line) => {
       const { msg, level, port: at } = JSON.parse(line);
       if (msg === 'controller runs') resolve(at);
-      else if (level >= 50) process.stderr.write(`${line}\n`);
+      else if (level >= 40) process.stderr.write(`${line}\n`);
     });
     void exited.then(() => reject(new Error('the controller has ended')));
   });
