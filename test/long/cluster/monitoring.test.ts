@@ -79,7 +79,9 @@ describe('a monitored cluster', { skip }, () => {
     const exported = await stack.api('label/__name__/values');
     const read = FEATURES.filter(({ feature }) => ['availability', 'server'].includes(feature))
       .flatMap((it) => it.rules)
-      .flatMap(({ expr }) => expr.match(/\b(mysql|radondb)_\w+/g) ?? []);
+      .flatMap(({ expr }) => expr.match(/\b(mysql|radondb)_\w+/g) ?? [])
+      // This is a label.
+      .filter((it) => it !== 'mysql_cluster');
     // This cluster has no finding and no second site, and a local webhook serves no metrics.
     const absent = /_(finding|site_|webhook_)/;
     const missing = read.filter((it) => !exported.includes(it) && !absent.test(it));

@@ -76,7 +76,7 @@ describe('radondb restore', { skip: 'reason' in found ? found.reason : false }, 
     await api((client, call) => client.create(RESTORES, again, { ...call, fieldManager: 'test' }));
     await demo.eventually('the refusal', async () => {
       const { status } = await api((client, call) => client.get(RESTORES, named('again'), call));
-      return status?.conditions[0].reason === 'TimelineChanged';
+      return status?.conditions?.[0].reason === 'TimelineChanged';
     });
   });
 
