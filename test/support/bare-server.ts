@@ -81,7 +81,8 @@ export async function startBareServer(installation: MysqlInstallation, options: 
   const kill = async () => {
     child.kill('SIGKILL');
     await exited;
-    for (const connection of connections.splice(0)) connection.destroy();
+    // After the driver's own `destroy`, a statement in progress would neither succeed nor fail.
+    for (const { connection } of connections.splice(0)) connection.stream.destroy();
   };
   const close = async () => {
     await kill();
