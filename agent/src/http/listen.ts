@@ -1,6 +1,7 @@
 /** Listeners for the agent's apps. */
 import { createServer, type RequestListener, type Server } from 'node:http';
 import { createServer as createHttpsServer } from 'node:https';
+import type { Socket } from 'node:net';
 import { openTlsFiles, type TlsSource } from '@radondb/agent-client';
 import type { EventLog } from '@radondb/runtime';
 
@@ -54,6 +55,12 @@ function listen(server: Server, options: ListenOptions, atEnd: () => void): Prom
   server.requestTimeout = 30_000;
   // Peers keep connections for a failover; they would lose a round trip if these were closed as idle.
   server.keepAliveTimeout = 600_000;
+  // `closeAllConnections` misses those in a TLS handshake, which would keep the agent running.
+  const sockets = new Set<Socket>();
+  server.on('connection', (socket) => {
+    sockets.add(socket);
+    socket.once('close', () => sockets.delete(socket));
+  });
   return new Promise((resolve, reject) => {
     let ended: () => void = () => {};
     const closed = new Promise<void>((done) => {
@@ -62,7 +69,7 @@ function listen(server: Server, options: ListenOptions, atEnd: () => void): Prom
     const end = (): void => {
       atEnd();
       server.close(() => ended());
-      server.closeAllConnections();
+      for (const socket of sockets) socket.destroy();
     };
     const failed = (error: Error): void => {
       signal.removeEventListener('abort', end);
