@@ -114,13 +114,18 @@ for (const [series, replicas] of [
 
     const kill = async (member: string, what: string) => {
       const members = await demo.members(NAME);
-      process.kill(members.find(({ name }) => name === member).local[what], 'SIGKILL');
+      const pid = members.find(({ name }) => name === member).local[what];
+      process.kill(pid, 'SIGKILL');
+      return pid;
     };
     await source.kill();
     await demo.until('the outage', ({ migration }) => migration.reason !== undefined, NAME);
     await source.start(...OPTIONS);
-    await kill(first.migration.lead, 'agentPid');
-    await demo.until('another epoch', ({ epoch }) => epoch > first.epoch, NAME);
+    const killed = await kill(first.migration.lead, 'agentPid');
+    // A single member that restarts within five seconds continues as the lead of the same epoch.
+    await demo.eventually('the restart of the agent', async () =>
+      (await demo.members(NAME)).every(({ local }) => local.agentPid && local.agentPid !== killed),
+    );
     writer.measure();
     await demo.ready(NAME);
     await demo.eventually('writes after both restarts', async () => writer.measure().written > 0);
