@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { pino } from 'pino';
 import { PODS } from '../src/resources.ts';
 import { aConfigMap, aFakeApi, aPod } from './support/builders.ts';
 import { create, put, remove } from './support/direct.ts';
@@ -154,6 +155,16 @@ describe('the reflector', () => {
     create(server, aConfigMap('a'));
     await mirror.agrees();
     assert.ok(mirror.rounds.includes('watch silent'));
+  });
+
+  it('does not warn about a quiet resource for which the server sends no bookmarks', async () => {
+    await using api = await aFakeApi();
+    api.server.faults.add(isWatch, { kind: 'mute-watch' });
+    const lines: string[] = [];
+    const logger = pino({ level: 'info' }, { write: (line) => lines.push(line) });
+    const mirror = startMirror(api, { logger, times: { ...QUICK, silenceMs: 20 } });
+    await eventually('a watch is renewed', () => mirror.rounds.includes('watch silent'));
+    assert.deepEqual(lines, []);
   });
 
   it('lists when watches stay silent one after the other', async () => {

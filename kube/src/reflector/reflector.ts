@@ -21,7 +21,7 @@ export interface ReflectorTimes {
   readonly minGapMs: number;
   /** The server ends a watch after this long, and up to a quarter longer. Seconds. */
   readonly watchSeconds: number;
-  /** A living server sends a bookmark about each minute. Milliseconds. */
+  /** Most servers send a bookmark about each minute, depending on their etcd. Milliseconds. */
   readonly silenceMs: number;
   /** For one page. Milliseconds. */
   readonly listTimeoutMs: number;
@@ -160,8 +160,10 @@ export class Reflector<T> implements Source<T> {
     } catch (error) {
       end = endOf(error);
       retryAfterMs = retryAfterOf(error);
+      // Silence is normal without bookmarks. If the server is gone, the next watch reports it.
+      const level = end === 'silent' ? 'debug' : 'warn';
       if (!signal.aborted)
-        this.#options.logger.warn(
+        this.#options.logger[level](
           { resource: this.name, kind, end, err: error },
           'cannot list or watch',
         );

@@ -45,6 +45,7 @@ export function startMirror(
     readonly project?: (object: KubeObject) => Seen;
     readonly random?: () => number;
     readonly pageSize?: number;
+    readonly logger?: typeof silent;
   } = {},
 ): Mirror {
   const rounds: string[] = [];
