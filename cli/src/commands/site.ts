@@ -7,7 +7,7 @@ import { type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { withAccess } from '../kube/with-access.ts';
 import { siteLines } from '../output/site-lines.ts';
 import { parseStatusFormat, type StatusFormat } from '../output/status-format.ts';
-import { type PairOptions, pairSites } from '../sites/pair.ts';
+import type { PairOptions } from '../sites/pair.ts';
 import {
   getSite,
   type PeerOptions,
@@ -61,6 +61,7 @@ function pairCommand(context: Context): Command {
     .addOption(timeoutOption(3_600_000))
     .action(async (name: string, options: PairOptions) => {
       const { terminal } = context;
+      const { pairSites } = await import('../sites/pair.ts');
       const done = await withAccess(context, options, (here) =>
         withPeerAccess(context, options, here, (there) =>
           pairSites([here, there], name, options, terminal),

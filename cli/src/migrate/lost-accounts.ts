@@ -1,7 +1,6 @@
 /** The source's accounts that cannot log in to the cluster, and that no MysqlUser replaces. */
 import type { MysqlUser } from '@radondb/api';
 import { MYSQL_USERS } from '@radondb/kube/resources';
-import { quote } from '@radondb/mysql/client';
 import { printable } from '@radondb/mysql/sql';
 import type { KubeAccess } from '../kube/connect.ts';
 
@@ -12,6 +11,7 @@ export async function undeclared(
   accounts: readonly string[] = [],
 ): Promise<readonly string[]> {
   if (accounts.length === 0) return [];
+  const { quote } = await import('@radondb/mysql/client');
   // A cutover does not require the permission to list them.
   const { items } = await client
     .list(MYSQL_USERS, { namespace }, call)
