@@ -1,9 +1,10 @@
 import { renameSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { FailoverRecord } from '@radondb/api';
 import { type BoxClient, boxLayout, connectBox } from '@radondb/box';
+import { Profile, type ProfileOptions } from '../support/profile.ts';
 import { parseStatus } from './cluster-status.ts';
 import { waysBetween } from './inject-network.ts';
 import { addressOf } from './injection.ts';
@@ -51,6 +52,8 @@ export interface LocalClusterOptions {
   readonly distanceMs: number;
   /** Null: no fault of disks and clocks is made. */
   readonly interposer: Interposer | null;
+  /** The fields of the manifest win, so give `writeManifest` the same profile. */
+  readonly profile?: ProfileOptions;
 }
 
 /**
@@ -58,6 +61,7 @@ export interface LocalClusterOptions {
  * the numbers on two cores.
  */
 export class LocalCluster implements ChaosCluster {
+  readonly profile: Profile;
   readonly #options: LocalClusterOptions;
   readonly #env: NodeJS.ProcessEnv;
   #connected: BoxClient | null = null;
@@ -66,6 +70,7 @@ export class LocalCluster implements ChaosCluster {
 
   constructor(options: LocalClusterOptions) {
     this.#options = options;
+    this.profile = new Profile(options.profile);
     this.#env = {
       RADONDB_LOCAL_BACKUPS: 'off',
       ...process.env,
@@ -78,11 +83,13 @@ export class LocalCluster implements ChaosCluster {
   async start(signal: AbortSignal): Promise<void> {
     const { dataFolder, manifestFile, interposer } = this.#options;
     this.#mayRun = true;
-    const args = ['up', '--detach', '--data', dataFolder, '-f', manifestFile];
-    const end = await this.#radondb(args, UP_DEADLINE_MS, {
-      signal,
-      env: interposer?.env ?? {},
-    });
+    await mkdir(dirname(dataFolder), { recursive: true });
+    const { args, env } = await this.profile.up(
+      ['up', '--detach', '--data', dataFolder, '-f', manifestFile],
+      { ...this.#env, ...interposer?.env },
+      dirname(dataFolder),
+    );
+    const end = await this.#radondb(args, UP_DEADLINE_MS, { signal, env });
     if (end.code !== 0) throw new Error(`radondb up ended with ${end.code}:\n${textOf(end)}`);
     const { distanceMs } = this.#options;
     if (distanceMs > 0)
@@ -107,6 +114,7 @@ export class LocalCluster implements ChaosCluster {
       port: Number(port),
       user: String(user),
       password: String(password),
+      ...this.profile.client,
     };
   }
 

@@ -81,7 +81,7 @@ async function measure(
   const startedAt = new Date().toISOString();
   const start = await lookAtMachine(folder);
   print(
-    `chaos: ${options.faults} faults, seed ${seed}, ${options.replicas} members, ${options.clients} clients, ${options.rate} operations/s`,
+    `chaos: ${options.faults} faults, seed ${seed}, ${options.replicas} members, ${options.clients} clients, ${options.rate} operations/s, ${cluster.profile}`,
   );
   const startedAtMs = nowMs();
   await cluster.start(signal);

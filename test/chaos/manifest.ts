@@ -1,16 +1,18 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { parseDocument } from 'yaml';
+import { Document, parse } from 'yaml';
+import { Profile, type ProfileOptions } from '../support/profile.ts';
 
-/** The sample cluster with that many members. Returns the manifest's path. */
+/** The sample cluster with that many members and the profile's settings. Returns the manifest's path. */
 export async function writeManifest(
   repository: string,
   folder: string,
   replicas: number,
   failoverDelay?: string,
+  profile?: ProfileOptions,
 ): Promise<string> {
   const sample = await readFile(join(repository, 'manifests/samples/cluster.yaml'), 'utf8');
-  const document = parseDocument(sample);
+  const document = new Document(new Profile(profile).over(parse(sample)));
   document.setIn(['spec', 'replicas'], replicas);
   if (failoverDelay) document.setIn(['spec', 'ha', 'failover', 'delay'], failoverDelay);
   const file = join(folder, 'chaos-cluster.yaml');

@@ -47,7 +47,7 @@ export interface Credentials {
   readonly port: number;
   readonly user: string;
   readonly password: string;
-  readonly ssl?: { readonly ca: string } | undefined;
+  readonly ssl?: { readonly ca?: string; readonly rejectUnauthorized?: boolean } | undefined;
 }
 
 export class MysqlDatabase implements ChaosDatabase {

@@ -1,5 +1,6 @@
 /** Sessions that are each in the middle of a transaction when an outage begins. */
-import mysql from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
+import { connectMysql } from '../support/profile.ts';
 
 export interface Login {
   readonly host: string;
@@ -11,7 +12,7 @@ export interface Login {
 const ANSWER_MS = 30_000;
 
 export async function connect({ host, port, user, password }: Login): Promise<mysql.Connection> {
-  const session = await mysql.createConnection({ host, port, user, password });
+  const session = await connectMysql({ host, port, user, password });
   session.on('error', () => {});
   return session;
 }

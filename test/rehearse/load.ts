@@ -134,7 +134,9 @@ export class Load {
 
   async #open(site: Site): Promise<Session> {
     // Only an unencrypted session can survive a switchover.
-    const connection = await site.connect(this.#random.next() < 0.5 ? { ssl: undefined } : {});
+    const connection = await site.connect(
+      this.#random.next() < 0.5 ? { ssl: site.box.profile.client.ssl } : {},
+    );
     try {
       await connection.rows('SET session_track_gtids = OWN_GTID, lock_wait_timeout = 20');
       for (;;) {

@@ -72,7 +72,7 @@ export class Site {
 
   constructor(name: string, spec: object) {
     this.name = name;
-    this.spec = spec;
+    this.spec = this.box.profile.spec(spec);
   }
 
   /** Runs in this process if it can, which leaves the processors to the cluster. */

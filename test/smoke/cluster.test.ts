@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { connectMysql } from '../support/profile.ts';
 import { DemoCluster } from '../support/radondb-command.ts';
 import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
 
@@ -113,7 +113,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     for (const { name, local } of members) {
       const { user, password, database } = login;
       const uri = `mysql://${local.mysqlAddress}`;
-      const connection = await mysql.createConnection({ uri, user, password, database });
+      const connection = await connectMysql({ uri, user, password, database });
       const [rows] = await connection
         .query('SELECT n FROM steady ORDER BY n')
         .finally(() => connection.destroy());

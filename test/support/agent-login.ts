@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import mysql, { type Connection } from 'mysql2/promise';
+import type { Connection } from 'mysql2/promise';
+import { connectMysql } from './profile.ts';
 import type { DemoCluster } from './radondb-command.ts';
 
 export function agentPassword(demo: DemoCluster, name: string): string {
@@ -21,6 +22,7 @@ export async function adminOf(
     port: Number(port),
     user: 'radondb_agent',
     password: agentPassword(demo, name),
+    ...demo.profile.client,
   };
-  return (await mysql.createConnection(login)).on('error', () => {});
+  return (await connectMysql(login)).on('error', () => {});
 }

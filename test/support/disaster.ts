@@ -13,6 +13,7 @@ import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { readObject, type Store } from '../../backup/src/store/store.ts';
 import { MysqlConnection } from '../chaos/mysql-connection.ts';
 import { contentOf, ordinarySql } from './ordinary-sql.ts';
+import type { Profile } from './profile.ts';
 
 export interface Scene {
   readonly namespace: string;
@@ -24,6 +25,7 @@ export interface Scene {
   /** For `inspectPlan`. */
   readonly storeAccess: { readonly credentials?: object; readonly volumeDir?: string };
   readonly mysql?: object;
+  readonly profile?: Profile;
   kubectl(args: readonly string[]): Promise<string>;
   /** Where clients reach the primary. */
   address(): Promise<{ host: string; port: number }>;
@@ -47,7 +49,9 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
   const { namespace, store, kubectl, say } = scene;
   const identity = await generateIdentity();
   const file = join(scene.folder, 'manifests.json');
-  const items = manifests(scene, identity, await identityToRecipient(identity));
+  const items = manifests(scene, identity, await identityToRecipient(identity)).map(
+    (it) => scene.profile?.object(it) ?? it,
+  );
   await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   const get = async (...what) => JSON.parse(await kubectl(['get', ...what, '-o', 'json']));
   const status = async () => (await get('myc', 'demo')).status ?? {};
@@ -65,7 +69,7 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
     const login = { user: 'orders', password: PASSWORD, database: 'orders', dateStrings: true };
     let connection = null;
     await until('the application logs in', async () => {
-      const options = { ...login, ...(await scene.address()) };
+      const options = { ...login, ...scene.profile?.client, ...(await scene.address()) };
       connection = await MysqlConnection.open(options, {
         connectMs: 20_000,
         statementMs: 60_000,

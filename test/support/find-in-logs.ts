@@ -1,7 +1,7 @@
 /** Plants a slow query, a lock holder and a failed login, and finds them as the guide describes. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql from 'mysql2/promise';
+import { connectMysql } from './profile.ts';
 
 const FOUND_WITHIN_MS = 60_000;
 
@@ -30,18 +30,17 @@ export async function findPlantedProblems(cluster: Investigated): Promise<void> 
   const logs = { slow: { enabled: true, threshold: '500ms' }, audit: { enabled: true } };
   await applySpec(cluster, { logs });
   say('the slow and audit logs are on');
-  const holder = await mysql.createConnection(login);
-  const waiter = await mysql.createConnection(login);
+  const holder = await connectMysql(login);
+  const waiter = await connectMysql(login);
   try {
     await holder.query('CREATE DATABASE IF NOT EXISTS planted');
     for (const session of [holder, waiter]) await session.query('USE planted');
     await holder.query('CREATE TABLE IF NOT EXISTS stock (id INT PRIMARY KEY, n INT)');
     await holder.query('REPLACE INTO stock VALUES (1, 0)');
     await radondb('mysql', '--', 'planted', '-e', 'SELECT SLEEP(0.6)\nAS slowmarker');
-    await assert.rejects(
-      mysql.createConnection({ ...login, user: 'intruder', password: 'hunter2' }),
-      { code: /^ER_(ACCESS_DENIED_ERROR|PLUGIN_IS_NOT_LOADED)$/ },
-    );
+    await assert.rejects(connectMysql({ ...login, user: 'intruder', password: 'hunter2' }), {
+      code: /^ER_(ACCESS_DENIED_ERROR|PLUGIN_IS_NOT_LOADED)$/,
+    });
     await holder.query('BEGIN');
     await holder.query('UPDATE stock SET n = n + 1 WHERE id = 1');
     await waiter.query('SET innodb_lock_wait_timeout = 600');

@@ -1,6 +1,7 @@
 /** Logins from a chosen source address, for tests of host restrictions. */
 import { connect } from 'node:net';
-import mysql from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
+import { connectMysql } from './profile.ts';
 
 export const PASSWORD = 'Host-pw-12345';
 
@@ -16,7 +17,7 @@ export async function connectFrom(
   user: string,
   password = PASSWORD,
 ) {
-  const connection = await mysql.createConnection({
+  const connection = await connectMysql({
     stream: connect({ host, port, localAddress: from }),
     ...{ user, password, rowsAsArray: true },
     ...(tls && { ssl: { rejectUnauthorized: false } }),

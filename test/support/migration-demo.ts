@@ -65,7 +65,7 @@ export class MigrationDemo extends DemoCluster {
 
   apply(resource, object: object) {
     const options = { ...this.#access.call, fieldManager: 'test', force: true };
-    return this.#access.client.apply(resource, object, options);
+    return this.#access.client.apply(resource, this.profile.object(object), options);
   }
 
   patch(spec: object, name = 'demo') {
@@ -158,11 +158,10 @@ export class MigrationDemo extends DemoCluster {
     process.kill((await this.member(member)).local[what], 'SIGKILL');
   }
 
-  /** The application account at the write endpoint. */
-  async login(name = 'demo') {
-    const printed = JSON.parse(await this.ok('credentials', name, '--format', 'json'));
-    const { host, port, user, password } = printed;
-    return { host, port: Number(port), user, password };
+  /** Without a database, because a migrated cluster has only those of its source. */
+  override async login(name = 'demo') {
+    const { database: _, ...login } = await super.login(name);
+    return login;
   }
 
   /** Every member has the source's rows, and every acknowledged one of the writer. */

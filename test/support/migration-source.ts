@@ -8,6 +8,7 @@ import type { MysqlInstallation } from '@radondb/tools';
 import mysql from 'mysql2/promise';
 import { eventually } from './mysqld-sandbox.ts';
 import { freePorts } from './ports.ts';
+import { connectMysql } from './profile.ts';
 
 const run = promisify(execFile);
 
@@ -112,7 +113,7 @@ export class SourceServer {
 
 /** Runs statements on a connection of their own. */
 export async function query(login: object, text: string) {
-  const connection = await mysql.createConnection({ ...login, multipleStatements: true });
+  const connection = await connectMysql({ ...login, multipleStatements: true });
   connection.on('error', () => {});
   try {
     return (await connection.query(text))[0];

@@ -8,7 +8,7 @@ import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { boxLayout, clusterLayout } from '@radondb/box';
 import { findMysqld, findOnPath } from '@radondb/tools';
-import mysql from 'mysql2/promise';
+import { connectMysql } from './profile.ts';
 import { DemoCluster } from './radondb-command.ts';
 import { CLI, finish } from './single-server.ts';
 import { steadyWriter } from './steady-writer.ts';
@@ -48,7 +48,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
   const login = { host, port, user, password, database: 'store' };
   const { clientFile } = clusterLayout(boxLayout(demo.data), 'demo');
   const query = async (sql: string) => {
-    const connection = await mysql.createConnection(login);
+    const connection = await connectMysql(login);
     try {
       return ((await connection.query({ sql, rowsAsArray: true }))[0] as unknown[][]).flat();
     } finally {

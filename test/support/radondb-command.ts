@@ -4,10 +4,13 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type MysqlCluster, parseGtidSet } from '@radondb/api';
+import { runCli } from '../../cli/test/run-cli.ts';
 import { CleanUpGuard } from './clean-up-guard.ts';
+import { Profile, type ProfileOptions } from './profile.ts';
+import type { Login } from './steady-writer.ts';
+import { waiting } from './wait.ts';
 
 const MAIN = fileURLToPath(new URL('../../cli/src/main.ts', import.meta.url));
 const SOURCE = '--conditions=@radondb/source';
@@ -19,7 +22,12 @@ export interface Ended {
   readonly err: string;
 }
 
-type Status = NonNullable<MysqlCluster['status']>;
+export type Status = NonNullable<MysqlCluster['status']>;
+
+function outputOf(args: readonly string[], { code, out, err }: Ended): string {
+  assert.equal(code, 0, `radondb ${args.join(' ')}: ${out}${err}`);
+  return out;
+}
 
 /** One cluster called demo below one temporary folder. */
 export class DemoCluster {
@@ -27,22 +35,29 @@ export class DemoCluster {
   readonly data = join(this.folder, 'data');
   /** The entry point that commands run; another version's may be put here. */
   main = MAIN;
+  readonly profile: Profile;
   readonly #env: NodeJS.ProcessEnv;
   readonly #guard: CleanUpGuard;
 
   /** @param env beside that of this process; RADONDB_LOCAL_BACKUPS: 'on' or 'manual' adds backups */
-  constructor(env: NodeJS.ProcessEnv = {}) {
+  constructor(env: NodeJS.ProcessEnv = {}, profile: ProfileOptions = {}) {
+    this.profile = new Profile(profile);
     this.#env = { ...process.env, RADONDB_DATA: this.data, RADONDB_LOCAL_BACKUPS: 'off', ...env };
     const down = [process.execPath, SOURCE, MAIN, 'down', '--delete'];
     this.#guard = new CleanUpGuard(this.folder, down, this.#env);
   }
 
-  run(...args: string[]): Promise<Ended> {
-    return new Promise((resolve) => {
+  /** Runs a command in a process of its own. */
+  async run(...given: string[]): Promise<Ended> {
+    const { args, env } =
+      given[0] === 'up'
+        ? await this.profile.up(given, this.#env, this.folder)
+        : { args: given, env: this.#env };
+    return await new Promise((resolve) => {
       execFile(
         process.execPath,
         [SOURCE, this.main, ...args],
-        { env: this.#env, timeout: COMMAND_MS },
+        { env, timeout: COMMAND_MS },
         (error, out, err) => {
           const code = error === null ? 0 : typeof error.code === 'number' ? error.code : -1;
           resolve({ code, out, err });
@@ -53,13 +68,28 @@ export class DemoCluster {
 
   /** Standard output of a command that must end with 0. */
   async ok(...args: string[]): Promise<string> {
-    const { code, out, err } = await this.run(...args);
-    assert.equal(code, 0, `radondb ${args.join(' ')}: ${out}${err}`);
-    return out;
+    return outputOf(args, await this.run(...args));
   }
 
-  async status(): Promise<Status> {
-    return JSON.parse(await this.ok('status', 'demo', '-o', 'json')).status;
+  /** Runs a command in this process, which leaves the processors to the cluster. Another version needs its own. */
+  async inProcess(...args: string[]): Promise<Ended> {
+    return this.main === MAIN ? await runCli(args, this.#env) : await this.run(...args);
+  }
+
+  /** Like `ok`, but in this process. Use it for anything that is polled. */
+  async read(...args: string[]): Promise<string> {
+    return outputOf(args, await this.inProcess(...args));
+  }
+
+  async status(cluster = 'demo'): Promise<Status> {
+    return JSON.parse(await this.read('status', cluster, '-o', 'json')).status;
+  }
+
+  /** The application account at the write endpoint, with TLS if the profile requires it. */
+  async login(cluster = 'demo'): Promise<Login> {
+    const printed = await this.read('credentials', cluster, '--format', 'json');
+    const { host, port, user, password, database } = JSON.parse(printed);
+    return { host, port, user, password, database, ...this.profile.client };
   }
 
   async member(name: string) {
@@ -95,15 +125,10 @@ export class DemoCluster {
     );
   }
 
-  async eventually(what: string, look: () => Promise<boolean>, deadlineMs = 60_000): Promise<void> {
-    const deadline = performance.now() + deadlineMs;
-    while (!(await look())) {
-      const late = performance.now() > deadline;
-      if (late)
-        assert.fail(`waited in vain for: ${what}\n${(await this.run('status', 'demo')).out}`);
-      await sleep(200);
-    }
-  }
+  readonly eventually = waiting({
+    everyMs: 200,
+    explain: async () => (await this.inProcess('status')).out,
+  });
 
   async close(): Promise<void> {
     await this.run('down', '--delete');

@@ -4,11 +4,11 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { boxLayout, connectBox } from '@radondb/box';
-import mysql from 'mysql2/promise';
 import { Interposer } from '../chaos/interposer.ts';
 import { processesOf } from '../chaos/process-check.ts';
 import { findControlPlane } from './kube/find.ts';
 import { kubectl } from './kube/kubectl.ts';
+import { connectMysql } from './profile.ts';
 import { DemoCluster } from './radondb-command.ts';
 
 const CONFIG = {
@@ -53,7 +53,7 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
     ...{ demo, box, login, status, member, metric },
     pagesRead: (name) => metric(name, 'mysql_global_status_innodb_pages_read'),
     async query(sql) {
-      const connection = await mysql.createConnection({ ...login, multipleStatements: true });
+      const connection = await connectMysql({ ...login, multipleStatements: true });
       try {
         return (await connection.query(sql))[0];
       } finally {

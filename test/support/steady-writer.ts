@@ -1,5 +1,6 @@
 /** One client that writes without a pause and remembers what was acknowledged to it. */
-import mysql, { type Connection } from 'mysql2/promise';
+import type { Connection } from 'mysql2/promise';
+import { connectMysql } from './profile.ts';
 
 export interface SteadyWriter {
   /** Since it was asked last: writes, and the longest time between two of them. */
@@ -24,7 +25,7 @@ const RECONNECT_MS = 10;
 export async function steadyWriter(login: Login): Promise<SteadyWriter> {
   const connect = async (): Promise<Connection> => {
     const { host, port, user, password, database, ssl } = login;
-    const connection = await mysql.createConnection({ host, port, user, password, database, ssl });
+    const connection = await connectMysql({ host, port, user, password, database, ssl });
     connection.on('error', () => {});
     return connection;
   };

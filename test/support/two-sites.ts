@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { equalGtids, LINK_PORT, type MysqlCluster, parseGtidSet } from '@radondb/api';
 import { runCli } from '../../cli/test/run-cli.ts';
 import type { Credentials } from '../chaos/mysql-database.ts';
+import type { ProfileOptions } from './profile.ts';
 import { DemoCluster } from './radondb-command.ts';
 
 type SiteName = 'east' | 'west';
@@ -91,7 +92,7 @@ export class Site {
   }
 
   async credentials(): Promise<Credentials> {
-    return JSON.parse(await this.#ask('credentials', '--format', 'json'));
+    return await this.box.login(this.name);
   }
 
   async until(what: string, holds: (status: Awaited<ReturnType<Site['status']>>) => unknown) {
@@ -129,8 +130,8 @@ export class TwoSites {
   readonly #boxes: readonly DemoCluster[];
 
   /** @param areApart each site has a data folder, an API server and a controller of its own */
-  constructor(areApart: boolean, env: NodeJS.ProcessEnv = {}) {
-    this.#boxes = Array.from({ length: areApart ? 2 : 1 }, () => new DemoCluster(env));
+  constructor(areApart: boolean, env: NodeJS.ProcessEnv = {}, profile: ProfileOptions = {}) {
+    this.#boxes = Array.from({ length: areApart ? 2 : 1 }, () => new DemoCluster(env, profile));
     this.active = new Site('east', this.#boxes[0]!);
     this.standby = new Site('west', this.#boxes.at(-1)!);
   }

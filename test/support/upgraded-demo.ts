@@ -4,10 +4,10 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import mysql from 'mysql2/promise';
 import { parse } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import { serverOfSeries } from './mysql-series.ts';
+import { connectMysql } from './profile.ts';
 import { DemoCluster } from './radondb-command.ts';
 import { type SteadyWriter, steadyWriter } from './steady-writer.ts';
 
@@ -37,7 +37,7 @@ export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = 
 
   async function query(sql: string, address = {}) {
     const { host, port, user, password, database } = { ...login, ...address };
-    const connection = await mysql.createConnection({ host, port, user, password, database });
+    const connection = await connectMysql({ host, port, user, password, database });
     try {
       return (await connection.query(sql))[0];
     } finally {

@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
-import mysql from 'mysql2/promise';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
@@ -51,7 +51,7 @@ describe('administration of a cluster', { skip }, () => {
     const { primary, members } = await demo.status();
     const { local } = members.find((member) => member.name === (name || primary));
     const [host, port] = local.mysqlAddress.split(':');
-    const connection = await mysql.createConnection({
+    const connection = await connectMysql({
       host,
       port,
       user,

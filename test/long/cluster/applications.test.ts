@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rootCertificates } from 'node:tls';
-import mysql from 'mysql2/promise';
 import { parse, parseAllDocuments } from 'yaml';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { startDjango } from './applications/django.ts';
 import { bind, blocks, succeeded } from './applications/guide.ts';
@@ -35,7 +35,7 @@ describe('the applications of the guide', { skip }, () => {
 
   async function connectAs(name: string) {
     const uri = await readFile(bindings[name].file('uri'), 'utf8');
-    return (await mysql.createConnection({ uri, rowsAsArray: true })).on('error', () => {});
+    return (await connectMysql({ uri, rowsAsArray: true })).on('error', () => {});
   }
 
   /** Runs a statement with the Secret of an application, and returns the first column. */

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet } from '@radondb/api/gtid';
 import { followArchive, readArchive } from '@radondb/backup/archiver';
-import { parseDocument } from 'yaml';
+import { Document, parse } from 'yaml';
 import { VolumeStore } from '../../../backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
@@ -19,7 +19,7 @@ const LARGE_WRITES = "INSERT INTO t (b) VALUES (REPEAT('x', 2000000));".repeat(9
 test('the archive survives an outage of its store', { skip: found.reason ?? false }, async (t) => {
   const demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
   t.after(() => demo.close());
-  const manifest = parseDocument(readFileSync(SAMPLE, 'utf8'));
+  const manifest = new Document(demo.profile.over(parse(readFileSync(SAMPLE, 'utf8'))));
   manifest.setIn(['spec', 'storage', 'size'], '1Gi');
   manifest.setIn(['spec', 'binlog', 'maxVolumePercent'], 1);
   manifest.setIn(['spec', 'mysql', 'config', 'max_binlog_size'], '1M');

@@ -1,9 +1,9 @@
 /** The targets `connections` and `cpu` on real servers. `activeSessions` runs in test/e2e. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
@@ -26,7 +26,7 @@ describe('readers that follow the load', { skip: 'reason' in found && found.reas
     const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
     const { local } = await demo.member((await demo.replicas())[0]);
     const [host, port] = local.mysqlAddress.split(':');
-    const session = await mysql.createConnection({ host, port: Number(port), user, password });
+    const session = await connectMysql({ host, port: Number(port), user, password });
     t.after(() => session.destroy());
     return session.on('error', () => {});
   };

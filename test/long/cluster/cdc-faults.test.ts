@@ -9,7 +9,6 @@ import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import mysql from 'mysql2/promise';
 import { REPOSITORY } from '../../chaos/archived-run.ts';
 import { PACE, planFaults } from '../../chaos/fault-plan.ts';
 import { LocalCluster, radondbProgram } from '../../chaos/local-cluster.ts';
@@ -22,6 +21,7 @@ import { violations } from '../../checker/verdict.ts';
 import { whyNoNetworkFaults } from '../../support/chaos-run.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { eventually, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { succeeded } from './applications/guide.ts';
 import { startDebezium, startReplica, workplace } from './change-data-capture/clients.ts';
 import { endpointLogin, writeManifests } from './change-data-capture/endpoint.ts';
@@ -103,7 +103,7 @@ test(`Debezium and a replica follow a cluster through ${KINDS.length} faults`, {
   const place = await workplace(join(folder, 'clients'), login, installation, DATABASE);
 
   async function query(sql: string) {
-    const connection = await mysql.createConnection({ ...credentials, database: DATABASE });
+    const connection = await connectMysql({ ...credentials, database: DATABASE });
     return (await connection.query(sql).finally(() => connection.destroy()))[0];
   }
 

@@ -4,8 +4,9 @@ import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
+import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
@@ -50,7 +51,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
     const digests: string[] = [];
     for (const { local } of (await demo.status()).members ?? []) {
       const [host = '', port = ''] = String(local?.mysqlAddress).split(':');
-      const connection = await mysql.createConnection({ ...login, host, port: Number(port) });
+      const connection = await connectMysql({ ...login, host, port: Number(port) });
       const [rows] = await connection.query<RowDataPacket[]>(
         "SELECT (SELECT COUNT(*) FROM shop.t) AS rows_t, (SELECT SHA2(GROUP_CONCAT(id, ':', v ORDER BY id), 256) FROM shop.t) AS t, (SELECT SHA2(GROUP_CONCAT(id, ':', n, ':', SHA2(v, 256) ORDER BY id), 256) FROM shop.big) AS big",
       );
@@ -105,7 +106,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
     const session: { client: Connection | null } = { client: null };
     const writing = (async () => {
       while (!stop) {
-        const client = await mysql.createConnection(login).catch(() => null);
+        const client = await connectMysql(login).catch(() => null);
         session.client = client;
         client?.on('error', () => {});
         try {
@@ -258,7 +259,7 @@ async function adminOf(demo: DemoCluster, name: string, address: string): Promis
   const [uid = ''] = readdirSync(pod);
   const password = readFileSync(join(pod, uid, 'internal/agent'), 'utf8').trim();
   const [host = '', port = ''] = address.split(':');
-  const connection = await mysql.createConnection({
+  const connection = await connectMysql({
     host,
     port: Number(port),
     user: 'radondb_agent',

@@ -4,9 +4,10 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import mysql, { type RowDataPacket } from 'mysql2/promise';
+import type { RowDataPacket } from 'mysql2/promise';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const CAREFUL = fileURLToPath(new URL('./ha/careful.yaml', import.meta.url));
@@ -48,7 +49,7 @@ describe('spec.ha', { skip }, () => {
     const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
     for (const { name, local } of (await demo.status()).members ?? []) {
       const [host = '', port] = String(local?.mysqlAddress).split(':');
-      const connection = await mysql.createConnection({ host, port: Number(port), user, password });
+      const connection = await connectMysql({ host, port: Number(port), user, password });
       const [rows] = await connection.query<RowDataPacket[]>('SELECT @@sync_relay_log AS every');
       connection.destroy();
       assert.equal(rows[0]?.['every'], 1, name);

@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql, { type RowDataPacket } from 'mysql2/promise';
+import type { RowDataPacket } from 'mysql2/promise';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { type Login, type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
@@ -62,7 +63,7 @@ describe('readers beside three voters', { skip }, () => {
     const { local } = await demo.member(READER);
     const [host, port] = String(local.mysqlAddress).split(':');
     const { user, password, database } = login;
-    const connection = await mysql.createConnection({
+    const connection = await connectMysql({
       ...{ host: host ?? '', port: Number(port), user, password, database },
     });
     try {
@@ -108,7 +109,7 @@ describe('readers beside three voters', { skip }, () => {
     // Only the servers: their agents go on, so that the primary keeps its lease.
     const pids = others.map(({ local }) => local?.mysqldPid ?? 0);
     for (const pid of pids) process.kill(pid, 'SIGSTOP');
-    const connection = await mysql.createConnection({ ...login });
+    const connection = await connectMysql({ ...login });
     try {
       let isAcknowledged = false;
       const write = connection.query('CREATE TABLE only_the_reader_has_it (n INT)').then(

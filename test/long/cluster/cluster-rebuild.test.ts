@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
+import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { type Login, type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
@@ -132,7 +133,7 @@ function uuidOf(dataDir: string): string {
 async function clientOf(login: Login, address: string): Promise<Connection> {
   const [host = '', port = ''] = address.split(':');
   const { user, password, database } = login;
-  return await mysql.createConnection({ host, port: Number(port), user, password, database });
+  return await connectMysql({ host, port: Number(port), user, password, database });
 }
 
 /** As the member's own agent. */
@@ -142,7 +143,7 @@ async function adminOf(demo: DemoCluster, name: string, address: string): Promis
   const password = readFileSync(join(pod, uid, 'internal/agent'), 'utf8').trim();
   const [host = '', port = ''] = address.split(':');
   const admin = { host, port: Number(port), user: 'radondb_agent', password };
-  const connection = await mysql.createConnection(admin);
+  const connection = await connectMysql(admin);
   connection.on('error', () => {});
   return connection;
 }

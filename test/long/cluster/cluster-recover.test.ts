@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
-import mysql, { type RowDataPacket } from 'mysql2/promise';
+import type { RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { type Login, steadyWriter } from '../../support/steady-writer.ts';
 
@@ -58,7 +59,7 @@ describe('radondb recover', { skip }, () => {
     for (const { name, local } of after.members ?? []) {
       const [host = '', port = ''] = String(local?.mysqlAddress).split(':');
       const { user, password, database } = login;
-      const connection = await mysql.createConnection({
+      const connection = await connectMysql({
         ...{ host, port: Number(port), user, password, database },
       });
       const [rows] = await connection.query<RowDataPacket[]>('SELECT n FROM steady');

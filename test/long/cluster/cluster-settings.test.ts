@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const WAIT_MS = 180_000;
@@ -53,7 +53,7 @@ describe('server settings', { skip }, () => {
     const rows = [];
     for (const { local } of (await demo.status()).members) {
       const [host, port] = local.mysqlAddress.split(':');
-      const connection = await mysql.createConnection({ host, port, ...login, dateStrings: true });
+      const connection = await connectMysql({ host, port, ...login, dateStrings: true });
       rows.push((await connection.query({ sql, rowsAsArray: true }))[0].join(' '));
       connection.destroy();
     }

@@ -1,8 +1,10 @@
 /** Clients of the primary endpoint write through planned changes of primary, with real agents: not one error, nothing lost, nothing twice. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
+import type { Connection, RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
@@ -88,7 +90,7 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
   async function switchOverAndOver(): Promise<number> {
     await demo.whole();
     const connections = await Promise.all(
-      Array.from({ length: WRITERS }, () => mysql.createConnection(login)),
+      Array.from({ length: WRITERS }, () => connectMysql(login)),
     );
     writers = connections.map((connection) => {
       first += 1_000_000;
@@ -124,7 +126,7 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
       [],
     );
     assert.ok(writers.every(({ servers }) => servers.size > 1));
-    const reader = await mysql.createConnection(login);
+    const reader = await connectMysql(login);
     const [rows] = await reader.query<RowDataPacket[]>(
       `SELECT n, COUNT(*) AS times FROM w WHERE n >= ${first - (WRITERS - 1) * 1_000_000} GROUP BY n`,
     );

@@ -4,9 +4,10 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { MYSQL_CLUSTERS, MYSQL_DATABASES, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
-import mysql from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
 import { declaredObjects } from '../../support/declared-objects.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const found = await findRealMysqld();
@@ -26,7 +27,7 @@ describe('declared accounts', { skip }, () => {
   async function query(secret, sql = 'SELECT DATABASE()') {
     let connection: mysql.Connection | undefined;
     try {
-      connection = await mysql.createConnection({ uri: secret.uri, ssl: { ca: secret['ca.crt'] } });
+      connection = await connectMysql({ uri: secret.uri, ssl: { ca: secret['ca.crt'] } });
       return (await connection.query({ sql, rowsAsArray: true }))[0];
     } catch (error) {
       return error.errno ?? error.message;
@@ -53,7 +54,7 @@ describe('declared accounts', { skip }, () => {
     const password = readFileSync(join(pod, readdirSync(pod)[0], 'internal/agent'), 'utf8').trim();
     const [host, port] = (await demo.member('demo-0')).local.mysqlAddress.split(':');
     const login = { host, port, user: 'radondb_agent', password, multipleStatements: true };
-    const connection = await mysql.createConnection(login);
+    const connection = await connectMysql(login);
     await connection.query(sql).finally(() => connection.destroy());
   }
   const annotate = (resource, name, annotations) =>

@@ -35,6 +35,7 @@ test('a local cluster survives a disaster', {
   await surviveDisaster({
     namespace: 'default',
     folder: demo.folder,
+    profile: demo.profile,
     mysql,
     storeSpec: { volume: { claimName: LOCAL_STORE_CLAIM } },
     storeSecrets: [],

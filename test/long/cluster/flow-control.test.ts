@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl } from '../../support/kube/kubectl.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { steadyWriter } from '../../support/steady-writer.ts';
 
@@ -19,7 +20,7 @@ describe('replicas that do not keep up', { skip }, () => {
   let client: mysql.Connection;
   const connect = async () => {
     const { host, port, user, password, database } = login;
-    client = await mysql.createConnection({ host, port, user, password, database });
+    client = await connectMysql({ host, port, user, password, database });
     client.on('error', () => {});
     await client.query('SET cte_max_recursion_depth = 200000');
   };

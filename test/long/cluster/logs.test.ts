@@ -1,11 +1,11 @@
 /** The commands of docs/guides/logs.md on a local cluster. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { applySpec, findPlantedProblems, until } from '../../support/find-in-logs.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 
 const skip = (await findRealMysqld()).reason ?? (await whyNoControlPlane());
@@ -50,7 +50,7 @@ describe('logs and top', { skip }, () => {
     const { local } = await demo.member(name);
     process.kill(local.mysqldPid, 'SIGKILL');
     const [host, port] = local.mysqlAddress.split(':');
-    const connect = () => mysql.createConnection({ ...cluster.login, host, port });
+    const connect = () => connectMysql({ ...cluster.login, host, port });
     let session = null;
     await until(`${name} is back`, async () => {
       session = await connect().catch(() => null);

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
 import { corporateCertificate } from '../../support/corporate-ca.ts';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { steadyWriter } from '../../support/steady-writer.ts';
 
@@ -47,7 +47,7 @@ describe('settings that lock logins out', { skip }, () => {
   };
   const serverOf = async (address) => {
     const [host, port] = address.split(':');
-    const connection = await mysql.createConnection({ ...login, host, port });
+    const connection = await connectMysql({ ...login, host, port });
     const [[{ id }]] = await connection.query('SELECT @@server_uuid AS id');
     await connection.end();
     return id;
@@ -127,7 +127,7 @@ describe('settings that lock logins out', { skip }, () => {
     await stopsAtOneReplica(/refuses replication logins \(the TLS handshake failed/);
     await recovers({ tls_version: null, ssl_cipher: null });
     const { acknowledged } = await writer.stop();
-    const connection = await mysql.createConnection(login);
+    const connection = await connectMysql(login);
     const stored = new Set((await connection.query('SELECT n FROM steady'))[0].map(({ n }) => n));
     await connection.end();
     assert.deepEqual(

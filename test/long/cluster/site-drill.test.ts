@@ -53,16 +53,19 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   const { accessKeyId, secretAccessKey } = minio.credentials;
   const s3 = { ...minio.settings.s3, credentialsSecret: 'shop-s3' };
   const site = (self, peer) =>
-    manifest('MysqlCluster', {
-      replicas: 1,
-      mysql: { version: found.installation.version.slice(0, 3) },
-      tls: { mode: 'required', extraNames: [DNS_NAME] },
-      backup: { store: { s3 }, automatic: false },
-      sites: {
-        ...{ self, peer: { name: peer }, active: 'east', term: 1 },
-        ...{ secretName: 'shop-link', service: { type: 'LoadBalancer' } },
-      },
-    });
+    manifest(
+      'MysqlCluster',
+      east.box.profile.spec({
+        replicas: 1,
+        mysql: { version: found.installation.version.slice(0, 3) },
+        tls: { mode: 'required', extraNames: [DNS_NAME] },
+        backup: { store: { s3 }, automatic: false },
+        sites: {
+          ...{ self, peer: { name: peer }, active: 'east', term: 1 },
+          ...{ secretName: 'shop-link', service: { type: 'LoadBalancer' } },
+        },
+      }),
+    );
   const files = {
     'shop-s3.env': `AWS_ACCESS_KEY_ID=${accessKeyId}\nAWS_SECRET_ACCESS_KEY=${secretAccessKey}\n`,
     'shop-objects.yaml': manifest('BackupSchedule', {

@@ -1,10 +1,11 @@
 /** `radondb verify` on a real cluster under concurrent writes. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, describe, it } from 'node:test';
-import mysql from 'mysql2/promise';
+import type mysql from 'mysql2/promise';
 import { adminOf } from '../../support/agent-login.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { LEDGER, startWriters } from '../../support/transfer-writers.ts';
 
@@ -20,10 +21,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       await demo.ok('credentials', 'demo', '--format', 'json'),
     );
     connect = async () =>
-      (await mysql.createConnection({ host, port, user, password, database })).on(
-        'error',
-        () => {},
-      );
+      (await connectMysql({ host, port, user, password, database })).on('error', () => {});
     await demo.sql(LEDGER.join(';'));
     await demo.whole();
   });
