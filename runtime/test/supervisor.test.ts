@@ -3,19 +3,14 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import { TaskHost } from '../../agent/src/tasks/task-host.ts';
+import { eventually } from '../../test/support/wait.ts';
 import { aborted } from '../src/aborted.ts';
 import { Supervisor } from '../src/supervisor.ts';
 
 const PRIMARY = { name: 'primary', epoch: 1, generation: 1 };
 const REPLICA = { name: 'replica', epoch: 2, generation: 1 };
 
-async function until(holds) {
-  const deadline = Date.now() + 20_000;
-  while (!holds()) {
-    assert.ok(Date.now() < deadline, `timed out waiting for ${holds}`);
-    await sleep(1);
-  }
-}
+const until = (holds) => eventually(String(holds), holds, { withinMs: 20_000, everyMs: 1 });
 
 function start(t, tasks, times = {}) {
   const warnings = [];

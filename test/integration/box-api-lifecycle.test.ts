@@ -6,9 +6,9 @@ import { request as httpsRequest } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ApiServer, startApiServer } from '../../box/src/api-server/index.ts';
 import { startTestWebhook } from '../long/api-conformance/webhook.ts';
+import { waiting } from '../support/wait.ts';
 
 /** What the box does beyond kube-apiserver: the parts of kube-controller-manager our objects need, and staying. */
 
@@ -90,13 +90,7 @@ async function readEvents(client: Client, path: string): Promise<Json[]> {
     .map((line) => JSON.parse(line) as Json);
 }
 
-async function eventually(what: string, look: () => Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + WITHIN_MS;
-  while (!(await look())) {
-    if (Date.now() > deadline) throw new Error(`waited in vain for: ${what}`);
-    await sleep(20);
-  }
-}
+const eventually = waiting({ withinMs: WITHIN_MS });
 
 const MAPS = '/api/v1/namespaces/default/configmaps';
 

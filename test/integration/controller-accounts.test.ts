@@ -1,7 +1,6 @@
 /** Accounts and schemas from kubectl to MySQL: a real kube-apiserver, the controller's process, and the agent's engine on a real mysqld. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Accounts } from '@radondb/mysql/accounts';
 import mysql, { type Connection } from 'mysql2/promise';
@@ -15,6 +14,7 @@ import {
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
+import { waiting } from '../support/wait.ts';
 import { type ControllerProcess, startController } from './controller/controller-process.ts';
 import { FakeNodes } from './controller/fake-nodes.ts';
 
@@ -42,16 +42,11 @@ describe('accounts and schemas, from kubectl to MySQL', { skip }, () => {
     return result.stdout;
   };
   const inShop = (...args: readonly string[]) => run(['-n', NAMESPACE, ...args]);
-  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-    const end = performance.now() + WITHIN_MS;
-    while (!(await holds())) {
-      if (performance.now() > end)
-        assert.fail(
-          `never: ${what}\n${nodes.happened.join('\n')}\n${controller.log().slice(-4_000)}`,
-        );
-      await sleep(100);
-    }
-  };
+  const until = waiting({
+    withinMs: WITHIN_MS,
+    everyMs: 100,
+    explain: () => `${nodes.happened.join('\n')}\n${controller.log().slice(-4_000)}`,
+  });
   const reasonOf = async (object: string, type: string): Promise<string> =>
     await inShop('get', object, '-o', `jsonpath={.status.conditions[?(@.type=="${type}")].reason}`);
   const makeSecret = async (name: string, password: string): Promise<void> => {

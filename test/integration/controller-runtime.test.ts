@@ -1,7 +1,6 @@
 /** The controller's runtime on a real kube-apiserver: what the fake one of its unit tests is believed to do. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   apiVersionOf,
   CONFIG_MAPS,
@@ -29,18 +28,13 @@ import {
 } from '../support/controller/package.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
+import { waiting } from '../support/wait.ts';
 
 const WITHIN_MS = 120_000;
 const NAMESPACE = 'default';
 const logger = pino({ level: 'silent' });
 
-async function eventually(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  const end = performance.now() + WITHIN_MS;
-  while (!(await holds())) {
-    assert.ok(performance.now() < end, `never: ${what}`);
-    await sleep(20);
-  }
-}
+const eventually = waiting({ withinMs: WITHIN_MS });
 
 function aMap(name: string, data: Record<string, string> = {}): ObjectToWrite {
   return {

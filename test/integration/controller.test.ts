@@ -1,11 +1,11 @@
 /** The controller on a real kube-apiserver, with pods and agents that are pretended. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
+import { waiting } from '../support/wait.ts';
 import { apiCall, type Json } from './controller/api-call.ts';
 import { type ControllerProcess, startController } from './controller/controller-process.ts';
 import { FakeNodes } from './controller/fake-nodes.ts';
@@ -29,15 +29,11 @@ describe('the controller on a real kube-apiserver', { skip: await whyNoControlPl
   };
   const get = async (what: readonly string[]): Promise<Json> =>
     JSON.parse(await run(['get', '-n', NAMESPACE, ...what, '-o', 'json']));
-  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-    const end = performance.now() + WITHIN_MS;
-    while (!(await holds())) {
-      const log = controller?.log().slice(-3_000);
-      if (performance.now() > end)
-        assert.fail(`never: ${what}\n${nodes.happened.slice(-10).join('\n')}\n${log}`);
-      await sleep(100);
-    }
-  };
+  const until = waiting({
+    withinMs: WITHIN_MS,
+    everyMs: 100,
+    explain: () => `${nodes.happened.slice(-10).join('\n')}\n${controller?.log().slice(-3_000)}`,
+  });
   const clusterOf = async (name: string): Promise<Json> =>
     await apiCall(
       plane,

@@ -4,7 +4,6 @@ import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { RIGHTS } from '../../cli/src/kube/rights.ts';
@@ -25,6 +24,7 @@ import {
   type MysqldSandbox,
   openMysqldSandbox,
 } from '../support/mysqld-sandbox.ts';
+import { eventually } from '../support/wait.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const OPERATOR = [
@@ -147,14 +147,13 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
       await admin(['annotate', '-n', NAMESPACE, '--overwrite', 'myc/demo', annotation]);
     };
     const ended = async (id: string): Promise<Json> => {
-      const end = performance.now() + WITHIN_MS;
-      for (;;) {
-        const all: Json[] = (await cluster()).status.operations ?? [];
-        const found = all.find((it) => it.id === id);
-        if (found !== undefined && found.state !== 'Running') return found;
-        assert.ok(performance.now() < end, JSON.stringify(all));
-        await sleep(100);
-      }
+      const all = async (): Promise<Json[]> => (await cluster()).status.operations ?? [];
+      const look = async () => (await all()).find((it) => it.id === id && it.state !== 'Running');
+      return await eventually(`${id} ends`, look, {
+        withinMs: WITHIN_MS,
+        everyMs: 100,
+        explain: all,
+      });
     };
     const before = handed();
     await ask('by-hand to=demo-0');
@@ -341,11 +340,7 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const child = kubectl(plane, follow, {
       ...{ env: { PATH: path }, timeoutMs: FOLLOWED_MS, kubeconfig: persons.get('logs') ?? '' },
     });
-    const end = performance.now() + FOLLOWED_MS;
-    while (kubelet.followers('demo-0') === 0) {
-      assert.ok(performance.now() < end, 'nobody follows the log');
-      await sleep(50);
-    }
+    await eventually('the log is followed', () => kubelet.followers('demo-0') > 0, FOLLOWED_MS);
     kubelet.say('demo-0', line(4_000, 'fourth'));
     assert.match((await child).stdout, /third\n.*fourth\n$/);
   });

@@ -18,6 +18,8 @@ import { FlakyLink } from '../integration/controller/flaky-link.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
+import { testSeed } from '../support/seed.ts';
+import { waiting } from '../support/wait.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
 const STEP_CLOCK = new URL('../integration/controller/step-clock.mjs', import.meta.url).href;
@@ -36,7 +38,7 @@ describe('the controller and faults', { skip: await whyNoControlPlane() }, () =>
   /** As the rolling restart has to go, whatever happens meanwhile. */
   let inTurn: readonly string[] = [];
   const running = new Set<ControllerProcess>();
-  const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 2 ** 31));
+  const seed = testSeed();
 
   const run = async (...args: string[]): Promise<string> => {
     const result = await kubectl(plane, args);
@@ -48,15 +50,13 @@ describe('the controller and faults', { skip: await whyNoControlPlane() }, () =>
     running.add(controller);
     return controller;
   };
-  const until = async (what: string, holds: () => Promise<boolean>): Promise<void> => {
-    const end = performance.now() + WITHIN_MS;
-    while (!(await holds().catch(() => false))) {
-      const logs = [...running].map((it) => it.log().slice(-2_000)).join('\n---\n');
-      if (performance.now() > end)
-        assert.fail(`never (seed ${seed}): ${what}\n${nodes.happened.join('\n')}\n${logs}`);
-      await sleep(50);
-    }
-  };
+  const until = waiting({
+    withinMs: WITHIN_MS,
+    everyMs: 50,
+    retry: true,
+    explain: () =>
+      [...nodes.happened, ...[...running].map((it) => it.log().slice(-2_000))].join('\n'),
+  });
   const path = (rest: string, group = '/apis/radondb.com/v1'): string =>
     `${group}/namespaces/${NAMESPACE}/${rest}`;
   const demo = async (): Promise<Json> => await apiCall(plane, 'GET', path('mysqlclusters/demo'));

@@ -4,11 +4,11 @@ import { access, mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
+import { waiting } from '../support/wait.ts';
 
 const skip = await whyNoControlPlane();
 const NEVER = new AbortController().signal;
@@ -19,13 +19,7 @@ async function isAlive(pid: number): Promise<boolean> {
   return stat !== null && !/\) [ZX] /.test(stat);
 }
 
-async function eventually(what: string, ask: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 20_000;
-  while (!(await ask())) {
-    assert.ok(performance.now() < deadline, `waited in vain for: ${what}`);
-    await sleep(20);
-  }
-}
+const eventually = waiting({ withinMs: 20_000 });
 
 describe('a real control plane', { skip }, () => {
   let plane: ControlPlane;

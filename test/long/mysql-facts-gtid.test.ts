@@ -1,6 +1,5 @@
 /** docs/design/mysql-facts.md: our algebra of GTID sets says what the server's functions say. Every decision about void and acknowledged writes rests on it. */
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { describe, it } from 'node:test';
 import {
   containsGtids,
@@ -13,6 +12,7 @@ import {
 import fc from 'fast-check';
 import type { RowDataPacket } from 'mysql2/promise';
 import { findRealMysqld, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
+import { testSeed } from '../support/seed.ts';
 import { adminOf } from '../support/statement.ts';
 
 const found = await findRealMysqld();
@@ -69,10 +69,9 @@ function ours([a, b]: readonly [string, string]): Answers {
 }
 
 describe('sets of GTIDs', { skip }, () => {
-  it('are united, subtracted, intersected, compared and written by us as by the server, tags included (fact 8)', async (t) => {
+  it('are united, subtracted, intersected, compared and written by us as by the server, tags included (fact 8)', async () => {
     assert.ok('installation' in found);
-    const seed = Number(process.env['SEED'] ?? randomInt(1, 2 ** 31));
-    t.diagnostic(`seed ${seed}`);
+    const seed = testSeed();
     const pairs = fc.sample(aPair, { seed, numRuns: PAIRS });
     const sandbox = await openMysqldSandbox(found.installation);
     try {

@@ -69,7 +69,7 @@ describe('any account on a real server', { skip }, () => {
         }
         await roundTrip(request);
       }),
-      { numRuns: 40, endOnFailure: true },
+      { seed, numRuns: 40, endOnFailure: true },
     );
     assert.deepEqual(await query('SELECT COUNT(*) AS n FROM a_b.t'), before_);
   });
@@ -129,7 +129,7 @@ describe('any account on a real server', { skip }, () => {
       fc.asyncProperty(grants, async (list) => {
         await settle(anAccount({ grants: list }));
       }),
-      { numRuns: 40, endOnFailure: true },
+      { seed, numRuns: 40, endOnFailure: true },
     );
   });
 });

@@ -14,7 +14,7 @@ import {
 import { FakeNodes } from '../integration/controller/fake-nodes.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
-import { eventually } from '../support/mysqld-sandbox.ts';
+import { waiting } from '../support/wait.ts';
 import { applyKinds, mustSucceed } from '../support/webhook/registered.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
@@ -62,12 +62,11 @@ describe('platform settings', { skip: await whyNoControlPlane() }, () => {
     mustSucceed(plane, command.split(' '), stdin && JSON.stringify(stdin));
   const get = async (what) => JSON.parse(await run(`get ${what} -o json`));
   const patch = (spec) => run(`patch myc demo --type=merge -p ${JSON.stringify({ spec })}`);
-  const until = (what, holds) =>
-    eventually(what, async () => (await holds()) || (await sleep(300, false)), 90_000).catch(
-      (cause) => {
-        throw new Error(`${what}\n${controller.log().slice(-3_000)}`, { cause });
-      },
-    );
+  const until = waiting({
+    withinMs: 90_000,
+    everyMs: 300,
+    explain: () => controller.log().slice(-3_000),
+  });
   const podIds = async () => (await get('pods')).items.map(({ metadata }) => metadata.uid);
 
   before(async () => {

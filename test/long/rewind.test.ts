@@ -1,6 +1,5 @@
 /** docs/design/rewind.md on real servers: SIGKILLs under writers, both silent traps, and every row compared with the new primary. */
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
 import { countGtids } from '@radondb/api';
@@ -17,11 +16,12 @@ import {
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
+import { testSeed } from '../support/seed.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 /** `REWIND_SEED=n` repeats what the writers do. */
-const SEED = Number(process.env['REWIND_SEED'] ?? randomInt(1, 2 ** 31));
+const SEED = testSeed('REWIND_SEED');
 /** On a fast machine 10 of 23 left no tail that counts. */
 const MOST_KILLS = 20;
 const LOST_BY_RECOVERY = /are no longer prepared$|^recovery rolled back \d+ XA transaction/u;

@@ -48,7 +48,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
 
   it('starts and accepts writes', async () => {
     await demo.whole();
-    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    login = await demo.login();
     writer = await steadyWriter(login);
     await moreWrites();
   });

@@ -6,7 +6,6 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { describeTimelines, inspectPlan } from '@radondb/backup/restore';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
@@ -14,6 +13,7 @@ import { readObject, type Store } from '../../backup/src/store/store.ts';
 import { MysqlConnection } from '../chaos/mysql-connection.ts';
 import { contentOf, ordinarySql } from './ordinary-sql.ts';
 import type { Profile } from './profile.ts';
+import { eventually } from './wait.ts';
 
 export interface Scene {
   readonly namespace: string;
@@ -55,12 +55,9 @@ export async function surviveDisaster(scene: Scene, seed = 1): Promise<void> {
   await writeFile(file, JSON.stringify({ apiVersion: 'v1', kind: 'List', items }));
   const get = async (...what) => JSON.parse(await kubectl(['get', ...what, '-o', 'json']));
   const status = async () => (await get('myc', 'demo')).status ?? {};
-  const until = async (what, look) => {
-    for (const deadline = Date.now() + 400_000; !(await look()); await sleep(1_000))
-      if (Date.now() > deadline)
-        assert.fail(`${what}: ${await kubectl(['get', 'myc,mybk,myu,myd,pods', '-o', 'yaml'])}`);
-    say(what);
-  };
+  const explain = () => kubectl(['get', 'myc,mybk,myu,myd,pods', '-o', 'yaml']);
+  const until = (what, look) =>
+    eventually(what, look, { withinMs: 400_000, everyMs: 1_000, explain }).then(() => say(what));
   const isReady = ({ status: it }) =>
     it?.conditions?.some((c) => c.type === 'Ready' && c.status === 'True');
   const allReady = async () => (await get('myc,myu,myd')).items.every(isReady);

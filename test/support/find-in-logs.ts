@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connectMysql } from './profile.ts';
+import { waiting } from './wait.ts';
 
 const FOUND_WITHIN_MS = 60_000;
 
@@ -84,10 +85,4 @@ export async function findPlantedProblems(cluster: Investigated): Promise<void> 
   say('logs shows the slow query and the failed login');
 }
 
-export async function until(what: string, look: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + FOUND_WITHIN_MS;
-  while (!(await look())) {
-    assert.ok(performance.now() < deadline, `Timed out waiting for: ${what}`);
-    await sleep(300);
-  }
-}
+export const until = waiting({ withinMs: FOUND_WITHIN_MS, everyMs: 300 });

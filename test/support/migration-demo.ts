@@ -91,14 +91,13 @@ export class MigrationDemo extends DemoCluster {
 
   /** Waits for a status of the cluster, and returns it. */
   async until(what: string, holds: (status) => unknown, name = 'demo') {
-    const endMs = performance.now() + WAIT_MS;
     process.stdout.write(`${Math.round(process.uptime())} s: waiting for ${what}\n`);
-    for (;;) {
+    const look = async () => {
       const { metadata, status } = await this.get(MYSQL_CLUSTERS, name);
-      if (status?.observedGeneration === metadata.generation && holds(status)) return status;
-      if (performance.now() > endMs) assert.fail(`not reached: ${what}\n${JSON.stringify(status)}`);
-      await sleep(200);
-    }
+      return status?.observedGeneration === metadata.generation && holds(status) && status;
+    };
+    const explain = async () => (await this.get(MYSQL_CLUSTERS, name)).status;
+    return await this.eventually(what, look, { withinMs: WAIT_MS, explain });
   }
 
   blocked(reason: string) {
@@ -146,11 +145,11 @@ export class MigrationDemo extends DemoCluster {
 
   /** With their processes and addresses, which the API does not have. */
   async members(name = 'demo') {
-    return JSON.parse(await this.ok('status', name, '-o', 'json')).status.members;
+    return (await this.status(name)).members;
   }
 
   async binlogEndpoint(name = 'demo') {
-    const { status } = JSON.parse(await this.ok('status', name, '-o', 'json'));
+    const status = await this.status(name);
     return addressOf({ mysqlAddress: status.endpoints.binlog });
   }
 

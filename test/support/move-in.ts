@@ -43,7 +43,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
     fetch: 'never',
   });
   await demo.ok('up', '--detach', '--timeout', '200s');
-  const credentials = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+  const credentials = await demo.login();
   const { host, port, user, password } = credentials;
   const login = { host, port, user, password, database: 'store' };
   const { clientFile } = clusterLayout(boxLayout(demo.data), 'demo');

@@ -4,7 +4,6 @@ import { createHash } from 'node:crypto';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Logger } from '@radondb/runtime';
 import { findMysqld, findOnPath, type MysqlInstallation } from '@radondb/tools';
@@ -18,6 +17,7 @@ import { createMysqldServer } from '../../agent/src/mysqld/index.ts';
 import type { MysqldServer, ReplicationSource } from '../../agent/src/ports.ts';
 import { dataTemplate, templateSecret } from './mysqld-template.ts';
 import { freePorts } from './ports.ts';
+import { waiting } from './wait.ts';
 
 const run = promisify(execFile);
 
@@ -32,18 +32,11 @@ export async function findRealMysqld(): Promise<
   }
 }
 
+/** Long enough for a loaded machine; what is waited for comes within milliseconds. */
+export const DEADLINE_MS = 20_000;
+
 /** Asks until the answer is true. @throws at the deadline */
-export async function eventually(
-  what: string,
-  ask: () => Promise<boolean>,
-  deadlineMs: number = DEADLINE_MS,
-): Promise<void> {
-  const deadline = performance.now() + deadlineMs;
-  while (!(await ask())) {
-    if (performance.now() > deadline) throw new Error(`not within ${deadlineMs} ms: ${what}`);
-    await delay(10);
-  }
-}
+export const eventually = waiting({ withinMs: DEADLINE_MS, everyMs: 10 });
 
 /** One member's mysqld with everything that a test needs to reach it. */
 export interface SandboxMember {
@@ -185,8 +178,6 @@ const SMALL_SERVER = [
 
 /** For what a test does not abort. */
 export const NEVER: AbortSignal = new AbortController().signal;
-/** Long enough for a loaded machine; what is waited for comes within milliseconds. */
-export const DEADLINE_MS = 20_000;
 
 const SILENT: Logger = { debug: () => {}, info: () => {}, warn: () => {}, error: () => {} };
 

@@ -31,10 +31,7 @@ export async function startSlowReadCluster(cleanUps: (() => Promise<unknown>)[])
   const spec = { replicas: 3, mysql: { config: CONFIG }, ha: { failover: { delay: '20s' } } };
   await writeFile(file, JSON.stringify({ ...identity, metadata: { name: 'demo' }, spec }));
   await demo.ok('up', '-f', file, '--detach', '--timeout', '240s');
-  const { host, port, user, password, database } = JSON.parse(
-    await demo.ok('credentials', 'demo', '--format', 'json'),
-  );
-  const login = { host, port, user, password, database };
+  const login = await demo.login();
   const box = await connectBox(boxLayout(demo.data));
   const status = async () => (await box.clusters())[0].status;
   const member = async (name) => (await status()).members.find((it) => it.name === name);

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import { serverOfSeries } from './mysql-series.ts';
@@ -28,7 +27,7 @@ export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = 
   const head = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata: { name: 'demo' } };
   await writeFile(file, JSON.stringify({ ...head, spec: { mysql: { version: '8.4' } } }));
   await demo.ok('up', '--detach', '--timeout', '220s', '--file', file);
-  const login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+  const login = await demo.login();
   const { clusters, users } = parse(await readFile(join(demo.data, 'api/kubeconfig'), 'utf8'));
   const { server, 'certificate-authority-data': ca } = clusters[0].cluster;
   const plane = { url: server, caPem: atob(ca), token: users[0].user.token };
@@ -48,15 +47,16 @@ export async function startOnOldSeries(t: TestContext, env: NodeJS.ProcessEnv = 
   let said = '';
   /** Resolves to the first status of the current generation that `holds` accepts. */
   async function until(what: string, holds: (status) => unknown) {
-    for (const deadline = Date.now() + 240_000; ; await sleep(200)) {
+    const look = async () => {
       const { metadata, status } = await get('mysqlclusters/demo');
       const members = status.members.map((it) => `${it.state} ${it.version ?? it.why}`);
       const now = `${status.upgrade?.phase}: ${status.upgrade?.message} [${members.join(', ')}]`;
       if (now !== said) process.stdout.write(`${Math.round(process.uptime())} s ${now}\n`);
       said = now;
-      if (status.observedGeneration === metadata.generation && holds(status)) return status;
-      assert.ok(Date.now() < deadline, `waited in vain for ${what}: ${JSON.stringify(status)}`);
-    }
+      return status.observedGeneration === metadata.generation && holds(status) && status;
+    };
+    const explain = async () => (await get('mysqlclusters/demo')).status;
+    return await demo.eventually(what, look, { withinMs: 240_000, explain });
   }
 
   return {

@@ -3,6 +3,7 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { createPeerClient, TlsFiles } from '@radondb/agent-client';
+import { eventually } from '../../../test/support/wait.ts';
 import { DEADLINE_MS, SILENT } from '../proxy/fakes.ts';
 import { aMember } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';
@@ -83,13 +84,6 @@ describe('TLS files', { skip: NO_OPENSSL }, () => {
 
 /** Repeats until it succeeds. */
 async function tryUntil(what: string, attempt: () => Promise<void>): Promise<void> {
-  const end = Date.now() + DEADLINE_MS;
-  for (;;) {
-    try {
-      await attempt();
-      return;
-    } catch (cause) {
-      if (Date.now() > end) throw new Error(`still not: ${what}`, { cause });
-    }
-  }
+  const options = { withinMs: DEADLINE_MS, everyMs: 0, retry: true } as const;
+  await eventually(what, () => attempt().then(() => true), options);
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Route, RouteTarget } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
+import { waiting } from '../../../test/support/wait.ts';
 
 export const HOST = '127.0.0.1';
 export const DEADLINE_MS = 10_000;
@@ -93,13 +94,7 @@ export function aClient(port: number): FakeClient {
 }
 
 /** Waits until it holds, looking again with each turn of the event loop. */
-export async function until(what: string, holds: () => boolean): Promise<void> {
-  const end = Date.now() + DEADLINE_MS;
-  while (!holds()) {
-    if (Date.now() > end) throw new Error(`still not: ${what}`);
-    await new Promise((resolve) => setImmediate(resolve));
-  }
-}
+export const until = waiting({ withinMs: DEADLINE_MS, everyMs: 0 });
 
 export function aRoute(fields: Partial<Route> = {}): Route {
   return { epoch: 1, open: true, primary: null, replicas: [], ...fields };

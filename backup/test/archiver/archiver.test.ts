@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { EMPTY_GTIDS } from '@radondb/api/gtid';
+import { eventually } from '../../../test/support/wait.ts';
 import { Archiver } from '../../src/archiver/archiver.ts';
 import { listSegments, readArchive } from '../../src/archiver/catalog.ts';
 import { followArchive } from '../../src/archiver/chain.ts';
@@ -38,8 +39,11 @@ async function running(member, store, options, work) {
     watermark(settled),
   );
   const until = async (isSo) => {
-    for (const deadline = Date.now() + 30_000; !(await isSo(state)); await sleep(5))
-      assert.ok(Date.now() < deadline, `not reached: ${isSo}\n${JSON.stringify(state)}`);
+    await eventually(String(isSo), () => isSo(state), {
+      withinMs: 30_000,
+      everyMs: 5,
+      explain: () => state,
+    });
     return state;
   };
   const advance = (set = member.executed(), atMs?) => archiver.advance(watermark(set, atMs));

@@ -8,6 +8,7 @@ import type { MysqlCluster } from '@radondb/api';
 import { createKubeClient, createTransport, type KubeClient } from '@radondb/kube';
 import { connectByKubeconfig } from '@radondb/kube/kubeconfig';
 import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
+import { eventually } from '../../../test/support/wait.ts';
 import { type Box, startBox } from '../../src/box.ts';
 import { keepAppliedSpec } from '../../src/cluster/applied.ts';
 import { checkApplied } from '../../src/cluster/check-applied.ts';
@@ -25,7 +26,6 @@ import {
 } from '../../src/errors.ts';
 import { findOrphans } from '../../src/processes/orphans.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
 
 const FAKE_AGENT = fileURLToPath(new URL('../fake-agent.ts', import.meta.url));
 
@@ -70,7 +70,7 @@ async function start(t: TestContext, root: string, clusters = [aCluster()]): Pro
 }
 
 async function ready(box: Box): Promise<MysqlCluster> {
-  return await waitFor('Ready', () => {
+  return await eventually('Ready', () => {
     const [view] = box.views();
     return view !== undefined && isTrue(view.cluster, 'Ready') && view.cluster;
   });
@@ -127,7 +127,7 @@ test('an agent that dies is back, and the cluster Ready again', async (t) => {
   const box = await start(t, join(temporaryFolder(t), 'data'), [aCluster('demo', 1)]);
   const before = (await ready(box)).status?.members?.[0]?.local?.agentPid ?? 0;
   process.kill(before, 'SIGKILL');
-  await waitFor('another agent', async () => {
+  await eventually('another agent', async () => {
     const after = (await ready(box)).status?.members?.[0]?.local?.agentPid ?? 0;
     return after !== before && after > 0;
   });
@@ -206,7 +206,7 @@ test('a cluster that was deleted is made anew by its file, and in nobody else’
   await ask(root, (client, call) =>
     client.delete(MYSQL_CLUSTERS, { namespace: 'default', name: 'demo' }, call),
   );
-  await waitFor('it is gone', () => box.views().length === 0);
+  await eventually('it is gone', () => box.views().length === 0);
   await box.stop();
   const layout = boxLayout(root);
   const other = await checkApplied(layout, [aCluster('other', 1)]);

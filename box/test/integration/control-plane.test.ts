@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { pino } from 'pino';
+import { eventually } from '../../../test/support/wait.ts';
 import { ControlPlaneProcess } from '../../src/control-plane/supervise.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../src/control-plane/main.ts', import.meta.url));
 
@@ -38,9 +38,9 @@ test('the control plane takes another port when somebody has its own, and is bac
   const first = plane.pid;
   assert.ok(first !== null);
   process.kill(first, 'SIGKILL');
-  await waitFor('another process', () => plane.pid !== null && plane.pid !== first);
+  await eventually('another process', () => plane.pid !== null && plane.pid !== first);
   const log = () => readFileSync(join(folder, 'log'), 'utf8');
-  await waitFor('the same address', () => log().split(`"url":"${api.url}"`).length > 2);
+  await eventually('the same address', () => log().split(`"url":"${api.url}"`).length > 2);
 });
 
 test('a control plane that cannot start says why, and is not started again', async (t) => {

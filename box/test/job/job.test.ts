@@ -5,11 +5,11 @@ import { describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { JOBS, PODS } from '@radondb/kube/resources';
 import { pino } from 'pino';
+import { eventually } from '../../../test/support/wait.ts';
 import { PodAddresses } from '../../src/pods/addresses.ts';
 import { runNode } from '../../src/pods/run-node.ts';
 import { anApi } from '../api-server/an-api.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
 
 const GRACE = { replica: 1_000, primary: 1_000 };
 
@@ -49,9 +49,9 @@ async function aNode(t) {
     await client.create(JOBS, job, call);
   };
   const ends = (type) =>
-    waitFor(type, async () => (await list(JOBS))[0].status?.conditions?.[0].type === type);
+    eventually(type, async () => (await list(JOBS))[0].status?.conditions?.[0].type === type);
   const runs = () =>
-    waitFor('a pod', async () => (await list(PODS))[0]?.status.phase === 'Running');
+    eventually('a pod', async () => (await list(PODS))[0]?.status.phase === 'Running');
   return { client, call, addresses, start, list, create, ends, runs };
 }
 
@@ -102,7 +102,7 @@ describe('a Job on this machine', () => {
     const node = start();
     await create(`echo run >> ${file}; exec sleep 1000`);
     await runs();
-    await waitFor('the first run', () => readFileSync(file, 'utf8') !== '');
+    await eventually('the first run', () => readFileSync(file, 'utf8') !== '');
     await node.stop(GRACE);
     const restarted = start();
     await ends('Failed');
@@ -116,11 +116,11 @@ describe('a Job on this machine', () => {
     const { addresses, start, list, create } = await aNode(t);
     start();
     await create('true', { ttlSecondsAfterFinished: 0 });
-    await waitFor(
+    await eventually(
       'both are gone',
       async () => (await list(JOBS)).length + (await list(PODS)).length === 0,
     );
-    await waitFor('the address', () => {
+    await eventually('the address', () => {
       addresses.release('default/next');
       return addresses.of('default/next') === addresses.first;
     });

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test, { type TestContext } from 'node:test';
+import { eventually } from '../../../test/support/wait.ts';
 import { type AgentState, AgentSupervisor } from '../../src/kubelet/agent-supervisor.ts';
 import { createBackoff } from '../../src/kubelet/backoff.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
 
 function supervise(t: TestContext, script: string, retryFailedMs = 60_000) {
   const folder = temporaryFolder(t);
@@ -30,9 +30,9 @@ const FOREVER = 'setInterval(() => {}, 1000); process.on("SIGINT", () => process
 test('an agent that is killed is started again', async (t) => {
   const { supervisor } = supervise(t, FOREVER);
   supervisor.start();
-  const first = await waitFor('a pid', () => pidOf(supervisor));
+  const first = await eventually('a pid', () => pidOf(supervisor));
   process.kill(first, 'SIGKILL');
-  const second = await waitFor('another pid', () => {
+  const second = await eventually('another pid', () => {
     const pid = pidOf(supervisor);
     return pid !== first && pid;
   });
@@ -45,7 +45,7 @@ test('an agent that says why it gives up is not started again and again', async 
   const script = `require('fs').writeFileSync('agent/fatal.json', JSON.stringify({message: 'raft/log.000001 is damaged at offset 4711'})); process.exit(78)`;
   const { supervisor, states } = supervise(t, script);
   supervisor.start();
-  const state = await waitFor(
+  const state = await eventually(
     'failed',
     () => supervisor.state.phase === 'failed' && supervisor.state,
   );
@@ -60,7 +60,7 @@ test('the last lines of its log say why an agent ended', async (t) => {
     'console.log(JSON.stringify({level: 50, time: 1, msg: "no luck", port: 7})); process.exit(3)',
   );
   supervisor.start();
-  const why = await waitFor(
+  const why = await eventually(
     'waiting',
     () => supervisor.state.phase === 'waiting' && supervisor.state.why,
   );
@@ -74,7 +74,7 @@ test('an agent that does not want to end is killed when its time is up', async (
     'process.on("SIGINT", () => {}); setInterval(() => {}, 1000); require("fs").writeFileSync("up", "")',
   );
   supervisor.start();
-  await waitFor('up', () => existsSync(join(folder, 'up')));
+  await eventually('up', () => existsSync(join(folder, 'up')));
   assert.equal(await supervisor.stop(200), 'killed');
 });
 
@@ -83,7 +83,7 @@ test('a log that has grown long moves aside at the next start', async (t) => {
   mkdirSync(join(folder, 'logs'));
   writeFileSync(join(folder, 'logs/agent.log'), Buffer.alloc(17 * 1024 * 1024, 'x'));
   supervisor.start();
-  await waitFor('a pid', () => pidOf(supervisor));
+  await eventually('a pid', () => pidOf(supervisor));
   assert.equal(readFileSync(join(folder, 'logs/agent.log.1')).length, 17 * 1024 * 1024);
   await supervisor.stop(5_000);
 });

@@ -20,6 +20,7 @@ import {
   STATEFUL_SETS,
 } from '@radondb/kube/resources';
 import { pino } from 'pino';
+import { waiting } from '../../../test/support/wait.ts';
 import { startApiServer } from '../../src/api-server/index.ts';
 import { PodAddresses } from '../../src/pods/addresses.ts';
 import { runNode } from '../../src/pods/run-node.ts';
@@ -93,13 +94,7 @@ async function aWorld(t: TestContext): Promise<World> {
         throw error;
       }
     },
-    until: async (what, test) => {
-      const deadline = performance.now() + WAIT_MS;
-      while (!(await test())) {
-        assert.ok(performance.now() < deadline, `not within ${WAIT_MS} ms: ${what}`);
-        await pause(20);
-      }
-    },
+    until: waiting({ withinMs: WAIT_MS }),
   };
 }
 

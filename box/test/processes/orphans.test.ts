@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import test from 'node:test';
+import { eventually } from '../../../test/support/wait.ts';
 import { endOrphans, findOrphans, kindOf } from '../../src/processes/orphans.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { waitFor } from '../wait-for.ts';
 
 test('an agent and a mysqld are known by their command lines, an editor is not one', () => {
   const clusters = '/data/clusters';
@@ -46,7 +46,7 @@ test('what an earlier run left is ended and waited for', async (t) => {
     `${clusters}/demo/x`,
   ]);
   const exited = once(child, 'exit');
-  const [orphan] = await waitFor('the orphan', async () => {
+  const [orphan] = await eventually('the orphan', async () => {
     const found = await findOrphans(clusters);
     return found.length > 0 && found;
   });

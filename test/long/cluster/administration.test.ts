@@ -85,7 +85,7 @@ describe('administration of a cluster', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '220s');
-    app = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    app = await demo.login();
     await kube(['apply', '-f', '-'], MANIFEST);
     const client = await connect(app);
     await client.query('CREATE TABLE keyless (a INT)');

@@ -23,7 +23,7 @@ describe('readers that follow the load', { skip: 'reason' in found && found.reas
   };
   const state = async () => (await demo.status()).autoscale;
   const connectToReplica = async (t) => {
-    const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const { user, password } = await demo.login();
     const { local } = await demo.member((await demo.replicas())[0]);
     const [host, port] = local.mysqlAddress.split(':');
     const session = await connectMysql({ host, port: Number(port), user, password });

@@ -3,7 +3,6 @@
  * FAULTS=kind,kind replaces the list of faults, and SEED repeats a schedule.
  */
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { mkdtemp, realpath, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -22,6 +21,7 @@ import { whyNoNetworkFaults } from '../../support/chaos-run.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { eventually, findRealMysqld, NEVER } from '../../support/mysqld-sandbox.ts';
 import { connectMysql } from '../../support/profile.ts';
+import { testSeed } from '../../support/seed.ts';
 import { succeeded } from './applications/guide.ts';
 import { startDebezium, startReplica, workplace } from './change-data-capture/clients.ts';
 import { endpointLogin, writeManifests } from './change-data-capture/endpoint.ts';
@@ -74,7 +74,7 @@ async function entriesIn(place, file: string): Promise<number[]> {
 test(`Debezium and a replica follow a cluster through ${KINDS.length} faults`, {
   skip,
 }, async (t) => {
-  const seed = Number(process.env['SEED'] ?? randomInt(1, 2 ** 31));
+  const seed = testSeed();
   const folder = await realpath(await mkdtemp(join(tmpdir(), 'radondb-cdc-')));
   const data = join(folder, 'data');
   const cluster = new WitnessedCluster({
@@ -95,7 +95,6 @@ test(`Debezium and a replica follow a cluster through ${KINDS.length} faults`, {
     await Promise.all([debezium?.stop(), replica?.stop(), cluster.stop()]);
     await rm(folder, { recursive: true, force: true });
   });
-  print(`seed ${seed}`);
   await cluster.start(NEVER);
   const credentials = await cluster.credentials();
   const login = await endpointLogin({ folder, data }, 'cdc');

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { waiting } from '../../support/wait.ts';
 
 const MAIN = fileURLToPath(new URL('../../../cli/src/main.ts', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'radondb-cli-'));
@@ -38,13 +38,7 @@ function radondb(...args: string[]): Running {
   return { child, ended, text: () => text };
 }
 
-async function eventually(what: string, look: () => boolean, deadlineMs = 90_000): Promise<void> {
-  const deadline = performance.now() + deadlineMs;
-  while (!look()) {
-    assert.ok(performance.now() < deadline, `waited in vain for: ${what}`);
-    await sleep(50);
-  }
-}
+const eventually = waiting({ withinMs: 90_000, everyMs: 50 });
 
 after(async () => {
   for (const child of started) child.kill('SIGKILL');

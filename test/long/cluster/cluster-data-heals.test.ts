@@ -24,9 +24,7 @@ describe('a member whose data differs comes back by itself', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    const { host, port, user, password } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
+    const { host, port, user, password } = await demo.login();
     login = { host, port, user, password };
     await demo.sql(
       'create database shop; create table shop.t (id bigint auto_increment primary key, v varchar(20))',

@@ -32,7 +32,7 @@ describe('quorumLossPolicy: degrade', { skip }, () => {
       for (const { dataDir } of lost) rmSync(dataDir, { recursive: true, maxRetries: 20 });
       for (const { agentPid } of lost) process.kill(agentPid, 'SIGKILL');
       await demo.eventually('the time runs', async () =>
-        (await demo.ok('status', 'demo')).includes('no majority since'),
+        (await demo.read('status', 'demo')).includes('no majority since'),
       );
       const isDone = async (): Promise<boolean> =>
         (await demo.status()).operations?.filter(({ state }) => state === 'Done').length ===
@@ -50,7 +50,7 @@ describe('quorumLossPolicy: degrade', { skip }, () => {
         180_000,
       );
       assert.match(
-        await demo.ok('status', 'demo'),
+        await demo.read('status', 'demo'),
         /writes may be lost: the cluster was recovered/,
       );
       assert.equal(await demo.sql('select count(*) from app.kept', '--replica'), `${round + 1}`);

@@ -46,7 +46,7 @@ describe('spec.ha', { skip }, () => {
   };
 
   it('durability strict: every member syncs its relay log', async () => {
-    const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const { user, password } = await demo.login();
     for (const { name, local } of (await demo.status()).members ?? []) {
       const [host = '', port] = String(local?.mysqlAddress).split(':');
       const connection = await connectMysql({ host, port: Number(port), user, password });

@@ -34,9 +34,7 @@ describe('readers beside three voters', { skip }, () => {
       assert.equal(code, 0, `kubectl ${args.join(' ')}: ${stdout}${stderr}`);
       return stdout.trim();
     };
-    const found = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
-    const { host, port, user, password, database } = found;
-    login = { host, port, user, password, database };
+    login = await demo.login();
     writer = await steadyWriter(login);
   });
   after(async () => {

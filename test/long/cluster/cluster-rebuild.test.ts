@@ -19,7 +19,7 @@ describe('radondb rebuild', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    login = await demo.login();
     await demo.sql('create table app.t (id int primary key, v varchar(20))');
     await demo.sql("insert into app.t values (1, 'one'), (2, 'two')");
     await demo.whole();

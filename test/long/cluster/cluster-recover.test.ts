@@ -17,7 +17,7 @@ describe('radondb recover', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    login = await demo.login();
   });
   after(async () => await demo?.close());
 

@@ -80,7 +80,7 @@ describe('server settings', { skip }, () => {
       `apiVersion: radondb.com/v1\nkind: MysqlCluster\nmetadata: {name: demo}\nspec: ${spec}\n`,
     );
     await demo.ok('up', '--detach', '--timeout', '220s', '-f', file);
-    const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const { user, password } = await demo.login();
     login = { user, password };
   });
   after(async () => await demo?.close());

@@ -76,10 +76,7 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
     await demo.ok('up', '--detach', '--timeout', '180s');
     await demo.sql('create table app.w (id bigint auto_increment primary key, n int)');
     await demo.whole();
-    const { host, port, user, password, database } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
-    login = { host, port, user, password, database };
+    login = await demo.login();
   });
   after(async () => {
     await stop();

@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
-import { randomInt } from 'node:crypto';
 import { describe, it } from 'node:test';
 import { chaos, whyNoNetworkFaults } from '../../support/chaos-run.ts';
+import { testSeed } from '../../support/seed.ts';
 
 const skip = await whyNoNetworkFaults();
 
 describe('a primary that is killed with commits that nobody acknowledged', { skip }, () => {
-  it('comes back by rewind, with the rows that all others have', async (t) => {
-    const seed = randomInt(1, 2 ** 31);
-    t.diagnostic(`seed ${seed}`);
+  it('comes back by rewind, with the rows that all others have', async () => {
+    const seed = testSeed();
     const args = ['--kinds', 'kill-with-tail', '--faults', '4', '--rate', '100', '--heal', '120'];
     // Short: on a machine that is too busy, a failover for nothing is no failure.
     const { code, text } = await chaos(['--short', ...args, '--seed', String(seed)]);

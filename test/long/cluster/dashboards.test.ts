@@ -71,7 +71,7 @@ test('every backup and site panel has data', { skip }, async (t) => {
   cleanUps.push(async () => await controller.ended);
   const targets = [controller.target];
   for (const name of ['east', 'west']) {
-    const { status } = JSON.parse(await local.ok('status', name, '-o', 'json'));
+    const status = await local.status(name);
     targets.push(memberTarget(name, status.members[0]));
   }
   const stack = await startMonitoring(local.folder, targets);

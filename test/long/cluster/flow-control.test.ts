@@ -27,7 +27,7 @@ describe('replicas that do not keep up', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    login = await demo.login();
     await connect();
   });
   after(async () => {

@@ -67,7 +67,7 @@ describe('host restrictions', { skip: 'reason' in found ? found.reason : false }
   });
 
   it("keep the client's address in a session that a switchover moves", async (t) => {
-    const { user, password } = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const { user, password } = await demo.login();
     const session = await connectFrom({ ...primary, from: FAR }, user, password);
     t.after(() => session.destroy());
     const ask = async () => (await session.query('SELECT @@server_id, USER()'))[0][0];

@@ -20,9 +20,7 @@ describe('logs and top', { skip }, () => {
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '220s');
-    const { host, port, user, password } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
+    const { host, port, user, password } = await demo.login();
     cluster = {
       radondb: (command, ...args) => demo.ok(command, 'demo', ...args),
       kubectl: await kubectlOf(demo),

@@ -48,9 +48,7 @@ describe('a monitored cluster', { skip }, () => {
       demo.folder,
       members.map((it) => memberTarget('demo', it)),
     );
-    writer = await steadyWriter(
-      JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json')),
-    );
+    writer = await steadyWriter(await demo.login());
     browser = await openBrowser();
     page = await browser.open(/http:\S+/.exec(await demo.ok('dashboard'))[0]);
   });

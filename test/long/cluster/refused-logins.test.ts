@@ -90,9 +90,7 @@ describe('settings that lock logins out', { skip }, () => {
       `apiVersion: radondb.com/v1\nkind: MysqlCluster\nmetadata: {name: demo}\nspec: ${spec}\n`,
     );
     await demo.ok('up', '--detach', '--timeout', '220s', '-f', file);
-    const { user, password, database } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
+    const { user, password, database } = await demo.login();
     first = await demo.status();
     const [host, port] = first.endpoints.primary.split(':');
     login = { host, port: Number(port), user, password, database };

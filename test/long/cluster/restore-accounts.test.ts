@@ -13,9 +13,8 @@ const [OLD, NEW] = ['Production-pw-1', 'Copy-pw-2'];
 describe('the accounts of a copy', { skip: 'reason' in found ? found.reason : false }, () => {
   let [demo, own, tenant, printed] = Array.of();
   const unclaimed = async () =>
-    JSON.parse(await demo.ok('status', 'copy', '-o', 'json')).status.conditions.find(
-      ({ type }) => type === 'AccountsUnclaimed',
-    )?.message;
+    (await demo.status('copy')).conditions.find(({ type }) => type === 'AccountsUnclaimed')
+      ?.message;
 
   before(async () => {
     demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });

@@ -34,7 +34,7 @@ describe('a cluster that is scaled while clients write', { skip }, () => {
       return stdout.trim();
     };
     await kubectl('wait', '--for=condition=Ready', 'myc/demo', '--timeout=100s');
-    const login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const login = await demo.login();
     writer = await steadyWriter(login);
   });
   after(async () => {

@@ -6,7 +6,6 @@ import { after, before, describe, it } from 'node:test';
 import { withAccess } from '../../../cli/src/kube/with-access.ts';
 import { patchSites } from '../../../cli/src/sites/change.ts';
 import { getSite } from '../../../cli/src/sites/peer.ts';
-import { runCli } from '../../../cli/test/run-cli.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
@@ -17,11 +16,7 @@ const MANIFEST = `{apiVersion: radondb.com/v1, kind: MysqlCluster, metadata: {na
 
 describe('a standby for a running cluster', { skip: 'reason' in found && found.reason }, () => {
   let demo: DemoCluster;
-  const ok = async (...args) => {
-    const { code, out, err } = await runCli([...args, '--data', demo.data], process.env);
-    assert.equal(code, 0, `radondb ${args.join(' ')}: ${out}${err}`);
-    return out;
-  };
+  const ok = (...args) => demo.read(...args);
   const sitesOf = async (name) => JSON.parse(await ok('site', 'status', name, '-o', 'json'));
   const rowsAt = async (name, ...options) =>
     (await demo.ok('mysql', name, ...options, '--', '-N', '-e', 'SELECT n FROM t')).split(/\s+/);

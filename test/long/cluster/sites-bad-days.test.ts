@@ -41,7 +41,7 @@ describe('two sites on a bad day', { skip: 'reason' in found && found.reason }, 
   let lastRow = 0;
 
   const eventually = (what: string, look: () => Promise<boolean>) =>
-    east.box.eventually(what, () => look().catch(() => false));
+    east.box.eventually(what, look, { retry: true });
   const insert = (site: Site) => query(site, `INSERT INTO app.t VALUES (${++lastRow})`);
   const roleOf = async (site: Site) => (await site.status()).sites?.role;
   const switchTo = async (site: Site, retries = 2) => {

@@ -30,7 +30,7 @@ describe('a standby that may become production', {
   let west: Site;
 
   const eventually = (what: string, look: () => Promise<unknown>) =>
-    east.box.eventually(what, () => look().then(Boolean, () => false), 90_000);
+    east.box.eventually(what, look, { withinMs: 90_000, retry: true });
   const patch = (site: Site, resource, name: string, value: object) =>
     withKube(site, ({ client, call }) =>
       client.patch(resource, named(name), { type: 'merge', value }, call),

@@ -36,12 +36,12 @@ describe('appliers that stop at one transaction', { skip }, () => {
     });
 
   it('are reported, rebuilt one at a time under a writer, and can take over again', async () => {
-    const login = JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json'));
+    const login = await demo.login();
     const writer = await steadyWriter(login);
     try {
       await demo.sql(stopAppliers(1));
       await bothStopped();
-      const [first] = (await demo.run('status', 'demo')).out.split('\n');
+      const [first] = (await demo.inProcess('status', 'demo')).out.split('\n');
       assert.match(first, /replication has stopped/);
       const refused = await demo.run('force-apply', 'demo', '--ignore-conflicts');
       assert.match(refused.err, /is the primary/);

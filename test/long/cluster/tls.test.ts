@@ -104,9 +104,7 @@ describe('a cluster that requires TLS', { skip }, () => {
     writeFileSync(file, JSON.stringify({ ...cluster, spec }));
     await demo.ok('up', '--detach', '--timeout', '220s', '--file', file);
     kubectl = await kubectlOf(demo);
-    const { dsn: _dsn, ...account } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
+    const { ssl: _ssl, ...account } = await demo.login();
     login = account;
     await demo.sql('CREATE TABLE t (n INT PRIMARY KEY)');
     ({ members } = await demo.status());

@@ -17,9 +17,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
   before(async () => {
     demo = new DemoCluster();
     await demo.ok('up', '--detach', '--timeout', '180s');
-    const { host, port, user, password, database } = JSON.parse(
-      await demo.ok('credentials', 'demo', '--format', 'json'),
-    );
+    const { host, port, user, password, database } = await demo.login();
     connect = async () =>
       (await connectMysql({ host, port, user, password, database })).on('error', () => {});
     await demo.sql(LEDGER.join(';'));

@@ -72,9 +72,7 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
     ];
     process.kill(other, 'SIGKILL');
     process.kill(writing, 'SIGKILL');
-    writer = await steadyWriter(
-      JSON.parse(await demo.ok('credentials', 'demo', '--format', 'json')),
-    );
+    writer = await steadyWriter(await demo.login());
     const leaving = async () => (await changesAfter(epoch)).find((it) => it.from === 'demo-0');
     await demo.eventually('demo-0 hands over', async () => Boolean((await leaving())?.to));
     const { to, cause = '' } = (await leaving()) ?? {};

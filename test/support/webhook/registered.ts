@@ -2,6 +2,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { parseAllDocuments, stringify } from 'yaml';
 import { type KubectlTarget, kubectl } from '../kube/kubectl.ts';
+import { eventually } from '../wait.ts';
 import {
   DEFAULT_CERTIFICATE_TIMES,
   type RunningWebhook,
@@ -87,14 +88,13 @@ export async function waitUntilAsked(plane: KubectlTarget): Promise<void> {
     });
   // Bad to the webhooks, good to the schema: each of the two must have refused.
   const bad = probe({ mysql: { config: { sync_binlog: 0 } } });
-  const deadline = Date.now() + READY_WITHIN_MS;
   let last = '';
-  while (Date.now() < deadline) {
-    const args = ['apply', '--dry-run=server', '-f', '-'];
-    last = (await kubectl(plane, args, { stdin: bad })).stderr;
-    if (last.includes('spec.mysql.config.sync_binlog')) return;
-  }
-  throw new Error(`the API server does not ask the webhook: ${last}`);
+  const isRefused = async () => {
+    last = (await kubectl(plane, ['apply', '--dry-run=server', '-f', '-'], { stdin: bad })).stderr;
+    return last.includes('spec.mysql.config.sync_binlog');
+  };
+  const options = { withinMs: READY_WITHIN_MS, explain: () => last };
+  await eventually('the API server asks the webhook', isRefused, options);
 }
 
 async function read(path: string): Promise<Manifest[]> {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
 import type { Clock, Logger } from '@radondb/runtime';
+import { waiting } from '../../../../test/support/wait.ts';
 import { Cluster } from '../../../src/cluster/cluster.ts';
 import { Lease } from '../../../src/cluster/lease.ts';
 import { type AgentConfig, HA_TIMES } from '../../../src/config/agent-config.ts';
@@ -27,16 +28,7 @@ export const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} };
 export const CLOCK: Clock = { monotonicMs: () => performance.now(), unixMs: () => Date.now() };
 
 /** Resolves when it holds; fails after a deadline. */
-export async function eventually(
-  what: string,
-  holds: () => boolean | Promise<boolean>,
-): Promise<void> {
-  const until = performance.now() + DEADLINE_MS;
-  while (!(await holds())) {
-    if (performance.now() > until) throw new Error(`not within ${DEADLINE_MS} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
-}
+export const eventually = waiting({ withinMs: DEADLINE_MS, everyMs: 2 });
 
 /** Resolves when the coordinator has ticked a few times: what it has not done until then, it does not do. */
 export async function afterSomeTicks(raft: FakeRaft): Promise<void> {

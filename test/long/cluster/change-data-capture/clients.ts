@@ -7,8 +7,8 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { startBareServer } from '../../../support/bare-server.ts';
+import { eventually } from '../../../support/wait.ts';
 import { blocks, shell, succeeded } from '../applications/guide.ts';
 import { fetchDebezium, fetchMysqlReplication } from './programs.ts';
 
@@ -76,14 +76,15 @@ function consume(folder: string, name: string, command: string[], { env, restart
     changes,
     restarts: () => restarts,
     async until(what: string, isDelivered: (change) => boolean) {
-      const deadline = performance.now() + DEADLINE_MS;
-      while (changes.findLast(isDelivered) === undefined) {
-        if (isOver || performance.now() > deadline) {
-          const messages = log.replaceAll(/^\tat .*\n/gm, '');
-          assert.fail(`${name} did not deliver ${what}:\n${messages.slice(-5_000)}`);
-        }
-        await sleep(100);
-      }
+      const explain = () => log.replaceAll(/^\tat .*\n/gm, '').slice(-5_000);
+      const look = () =>
+        changes.findLast(isDelivered) ??
+        (isOver && assert.fail(`${name} did not deliver ${what}:\n${explain()}`));
+      await eventually(`${name} delivers ${what}`, look, {
+        withinMs: DEADLINE_MS,
+        everyMs: 100,
+        explain,
+      });
     },
     async stop() {
       isOver = true;
@@ -136,19 +137,22 @@ export async function startReplica({ folder, installation, block, run }, options
     sql: server.sql,
     stop: server.close,
     async until(gtids: string) {
-      const deadline = performance.now() + DEADLINE_MS;
-      const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET('${gtids}', 1)`;
-      while (Number((await server.sql(wait))[0][0]) !== 0) {
-        const [[status]] = await server.session.query({
+      let errors = '';
+      const look = async () => {
+        const [[late]] = await server.sql(`SELECT WAIT_FOR_EXECUTED_GTID_SET('${gtids}', 1)`);
+        if (Number(late) === 0) return true;
+        const [[it]] = await server.session.query({
           sql: 'SHOW REPLICA STATUS',
           rowsAsArray: false,
         });
-        const isStopped = [status.Replica_IO_Running, status.Replica_SQL_Running].includes('No');
-        assert.ok(
-          !isStopped && performance.now() < deadline,
-          `The replica did not reach ${gtids}: ${status.Last_IO_Error} ${status.Last_SQL_Error}`,
-        );
-      }
+        errors = `${it.Last_IO_Error} ${it.Last_SQL_Error}`;
+        const isStopped = [it.Replica_IO_Running, it.Replica_SQL_Running].includes('No');
+        return isStopped && assert.fail(`The replica stopped before ${gtids}: ${errors}`);
+      };
+      await eventually(`the replica has ${gtids}`, look, {
+        withinMs: DEADLINE_MS,
+        explain: () => errors,
+      });
     },
   };
 }

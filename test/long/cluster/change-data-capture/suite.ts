@@ -74,9 +74,7 @@ export async function describeClients(series: '8.4' | '9.7') {
       const box = await connectBox(boxLayout(demo.data));
       demo.status = async () => (await box.clusters())[0].status;
       const login = await endpointLogin(demo, 'cdc');
-      const { host, port, user, password } = JSON.parse(
-        await demo.ok('credentials', 'demo', '--format', 'json'),
-      );
+      const { host, port, user, password } = await demo.login();
       application = { host, port, user, password, ssl: { ca: login.ca } };
       place = await workplace(join(demo.folder, 'cdc'), login, installation);
     });
