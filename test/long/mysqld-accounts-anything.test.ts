@@ -6,6 +6,9 @@ import fc from 'fast-check';
 import mysql from 'mysql2/promise';
 import { accountsOnServers, aGrant, anAccount, skip } from '../support/accounts-on-servers.ts';
 import type { SandboxMember } from '../support/mysqld-sandbox.ts';
+import { testSeed } from '../support/seed.ts';
+
+const seed = testSeed();
 
 describe('any account on a real server', { skip }, () => {
   const { servers, apply, settle, query, usersNamed } = accountsOnServers();

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { processesOf } from '../chaos/process-check.ts';
-import type { Site } from './site.ts';
+import type { Site } from '../support/site.ts';
 
 /** For one site of at most five voters and one reader. Memory is anonymous memory. */
 const BOUNDS = {

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Json } from '../integration/controller/api-call.ts';
+import { addressOf, holds, type Site, until } from '../support/site.ts';
 import { Consumer } from './consumer.ts';
-import { addressOf, holds, type Site, until } from './site.ts';
 import type { Stage } from './stage.ts';
 
 const ACCESS_MS = 120_000;

@@ -4,8 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlConnection } from '../chaos/mysql-connection.ts';
 import type { Random } from '../checker/random.ts';
 import { contentOf, ordinarySql } from '../support/ordinary-sql.ts';
+import { type Site, until } from '../support/site.ts';
 import { Ledger } from './ledger.ts';
-import { type Site, until } from './site.ts';
 
 const WRITE_PAUSE_MS = 40;
 const STEP_PAUSE_MS = 1_500;

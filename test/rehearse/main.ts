@@ -9,11 +9,11 @@ import { seededRandom } from '../checker/random.ts';
 import { CURRENT_ROOT, releasedRoot } from '../compatibility/released.ts';
 import { withoutMinio } from '../support/minio.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';
+import { say } from '../support/site.ts';
 import { ACTIONS } from './actions/index.ts';
 import { describeCoverage } from './coverage.ts';
 import { settingOf } from './plan.ts';
 import { type RunRecord, rehearse, saveEvidence } from './rehearsal.ts';
-import { say } from './site.ts';
 import { Stage } from './stage.ts';
 
 function refuse(message: string): never {

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { saveLogs } from '../chaos/save-logs.ts';
 import type { Random } from '../checker/random.ts';
+import { Refusal, say } from '../support/site.ts';
 import { ACTIONS } from './actions/index.ts';
 import { checkBounds, type Usage } from './bounds.ts';
 import { checkRound } from './checks.ts';
 import { type Action, draw, type Setting, type Situation } from './plan.ts';
-import { Refusal, say } from './site.ts';
 import type { Stage } from './stage.ts';
 
 const LONGEST_OFFSET_MS = 6_000;

@@ -7,11 +7,11 @@ import type { LoopbackNetwork } from '../chaos/network.ts';
 import type { Random } from '../checker/random.ts';
 import type { Json } from '../integration/controller/api-call.ts';
 import { type Minio, startMinio } from '../support/minio.ts';
+import { holds, manifest, Site, until } from '../support/site.ts';
 import type { Consumer } from './consumer.ts';
 import type { Ledger } from './ledger.ts';
 import { Load } from './load.ts';
 import type { Setting } from './plan.ts';
-import { holds, manifest, Site, until } from './site.ts';
 
 export interface Account {
   /** Null once the MysqlUser has been deleted. */
@@ -73,13 +73,14 @@ export class Stage {
     const sites = (self, peer) => ({
       ...{ self, peer: { name: peer }, secretName: 'demo-link', active: 'east', term: 1 },
     });
+    const siteOf = (name, own) => new Site(name, { clusterName: 'demo', spec: own });
     this.sites =
       this.setting.kind === 'sites'
         ? [
-            new Site('east', { ...spec, sites: sites('east', 'west') }),
-            new Site('west', { ...spec, replicas: 1, sites: sites('west', 'east') }),
+            siteOf('east', { ...spec, sites: sites('east', 'west') }),
+            siteOf('west', { ...spec, replicas: 1, sites: sites('west', 'east') }),
           ]
-        : [new Site('east', spec)];
+        : [siteOf('east', spec)];
     if (releasedRoot !== null) {
       this.active.box.main = join(releasedRoot, 'cli/src/main.ts');
       this.active.isReleased = true;

@@ -16,16 +16,6 @@ describe('a cluster of three members under a writing client', { skip }, () => {
   let login: Login;
   let writer: SteadyWriter;
 
-  /** Waits for writes that are acknowledged after this call. */
-  async function moreWrites() {
-    writer.measure();
-    let written = 0;
-    await demo.eventually('50 more acknowledged writes', async () => {
-      written += writer.measure().written;
-      return written >= 50;
-    });
-  }
-
   /** Of the agents, mysqld, the local runtime, and the control plane with controller and webhook. */
   async function logs() {
     let lines = await demo.ok('logs', 'demo', '--since', '1h', '-o', 'json');
@@ -50,7 +40,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     await demo.whole();
     login = await demo.login();
     writer = await steadyWriter(login);
-    await moreWrites();
+    await writer.writes(50);
   });
 
   it('has logged no warning', async () => {
@@ -75,7 +65,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     const { agentPid, mysqldPid } = members.find((member) => member.name === primary).local;
     process.kill(mysqldPid, 'SIGKILL');
     process.kill(agentPid, 'SIGKILL');
-    await moreWrites();
+    await writer.writes(50);
     await demo.eventually(
       'a new epoch with three ready members',
       async () => {
@@ -92,7 +82,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
     const { primary } = await demo.status();
     await demo.ok('switchover', 'demo');
     assert.notEqual((await demo.status()).primary, primary);
-    await moreWrites();
+    await writer.writes(50);
   });
 
   it('logs no stack trace for a member that was down, or for a refused switchover', async () => {
@@ -117,10 +107,8 @@ describe('a cluster of three members under a writing client', { skip }, () => {
       const [rows] = await connection
         .query('SELECT n FROM steady ORDER BY n')
         .finally(() => connection.destroy());
-      const present = new Set(rows.map((row) => row.n));
-      const lost = acknowledged.filter((n) => !present.has(n));
-      assert.deepEqual(lost, [], `${name} lacks acknowledged rows`);
-      tables.push([...present].join());
+      writer.assertStored(rows, name);
+      tables.push(rows.map(({ n }) => n).join());
     }
     assert.equal(new Set(tables).size, 1, 'the members have different rows');
   });

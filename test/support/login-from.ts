@@ -1,7 +1,6 @@
 /** Logins from a chosen source address, for tests of host restrictions. */
 import { connect } from 'node:net';
-import type mysql from 'mysql2/promise';
-import { connectMysql } from './profile.ts';
+import mysql from 'mysql2/promise';
 
 export const PASSWORD = 'Host-pw-12345';
 
@@ -17,7 +16,7 @@ export async function connectFrom(
   user: string,
   password = PASSWORD,
 ) {
-  const connection = await connectMysql({
+  const connection = await mysql.createConnection({
     stream: connect({ host, port, localAddress: from }),
     ...{ user, password, rowsAsArray: true },
     ...(tls && { ssl: { rejectUnauthorized: false } }),

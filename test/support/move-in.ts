@@ -43,9 +43,8 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
     fetch: 'never',
   });
   await demo.ok('up', '--detach', '--timeout', '200s');
-  const credentials = await demo.login();
-  const { host, port, user, password } = credentials;
-  const login = { host, port, user, password, database: 'store' };
+  const login = { ...(await demo.login()), database: 'store' };
+  const { host, port, user, password } = login;
   const { clientFile } = clusterLayout(boxLayout(demo.data), 'demo');
   const query = async (sql: string) => {
     const connection = await connectMysql(login);
@@ -90,15 +89,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
   const importEnded = finish(importer);
   Readable.from(endlessDump()).pipe(importer.stdin);
   try {
-    const writes = async (what: string, count: number) => {
-      let written = 0;
-      writer.measure();
-      await demo.eventually(what, async () => {
-        written += writer.measure().written;
-        return written >= count;
-      });
-    };
-    await writes('writes before the failure', 50);
+    await writer.writes(50);
     await demo.eventually('load from sysbench', async () => {
       return Number(await query('SELECT COUNT(*) FROM sbtest1')) >= 2000;
     });
@@ -114,7 +105,7 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
       const { epoch, primary } = await demo.status();
       return primary !== undefined && epoch > before.epoch;
     });
-    await writes('writes after the failover', 50);
+    await writer.writes(50);
     await demo.eventually('the import stops', async () => importer.exitCode !== null);
   } finally {
     importer.kill('SIGKILL');

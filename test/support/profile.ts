@@ -17,6 +17,8 @@ export interface ProfileOptions {
   readonly settings?: 'default' | 'production';
   /** How much longer each sync takes. The default is RADONDB_TEST_SYNC_MS. */
   readonly syncMs?: number;
+  /** Leaves out `tls`, for a test of unencrypted sessions. */
+  readonly allowsPlaintext?: boolean;
 }
 
 const objectsIn = (file: string) =>
@@ -37,6 +39,7 @@ function productionSpec() {
 export class Profile {
   readonly settings: 'default' | 'production';
   readonly syncMs: number;
+  readonly #allowsPlaintext: boolean;
   /** What a mysql2 client needs. It does not verify the CA, which many tests replace. */
   readonly client: { readonly ssl?: { readonly rejectUnauthorized: boolean } };
 
@@ -47,7 +50,11 @@ export class Profile {
     this.settings = settings;
     this.syncMs = options.syncMs ?? Number(env['RADONDB_TEST_SYNC_MS'] ?? 0);
     assert.ok(this.syncMs >= 0, 'RADONDB_TEST_SYNC_MS must be a number of milliseconds');
-    this.client = settings === 'production' ? { ssl: { rejectUnauthorized: false } } : {};
+    this.#allowsPlaintext = options.allowsPlaintext === true;
+    this.client =
+      settings === 'production' && !this.#allowsPlaintext
+        ? { ssl: { rejectUnauthorized: false } }
+        : {};
   }
 
   toString(): string {
@@ -56,7 +63,9 @@ export class Profile {
 
   /** The spec of a MysqlCluster. The fields of `own` win. */
   spec(own: object = {}) {
-    return this.settings === 'production' ? merged(productionSpec(), own) : own;
+    if (this.settings !== 'production') return own;
+    const { tls, ...rest } = productionSpec();
+    return merged(this.#allowsPlaintext ? rest : { tls, ...rest }, own);
   }
 
   /** Any Kubernetes object. Only a MysqlCluster is changed. */

@@ -5,7 +5,7 @@ import mysql from 'mysql2/promise';
 import type { KubeAccess } from '../../cli/src/kube/connect.ts';
 import { withAccess } from '../../cli/src/kube/with-access.ts';
 import { runCli } from '../../cli/test/run-cli.ts';
-import type { Site } from './two-sites.ts';
+import type { Site } from './site.ts';
 
 export const named = (name: string) => ({ namespace: 'default', name });
 
@@ -23,14 +23,12 @@ export async function command({ box }: Site, ...args: string[]): Promise<string>
 export async function setSites(site: Site, sites: object): Promise<void> {
   const patch = { type: 'merge', value: { spec: { sites } } } as const;
   await withKube(site, ({ client, call }) =>
-    client.patch(MYSQL_CLUSTERS, named(site.name), patch, call),
+    client.patch(MYSQL_CLUSTERS, named(site.clusterName), patch, call),
   );
 }
 
-export async function objectOf(site: Site) {
-  return await withKube(site, ({ client, call }) =>
-    client.get(MYSQL_CLUSTERS, named(site.name), call),
-  );
+export async function objectOf(site: Site, resource = MYSQL_CLUSTERS, name = site.clusterName) {
+  return await withKube(site, ({ client, call }) => client.get(resource, named(name), call));
 }
 
 /** Waits for a condition with this reason. @returns its message */
@@ -47,7 +45,7 @@ export async function firstMember(site: Site) {
 /** A session on the mysqld of the first member, as the application or as the agent. */
 export async function connect(site: Site, as: 'application' | 'agent' = 'application') {
   const { host, mysqlAddress } = await firstMember(site);
-  const secret = named(`${site.name}-${as === 'agent' ? 'internal' : 'credentials'}`);
+  const secret = named(`${site.clusterName}-${as === 'agent' ? 'internal' : 'credentials'}`);
   const { data } = await withKube(site, ({ client, call }) => client.get(SECRETS, secret, call));
   const connection = await mysql.createConnection({
     host,

@@ -7,7 +7,8 @@ import type { ChaosDatabase, SessionDeadlines } from '../chaos/ports.ts';
 import { Workload } from '../chaos/workload.ts';
 import { seededRandom } from '../checker/random.ts';
 import { judge, violations } from '../checker/verdict.ts';
-import type { Site, TwoSites } from './two-sites.ts';
+import type { Site } from './site.ts';
+import type { TwoSites } from './two-sites.ts';
 
 const SHAPE = { counters: 4, accounts: 8, registers: 4, initialBalance: 1_000 };
 
@@ -15,7 +16,7 @@ const SHAPE = { counters: 4, accounts: 8, registers: 4, initialBalance: 1_000 };
 export async function startWorkload(sites: TwoSites) {
   const databases = new Map<Site, MysqlDatabase>();
   for (const site of [sites.active, sites.standby])
-    databases.set(site, new MysqlDatabase(await site.credentials()));
+    databases.set(site, new MysqlDatabase(await site.box.login(site.clusterName)));
   await databases.get(sites.active)!.prepare(SHAPE);
   const connect = (deadlines: SessionDeadlines) =>
     firstOf([...databases.values()].map((it) => it.connect(deadlines)));

@@ -1,11 +1,11 @@
 /** Clients of the primary endpoint write through planned changes of primary, with real agents: not one error, nothing lost, nothing twice. */
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
-import type mysql from 'mysql2/promise';
 import type { Connection, RowDataPacket } from 'mysql2/promise';
+import mysql from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
-import { connectMysql } from '../../support/profile.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { SteadyWriter } from '../../support/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
@@ -16,63 +16,32 @@ const WRITERS = 8;
 const PACE_MS = 10;
 
 /** Writes again and again, every third time in a transaction of several statements. */
-class Writer {
-  readonly acknowledged: number[] = [];
-  readonly errors: string[] = [];
-  readonly servers = new Set<number>();
-  #longestMs = 0;
-  #isStopped = false;
-  readonly #connection: Connection;
-  readonly #done: Promise<void>;
-
-  constructor(connection: Connection, first: number) {
-    this.#connection = connection;
-    connection.on('error', (error) => this.errors.push(`idle: ${String(error)}`));
-    this.#done = this.#run(first);
-  }
-
-  async stop(): Promise<void> {
-    this.#isStopped = true;
-    await this.#done;
-    this.#connection.destroy();
-  }
-
-  /** Since it was asked last. */
-  takeLongestMs(): number {
-    const longestMs = Math.round(this.#longestMs);
-    this.#longestMs = 0;
-    return longestMs;
-  }
-
-  async #run(first: number): Promise<void> {
-    for (let n = first; !this.#isStopped && this.errors.length === 0; n += 1) {
-      const beganAtMs = performance.now();
-      try {
-        if (n % 3 === 0) await this.#connection.query('START TRANSACTION');
-        await this.#connection.query(`INSERT INTO w (n) VALUES (${n})`);
-        const [rows] = await this.#connection.query<RowDataPacket[]>('SELECT @@server_id AS id');
-        if (n % 3 === 0) await this.#connection.query('COMMIT');
-        this.servers.add(Number(rows[0]?.['id']));
-        this.acknowledged.push(n);
-      } catch (error) {
-        this.errors.push(`${n}: ${String(error)}`);
-      }
-      this.#longestMs = Math.max(this.#longestMs, performance.now() - beganAtMs);
-      await new Promise((resolve) => setTimeout(resolve, PACE_MS));
-    }
-  }
+function startWriter(connection: Connection, first: number) {
+  const servers = new Set<number>();
+  const write = async (_: Connection, n: number) => {
+    if (n % 3 === 0) await connection.query('START TRANSACTION');
+    await connection.query(`INSERT INTO w (n) VALUES (${n})`);
+    const [rows] = await connection.query<RowDataPacket[]>('SELECT @@server_id AS id');
+    if (n % 3 === 0) await connection.query('COMMIT');
+    servers.add(Number(rows[0]?.['id']));
+  };
+  const connect = async () => connection;
+  const writer = new SteadyWriter({ connect, write, first, pauseMs: PACE_MS, retryMs: null });
+  connection.on('error', (error) => writer.errors.add(`idle: ${String(error)}`));
+  return Object.assign(writer, { servers });
 }
 
 describe('a switchover under clients of the primary endpoint', { skip }, () => {
   let demo: DemoCluster;
   let login: mysql.ConnectionOptions;
-  let writers: readonly Writer[] = [];
+  let writers: readonly ReturnType<typeof startWriter>[] = [];
   let first = 0;
   const stop = async (): Promise<void> => {
     await Promise.all(writers.map((writer) => writer.stop()));
   };
   before(async () => {
-    demo = new DemoCluster();
+    // Only an unencrypted session can survive a switchover.
+    demo = new DemoCluster({}, { allowsPlaintext: true });
     await demo.ok('up', '--detach', '--timeout', '180s');
     await demo.sql('create table app.w (id bigint auto_increment primary key, n int)');
     await demo.whole();
@@ -87,11 +56,11 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
   async function switchOverAndOver(): Promise<number> {
     await demo.whole();
     const connections = await Promise.all(
-      Array.from({ length: WRITERS }, () => connectMysql(login)),
+      Array.from({ length: WRITERS }, () => mysql.createConnection(login)),
     );
     writers = connections.map((connection) => {
       first += 1_000_000;
-      return new Writer(connection, first);
+      return startWriter(connection, first);
     });
     const { epoch = 0 } = await demo.status();
     for (let turn = 0; turn < SWITCHOVERS; turn += 1) {
@@ -100,10 +69,10 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
       await demo.eventually('everybody writes on', async () =>
         writers.every(
           ({ acknowledged, errors }, i) =>
-            errors.length > 0 || acknowledged.length > (before[i] ?? 0) + 5,
+            errors.size > 0 || acknowledged.length > (before[i] ?? 0) + 5,
         ),
       );
-      const longestMs = Math.max(...writers.map((writer) => writer.takeLongestMs()));
+      const longestMs = Math.max(...writers.map((writer) => writer.measure().longestStallMs));
       process.stdout.write(`${said.trim()}; the longest wait of a client ${longestMs} ms\n`);
     }
     await stop();
@@ -119,11 +88,11 @@ describe('a switchover under clients of the primary endpoint', { skip }, () => {
       });
     assert.equal(unplanned, 0, 'changes of primary that nobody ordered, three times');
     assert.deepEqual(
-      writers.flatMap(({ errors }) => errors),
+      writers.flatMap(({ errors }) => [...errors]),
       [],
     );
     assert.ok(writers.every(({ servers }) => servers.size > 1));
-    const reader = await connectMysql(login);
+    const reader = await mysql.createConnection(login);
     const [rows] = await reader.query<RowDataPacket[]>(
       `SELECT n, COUNT(*) AS times FROM w WHERE n >= ${first - (WRITERS - 1) * 1_000_000} GROUP BY n`,
     );

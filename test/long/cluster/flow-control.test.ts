@@ -102,7 +102,7 @@ describe('replicas that do not keep up', { skip }, () => {
         180_000,
       );
       const { longestStallMs } = writer.measure();
-      const { acknowledged } = await writer.stop();
+      await writer.stop();
       const { lastFailover, failovers } = await demo.status();
       t.diagnostic(`the client waited ${longestStallMs} ms; ${JSON.stringify(failovers)}`);
       assert.equal(lastFailover.to, primary);
@@ -110,11 +110,7 @@ describe('replicas that do not keep up', { skip }, () => {
       assert.equal(lastFailover.cause.includes('20000 ms'), false, 'a replica was tried twice');
       const error = Math.abs(lastFailover.unavailableMs - longestStallMs);
       assert.ok(error < longestStallMs / 4, `reported ${lastFailover.unavailableMs} ms`);
-      const present = new Set((await demo.sql('SELECT n FROM app.steady')).split('\n').map(Number));
-      assert.deepEqual(
-        acknowledged.filter((n) => !present.has(n)),
-        [],
-      );
+      writer.assertStored(await demo.sql('SELECT n FROM app.steady'));
     } finally {
       await writer.close();
     }

@@ -14,7 +14,8 @@ describe('host restrictions', { skip: 'reason' in found ? found.reason : false }
   let [demo, primary, ports] = Array.of();
 
   before(async () => {
-    demo = new DemoCluster();
+    // Only an unencrypted session can survive a switchover.
+    demo = new DemoCluster({}, { allowsPlaintext: true });
     await demo.ok('up', '--detach', '--timeout', '240s');
     const objects = declaredObjects(demo);
     await objects.user('near', PASSWORD, { hosts: [NEAR] });

@@ -124,14 +124,11 @@ describe('settings that lock logins out', { skip }, () => {
     await configure({ tls_version: 'TLSv1.2', ssl_cipher: 'ECDHE-ECDSA-AES256-GCM-SHA384' });
     await stopsAtOneReplica(/refuses replication logins \(the TLS handshake failed/);
     await recovers({ tls_version: null, ssl_cipher: null });
-    const { acknowledged } = await writer.stop();
+    await writer.stop();
     const connection = await connectMysql(login);
-    const stored = new Set((await connection.query('SELECT n FROM steady'))[0].map(({ n }) => n));
+    const [rows] = await connection.query('SELECT n FROM steady');
     await connection.end();
-    assert.deepEqual(
-      acknowledged.filter((n) => !stored.has(n)),
-      [],
-    );
+    writer.assertStored(rows);
   });
 
   it('rolls out working settings, and undoes a dynamic one that locks clients out', async () => {

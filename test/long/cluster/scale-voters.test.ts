@@ -80,10 +80,8 @@ describe('a cluster that is scaled while clients write', { skip }, () => {
   }
 
   it('has every write that was acknowledged, and the volumes of those that left', async () => {
-    const { acknowledged, errors } = await writer.stop();
-    const there = new Set((await demo.sql('select n from app.steady')).split('\n').map(Number));
-    const lost = acknowledged.filter((n) => !there.has(n));
-    assert.deepEqual(lost, [], `errors meanwhile: ${errors.join('; ')}`);
+    await writer.stop();
+    writer.assertStored(await demo.sql('SELECT n FROM app.steady'));
     const claims = await kubectl('get', 'pvc', '-o', 'name');
     assert.equal(claims.split('\n').length, 5);
   });

@@ -6,9 +6,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { startMinio, withoutMinio } from '../../support/minio.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import { Site } from '../../support/site.ts';
+import { objectOf } from '../../support/site-user.ts';
 import { blocks, shell, succeeded } from './applications/guide.ts';
-import { environmentOf, Region } from './site-drill/regions.ts';
-import { DNS_NAME, Writer } from './site-drill/writer.ts';
+import { Application, DNS_NAME } from './site-drill/application.ts';
+import { balance, environmentOf, lose, startRegion } from './site-drill/regions.ts';
 
 const found = await findRealMysqld();
 const skip = ('reason' in found && found.reason) || withoutMinio;
@@ -20,10 +22,10 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   skip,
 }, async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'radondb-drill-'));
-  const regions = ['east', 'west', 'north'].map((name) => new Region(name));
+  const regions = ['east', 'west', 'north'].map((name) => new Site(name, { clusterName: 'shop' }));
   const [east, west, north] = regions;
   const minio = await startMinio();
-  const writer = new Writer(join(folder, 'ca.crt'));
+  const writer = new Application(join(folder, 'ca.crt'));
   const ended = new AbortController();
   let balancers = [];
   t.after(async () => {
@@ -32,8 +34,8 @@ test('a site is lost, its standby is promoted and paired again, and the new site
     await Promise.all([minio.stop(), ...regions.map(({ box }) => box.close())]);
     await rm(folder, { recursive: true, force: true });
   });
-  await Promise.all(regions.map((region) => region.start()));
-  balancers = regions.map((region) => region.balance(ended.signal));
+  await Promise.all(regions.map(startRegion));
+  balancers = regions.map((region) => balance(region, ended.signal));
   const env = await environmentOf(regions, folder);
   const run = async (script: string) => {
     const output = succeeded(await shell(script, folder, env));
@@ -41,7 +43,9 @@ test('a site is lost, its standby is promoted and paired again, and the new site
     return output;
   };
   const holds = async (region, type) =>
-    (await region.get()).status.conditions.some((it) => it.type === type && it.status === 'True');
+    (await objectOf(region)).status.conditions.some(
+      (it) => it.type === type && it.status === 'True',
+    );
   const takesBackups = async (region, script) => {
     assert.match(await run(script), /Verified/);
     await region.box.eventually('the archive works', () => holds(region, 'Archiving'));
@@ -88,17 +92,17 @@ test('a site is lost, its standby is promoted and paired again, and the new site
   });
   await writer.writeTo(east);
 
-  await east.lose();
+  await lose(east);
   assert.match(await run(promote), /west is the active site \(term 2\)/);
   await writer.writeTo(west);
   await takesBackups(west, backUpWest);
   await writer.check('east');
 
-  const { epoch } = (await west.get()).status;
+  const { epoch } = (await objectOf(west)).status;
   assert.match(await run(pair), /north is the standby of west/);
   for (const region of [west, north]) assert.ok(await holds(region, 'SiteLinked'), region.name);
   for (const script of [equip, fetchBundle]) await run(script);
-  assert.equal((await west.get()).status.epoch, epoch, 'west has had a restart or a failover');
+  assert.equal((await objectOf(west)).status.epoch, epoch, 'west has had a restart or a failover');
   await writer.writeTo(west);
   await takesBackups(west, backUpWest);
   await writer.check('east');

@@ -9,6 +9,7 @@ import { getSite } from '../../../cli/src/sites/peer.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { Site } from '../../support/site.ts';
 import { connect } from '../../support/site-user.ts';
 
 const found = await findRealMysqld();
@@ -38,7 +39,7 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
   it('is compared with the active site, which finds a row that did not replicate', async () => {
     const verify = (name) => demo.run('verify', name, '--site', '--load', '100');
     assert.match((await verify('demo')).out, /No difference between site demo and site west/);
-    const active = { name: 'demo', box: demo, status: () => demo.status() };
+    const active = new Site('demo', { box: demo });
     const agent = await connect(active, 'agent');
     await agent.query('SET sql_log_bin=0');
     await agent.query('INSERT INTO app.t VALUES (99)');
@@ -88,7 +89,7 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
     await kubectl('patch', 'myc', 'west', '--type=merge', '-p', '{"spec":{"sites":null}}');
     await demo.eventually('no site', async () => (await west()).formerSite !== undefined);
     await demo.eventually('the accounts of the link are dropped', async () => {
-      const site = { name: 'west', box: demo, status: west };
+      const site = new Site('west', { box: demo });
       const agent = await connect(site, 'agent').catch(() => null);
       const query = "SELECT User FROM mysql.user WHERE User LIKE 'radondb%link'";
       const found = await agent?.query(query).catch(() => null);

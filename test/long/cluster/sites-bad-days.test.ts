@@ -17,6 +17,7 @@ import {
 } from '@radondb/kube/resources';
 import { VolumeStore } from '../../../backup/src/store/volume-store.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import type { Site } from '../../support/site.ts';
 import {
   command,
   connect,
@@ -29,7 +30,7 @@ import {
   siteMetrics,
   withKube,
 } from '../../support/site-user.ts';
-import { type Site, TwoSites } from '../../support/two-sites.ts';
+import { TwoSites } from '../../support/two-sites.ts';
 
 const found = await findRealMysqld();
 

@@ -6,8 +6,9 @@
 import { after, before, describe, it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import type { Site } from '../../support/site.ts';
 import { assertNothingLost, promoteAndRejoin, startWorkload } from '../../support/site-workload.ts';
-import { type Site, TwoSites } from '../../support/two-sites.ts';
+import { TwoSites } from '../../support/two-sites.ts';
 
 const found = await findRealMysqld();
 const setting = (name: string, usual: number) => Number(process.env[`SITES_${name}`] ?? usual);

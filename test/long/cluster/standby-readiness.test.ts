@@ -8,6 +8,7 @@ import { LOCAL_STORE } from '@radondb/api';
 import { MYSQL_CLUSTERS, MYSQL_USERS, SECRETS } from '@radondb/kube/resources';
 import mysql from 'mysql2/promise';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
+import type { Site } from '../../support/site.ts';
 import {
   command,
   firstMember,
@@ -17,7 +18,7 @@ import {
   setSites,
   withKube,
 } from '../../support/site-user.ts';
-import { type Site, TwoSites } from '../../support/two-sites.ts';
+import { TwoSites } from '../../support/two-sites.ts';
 
 const found = await findRealMysqld();
 const NAME = 'db.example.com';

@@ -54,16 +54,11 @@ describe('appliers that stop at one transaction', { skip }, () => {
         },
         300_000,
       );
-      const { acknowledged } = await writer.stop();
+      await writer.stop();
       await demo.whole();
       await demo.ok('switchover', 'demo');
       assert.equal(await rowsOf(1), '2,3\n20');
-      const present = new Set((await demo.sql('SELECT n FROM app.steady')).split('\n').map(Number));
-      assert.ok(acknowledged.length > 0);
-      assert.deepEqual(
-        acknowledged.filter((n) => !present.has(n)),
-        [],
-      );
+      writer.assertStored(await demo.sql('SELECT n FROM app.steady'));
     } finally {
       await writer.close();
     }

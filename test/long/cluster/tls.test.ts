@@ -4,7 +4,6 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { MEMBER_PORTS } from '@radondb/api';
 import mysql from 'mysql2/promise';
@@ -13,6 +12,7 @@ import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { whyNoControlPlane } from '../../support/kube/find.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
+import { SteadyWriter } from '../../support/steady-writer.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : await whyNoControlPlane();
@@ -24,10 +24,7 @@ describe('a cluster that requires TLS', { skip }, () => {
   let kubectl: Awaited<ReturnType<typeof kubectlOf>>;
   let login: mysql.ConnectionOptions;
   let members: Awaited<ReturnType<DemoCluster['status']>>['members'];
-  let writing: Promise<void>;
-  let isWriting = true;
-  const acknowledged = [];
-  const errors = [];
+  let writer: SteadyWriter;
 
   const bundle = () => readFileSync(join(demo.data, 'clusters/demo/ca.crt'), 'utf8');
   const get = async (...args) => JSON.parse(await kubectl('get', ...args, '-o', 'json'));
@@ -43,22 +40,6 @@ describe('a cluster that requires TLS', { skip }, () => {
   async function query(options, sql = 'SELECT 1') {
     const connection = await mysql.createConnection({ ...login, ...options });
     return (await connection.query(sql).finally(() => connection.destroy()))[0];
-  }
-
-  /** Reconnects for each row, with the bundle that is published at that moment. */
-  async function write() {
-    for (let n = 1; isWriting; n += 1) {
-      await query({ ssl: { ca: bundle() } }, `INSERT INTO t VALUES (${n})`).then(
-        () => acknowledged.push(n),
-        (error) => errors.push(String(error)),
-      );
-      await sleep(50);
-    }
-  }
-
-  async function moreWrites() {
-    const count = acknowledged.length;
-    await demo.eventually('more writes', async () => acknowledged.length > count + 5);
   }
 
   async function provide(stringData) {
@@ -108,11 +89,17 @@ describe('a cluster that requires TLS', { skip }, () => {
     login = account;
     await demo.sql('CREATE TABLE t (n INT PRIMARY KEY)');
     ({ members } = await demo.status());
-    writing = write();
+    // It reconnects for each row, with the bundle that is published at that moment.
+    writer = new SteadyWriter({
+      connect: () => mysql.createConnection({ ...login, ssl: { ca: bundle() } }),
+      write: (connection, n) => connection.query(`INSERT INTO t VALUES (${n})`),
+      reconnects: () => true,
+      pauseMs: 50,
+      retryMs: 50,
+    });
   });
   after(async () => {
-    isWriting = false;
-    await writing;
+    await writer?.close();
     await demo?.close();
   });
 
@@ -126,9 +113,9 @@ describe('a cluster that requires TLS', { skip }, () => {
     await patch({ paused: true });
     await demo.ok('rotate-ca', 'demo', '--overlap', '2s', '--timeout', '90s');
     await patch({ paused: false });
-    await moreWrites();
+    await writer.writes(6);
     assert.deepEqual(
-      errors.filter((it) => /certificate/i.test(it)),
+      [...writer.errors].filter((it) => /certificate/i.test(it)),
       [],
     );
     await assert.rejects(query({ ssl: { ca: old } }), /certificate/);
@@ -147,7 +134,7 @@ describe('a cluster that requires TLS', { skip }, () => {
     await untilCondition('CertificatesCurrent', /valid until/);
     await query({ ssl: { ca: theirs['ca.crt'] } });
     await demo.ok('switchover', 'demo');
-    await moreWrites();
+    await writer.writes(6);
     assert.deepEqual(pids((await demo.status()).members), pids(members));
   });
 
@@ -172,17 +159,11 @@ describe('a cluster that requires TLS', { skip }, () => {
   });
 
   it('has every acknowledged row on every member', async () => {
-    isWriting = false;
-    await writing;
+    await writer?.close();
     await demo.whole();
     for (const member of members) {
       const target = { host: hostOf(member), port: MEMBER_PORTS.mysql, ssl: { ca: bundle() } };
-      const present = new Set((await query(target, 'SELECT n FROM t')).map(({ n }) => n));
-      assert.deepEqual(
-        acknowledged.filter((n) => !present.has(n)),
-        [],
-        member.name,
-      );
+      writer.assertStored(await query(target, 'SELECT n FROM t'), member.name);
     }
   });
 });

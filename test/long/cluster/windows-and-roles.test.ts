@@ -92,12 +92,7 @@ describe('a cluster with a maintenance window and roles', { skip }, () => {
       (await changesAfter(epoch)).every((it) => it.kind === 'failover' || it.to !== 'demo-0'),
     );
 
-    const { acknowledged } = await writer.stop();
-    const stored = new Set((await demo.sql('select n from app.steady')).split('\n').map(Number));
-    assert.ok(acknowledged.length > 0);
-    assert.deepEqual(
-      acknowledged.filter((n) => !stored.has(n)),
-      [],
-    );
+    await writer.stop();
+    writer.assertStored(await demo.sql('SELECT n FROM app.steady'));
   });
 });

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { conditionOf, Refusal, type Site, until } from '../../support/site.ts';
 import { isNotIn } from '../ledger.ts';
 import { idsOf } from '../load.ts';
 import type { Action, Situation, Turn } from '../plan.ts';
-import { conditionOf, Refusal, type Site, until } from '../site.ts';
 import { WAIT } from './operations.ts';
 
 const isOneSite = ({ setting }: Situation) => setting.kind !== 'sites';

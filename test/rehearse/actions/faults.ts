@@ -2,8 +2,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { processesOf } from '../../chaos/process-check.ts';
+import { addressOf, type Site, until } from '../../support/site.ts';
 import type { Action, Turn } from '../plan.ts';
-import { addressOf, type Site, until } from '../site.ts';
 
 const BOTH = ['mysqld', 'agent'] as const;
 

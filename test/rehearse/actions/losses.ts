@@ -1,8 +1,8 @@
 /** Objects and volumes that are deleted by accident. */
 import assert from 'node:assert/strict';
+import { conditionOf, manifest, type Site, until } from '../../support/site.ts';
 import { isNotIn } from '../ledger.ts';
 import type { Action, Situation } from '../plan.ts';
-import { conditionOf, manifest, type Site, until } from '../site.ts';
 import { deleteCluster } from './backups.ts';
 import { memberOf } from './faults.ts';
 import { WAIT } from './operations.ts';

@@ -1,8 +1,8 @@
 /** Planned operations and changes of size. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { holds, until } from '../../support/site.ts';
 import type { Action, Situation, Turn } from '../plan.ts';
-import { holds, until } from '../site.ts';
 import { memberOf } from './faults.ts';
 
 export const WAIT = ['--timeout', '280s'];

@@ -1,8 +1,8 @@
 /** Good and bad settings, certificates, passwords and accounts. */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
+import { conditionOf, holds, Refusal, until } from '../../support/site.ts';
 import type { Action } from '../plan.ts';
-import { conditionOf, holds, Refusal, until } from '../site.ts';
 import { WAIT } from './operations.ts';
 
 const config = (values: object) => ({ mysql: { config: values } });

@@ -1,9 +1,9 @@
 /** Switches, promotions and faults of a pair of sites. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { addressOf, Refusal, until } from '../../support/site.ts';
 import { isIn } from '../ledger.ts';
 import { idsOf } from '../load.ts';
 import type { Action, Situation, Turn } from '../plan.ts';
-import { addressOf, Refusal, until } from '../site.ts';
 import { memberOf, whileCut } from './faults.ts';
 import { loseVolume } from './losses.ts';
 import { WAIT } from './operations.ts';

@@ -1,14 +1,15 @@
-/** One data folder with the cluster `demo`, reached through `radondb` and the Kubernetes API. */
+/** One local cluster as a site, reached through `radondb` and the Kubernetes API. */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parse } from 'yaml';
 import { runCli } from '../../cli/test/run-cli.ts';
 import { MysqlConnection } from '../chaos/mysql-connection.ts';
 import { isOurs } from '../chaos/process-check.ts';
 import { apiCall, type Json } from '../integration/controller/api-call.ts';
-import { DemoCluster } from '../support/radondb-command.ts';
+import { DemoCluster, type Status } from './radondb-command.ts';
+import { Relay } from './relay.ts';
+import { eventually } from './wait.ts';
 
 export const PATIENCE_MS = 300_000;
 const PROGRESS_MS = 60_000;
@@ -29,21 +30,13 @@ export class Refusal extends Error {}
 
 /** Resolves to the first truthy result. An error counts as "not yet", and the last one is reported. */
 export async function until<T>(what: string, look: () => Promise<T>, patienceMs = PATIENCE_MS) {
-  let [last, progressAtMs] = ['', Date.now() + PROGRESS_MS];
-  for (const end = Date.now() + patienceMs; Date.now() < end; await sleep(500)) {
-    if (Date.now() > progressAtMs) {
-      say(`  Still waiting until ${what}. ${last.replaceAll(/\s+/g, ' ').slice(0, 200)}`);
-      progressAtMs += PROGRESS_MS;
-    }
-    try {
-      const result = await look();
-      if (result) return result;
-    } catch (error) {
-      if (error instanceof Refusal) throw error;
-      last = ` ${error.message}`;
-    }
-  }
-  assert.fail(`Timed out waiting until ${what}.${last}`);
+  let last = '';
+  const retry = (error: Error) => {
+    last = error.message.replaceAll(/\s+/g, ' ').slice(0, 200);
+    return !(error instanceof Refusal);
+  };
+  using _progress = setInterval(() => say(`  Still waiting until ${what}. ${last}`), PROGRESS_MS);
+  return await eventually(what, look, { withinMs: patienceMs, everyMs: 500, retry });
 }
 
 export const conditionOf = (object: Json, type: string) =>
@@ -60,18 +53,30 @@ export const manifest = (kind: string, name: string, spec: object) => ({
   spec,
 });
 
+function isRunning(pid: number | undefined): boolean {
+  try {
+    return pid !== undefined && process.kill(pid, 0);
+  } catch {
+    return false;
+  }
+}
+
 export class Site {
-  readonly box = new DemoCluster();
   readonly name: string;
+  readonly clusterName: string;
+  readonly box: DemoCluster;
+  readonly relay = new Relay();
   /** The MysqlCluster as it would be in Git. */
   spec: Json;
   /** Whether the commands are those of the last release. */
   isReleased = false;
-  /** When the rehearsal itself stopped a process that had sessions. */
+  /** When the test itself stopped a process that had sessions. */
   readonly stops: number[] = [];
 
-  constructor(name: string, spec: object) {
+  constructor(name: string, { box = new DemoCluster(), clusterName = name, spec = {} } = {}) {
     this.name = name;
+    this.clusterName = clusterName;
+    this.box = box;
     this.spec = this.box.profile.spec(spec);
   }
 
@@ -90,7 +95,7 @@ export class Site {
   /** @param meanwhile creates what the cluster needs before it can become ready */
   async up(meanwhile = async () => {}): Promise<void> {
     const file = join(this.box.folder, 'cluster.json');
-    writeFileSync(file, JSON.stringify(manifest('MysqlCluster', 'demo', this.spec)));
+    writeFileSync(file, JSON.stringify(manifest('MysqlCluster', this.clusterName, this.spec)));
     await Promise.all([this.command('up', '-d', '-f', file, '--timeout', '220s'), meanwhile()]);
   }
 
@@ -121,7 +126,7 @@ export class Site {
   patch = (path: string, change: object) => this.#call('PATCH', path, change);
   delete = (path: string) => this.#call('DELETE', path);
   create = (object: Json) => this.#call('POST', `${object.kind.toLowerCase()}s`, object);
-  cluster = () => this.get('mysqlclusters/demo');
+  cluster = () => this.get(`mysqlclusters/${this.clusterName}`);
 
   async putSecret(name: string, values: Record<string, string>): Promise<void> {
     const data = Object.fromEntries(Object.entries(values).map(([key, it]) => [key, btoa(it)]));
@@ -130,9 +135,10 @@ export class Site {
   }
 
   async change(spec: object): Promise<void> {
-    await this.patch('mysqlclusters/demo', { spec });
+    await this.patch(`mysqlclusters/${this.clusterName}`, { spec });
   }
 
+  /** Waits for the MysqlCluster in the API, at its current generation. */
   async waitFor(what: string, isSo: (cluster: Json) => unknown): Promise<Json> {
     return await until(`${what} at ${this.name}`, async () => {
       const cluster = await this.cluster();
@@ -144,7 +150,32 @@ export class Site {
 
   /** With the processes and addresses of the members. */
   async status(): Promise<Json> {
-    return (await this.#read('status', 'demo', '-o')).status;
+    return (await this.#read('status', this.clusterName, '-o')).status;
+  }
+
+  /** Waits for the local status. An error ends the wait. */
+  async until(what: string, isSo: (status: Status) => unknown): Promise<Status> {
+    const look = () => this.status().then((status) => isSo(status) && status);
+    const options = { withinMs: 90_000, everyMs: 500, explain: () => this.status() };
+    return await eventually(`${what} at ${this.name}`, look, options);
+  }
+
+  /** Points the relay at the members, whose addresses change when they are created again. */
+  async aimRelay(): Promise<void> {
+    const { members = [] } = await this.until('its members have addresses', (status) =>
+      status.members?.every(({ local }) => local?.mysqlAddress),
+    );
+    this.relay.hosts = members.map(({ local }) => local!.mysqlAddress!.split(':')[0]!);
+  }
+
+  /** A status that still names a killed process is out of date. */
+  async whole() {
+    return await this.until('all members are ready', ({ members = [], replicas }) => {
+      const ready = members
+        .filter(({ state }) => state === 'primary' || state === 'following')
+        .filter(({ local }) => isRunning(local?.agentPid) && isRunning(local?.mysqldPid));
+      return ready.length === replicas;
+    });
   }
 
   async #read(...args: string[]): Promise<Json> {
@@ -160,12 +191,12 @@ export class Site {
     return process.kill(pid, signal);
   }
 
-  ca(cluster = 'demo'): string {
+  ca(cluster = this.clusterName): string {
     return readFileSync(join(this.box.data, 'clusters', cluster, 'ca.crt'), 'utf8');
   }
 
   /** As the application, on the primary and with a verified certificate, unless `options` differ. */
-  async connect(options: object = {}, cluster = 'demo'): Promise<MysqlConnection> {
+  async connect(options: object = {}, cluster = this.clusterName): Promise<MysqlConnection> {
     const { host, port, user, password } = await this.#read('credentials', cluster, '--format');
     const login = { host, port, user, password, dateStrings: true, ssl: { ca: this.ca(cluster) } };
     return await MysqlConnection.open(
@@ -174,7 +205,11 @@ export class Site {
     );
   }
 
-  async session<T>(work: (it: MysqlConnection) => Promise<T>, options = {}, cluster = 'demo') {
+  async session<T>(
+    work: (it: MysqlConnection) => Promise<T>,
+    options = {},
+    cluster = this.clusterName,
+  ) {
     const connection = await this.connect(options, cluster);
     return await work(connection).finally(() => connection.close());
   }

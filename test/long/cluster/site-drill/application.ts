@@ -2,44 +2,38 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import mysql from 'mysql2/promise';
-import type { Region } from './regions.ts';
+import type { Site } from '../../../support/site.ts';
+import { SteadyWriter } from '../../../support/steady-writer.ts';
 
 export const DNS_NAME = 'shop.example.com';
 
-export class Writer {
+export class Application {
   readonly #acknowledged: { id: number; site: string }[] = [];
   readonly #caFile: string;
   /** Like the password, these stay as they were at the first site. */
   #login;
   /** Where the DNS name leads. */
   #target;
-  #failure: Error | undefined;
-  #isStopped = false;
-  #running: Promise<void> | undefined;
+  #writer: SteadyWriter | undefined;
 
   constructor(caFile: string) {
     this.#caFile = caFile;
   }
 
   /** Moves the DNS name, and resolves when that site has acknowledged more writes. */
-  async writeTo({ name: site, box }: Region): Promise<void> {
-    const { host, port, user, password, database } = JSON.parse(
-      await box.ok('credentials', 'shop', '--format', 'json'),
-    );
+  async writeTo({ name: site, box }: Site): Promise<void> {
+    const { host, port, user, password, database } = await box.login('shop');
     this.#login ??= { user, password, database };
     this.#target = { site, host, port };
-    this.#running ??= this.#run();
+    this.#writer ??= this.#start();
     const count = () => this.#acknowledged.filter((it) => it.site === site).length;
-    const [enough, endMs] = [count() + 10, performance.now() + 60_000];
-    for (; count() < enough; await sleep(100))
-      assert.ok(performance.now() < endMs, `no writes at ${site}: ${this.#failure?.message}`);
+    const [enough, explain] = [count() + 10, () => [...this.#writer.errors]];
+    await box.eventually(`writes at ${site}`, () => count() >= enough, { explain });
   }
 
   async stop(): Promise<void> {
-    this.#isStopped = true;
-    await this.#running;
+    await this.#writer?.close();
   }
 
   /**
@@ -70,23 +64,22 @@ export class Writer {
     return session.on('error', () => {});
   }
 
-  async #run(): Promise<void> {
-    for (let id = 1; !this.#isStopped; await sleep(500)) {
-      const target = this.#target;
-      let session: mysql.Connection | undefined;
-      try {
-        session = await this.#connect(target);
-        await session.query('CREATE TABLE IF NOT EXISTS writes (id SERIAL PRIMARY KEY, n INT)');
-        for (; !this.#isStopped && target === this.#target; await sleep(100)) {
-          id += 1;
-          await session.query({ sql: `INSERT INTO writes (n) VALUES (${id})`, timeout: 20_000 });
-          this.#acknowledged.push({ id, site: target.site });
-        }
-      } catch (error) {
-        this.#failure = error;
-      } finally {
-        session?.destroy();
-      }
-    }
+  #start(): SteadyWriter {
+    let target = this.#target;
+    return new SteadyWriter({
+      connect: async () => {
+        target = this.#target;
+        return await this.#connect(target);
+      },
+      write: async (session, id) => {
+        if (this.#acknowledged.length === 0)
+          await session.query('CREATE TABLE IF NOT EXISTS writes (id SERIAL PRIMARY KEY, n INT)');
+        await session.query({ sql: `INSERT INTO writes (n) VALUES (${id})`, timeout: 20_000 });
+        this.#acknowledged.push({ id, site: target.site });
+      },
+      reconnects: () => target !== this.#target,
+      pauseMs: 100,
+      retryMs: 500,
+    });
   }
 }
