@@ -1,72 +1,119 @@
-// `npm test [-- unit|smoke|integration|chaos|long] [--verbose] [part of a file's path …]`
-import { fileURLToPath } from 'node:url';
+// `npm test`. See docs/development/testing.md.
+
 import { createProgressPrinter, findMysqld, ToolMissingError } from '@radondb/tools';
-import { applyFilters, parseArguments, type RunTestsArguments } from './testing/arguments.ts';
+import {
+  applyFilters,
+  parseArguments,
+  type RunTestsArguments,
+  USAGE,
+} from './testing/arguments.ts';
 import { formatSlowest, readTimes, saveTimes, slowestFirst } from './testing/file-times.ts';
+import { type Gate, openGate } from './testing/gate.ts';
+import { endLeftovers, markDescendants } from './testing/leftovers.ts';
 import { runTier, type TierResult } from './testing/run-tier.ts';
-import { formatSummary, totalsOf } from './testing/summary.ts';
+import { shardOfFiles } from './testing/shards.ts';
+import { filesNotRun, formatSummary, totalsOf } from './testing/summary.ts';
 import {
   CHAOS_MAIN,
   listTestFiles,
   packagesWithoutTests,
+  ROOT,
   TIER_NAMES,
   TIER_SETTINGS,
   type TierName,
 } from './testing/tiers.ts';
+import { exitCodeOf } from './testing/verdict.ts';
 
-// Another root is for the tests of this runner.
-const ROOT = process.env['RADONDB_TEST_ROOT'] ?? fileURLToPath(new URL('../../', import.meta.url));
-const IS_CI = process.env['CI'] === 'true';
 const print = (text: string): void => void process.stdout.write(text);
 
-async function main(args: RunTestsArguments, signal: AbortSignal): Promise<number> {
-  const results: TierResult[] = [];
-  const times = await readTimes(ROOT);
-  let matching = 0;
-  for (const tier of args.tiers) {
-    const all = await listTestFiles(ROOT, tier);
-    const files = slowestFirst(applyFilters(all, args.filters), times);
-    matching += files.length;
-    if (files.length === 0 && args.filters.length > 0) continue;
-    print(`== ${tier}: ${files.length} files\n`);
-    results.push(await runOrExplain(tier, files, args, signal));
+type Selection = {
+  readonly tier: TierName;
+  /** The files that pass the filters. */
+  readonly matching: readonly string[];
+  /** Those of them that are in the shard. */
+  readonly files: readonly string[];
+};
+
+async function select({ tiers, filters, gate }: RunTestsArguments): Promise<Selection[]> {
+  const selections: Selection[] = [];
+  for (const tier of tiers) {
+    const matching = applyFilters(await listTestFiles(ROOT, tier), filters);
+    if (matching.length > 0 || filters.length === 0)
+      selections.push({ tier, matching, files: shardOfFiles(matching, gate.shard) });
   }
-  if (matching === 0 && args.filters.length > 0) {
+  return selections;
+}
+
+async function main(args: RunTestsArguments, signal: AbortSignal): Promise<number> {
+  const selections = await select(args);
+  if (selections.length === 0) {
     print(`no test file matches ${args.filters.join(', ')}\n`);
     return 1;
   }
+  const selected = selections.flatMap(({ files }) => files);
+  if (selected.length === 0 && args.gate.shard.count > 1)
+    throw new Error('This shard has no test file. Use fewer shards.');
+  const gate = await openGate(ROOT, args.gate);
+  if (args.lists) {
+    for (const file of selected) if (gate.needs(file)) print(`${file}\n`);
+    return 0;
+  }
+  print(gate.heading);
+  if (args.gate.resumes) await endLeftovers(gate.folder, print);
+  markDescendants(gate.folder);
+  process.env['RADONDB_TEST_SEED'] = String(gate.start.seed);
+  const results: TierResult[] = [];
+  for (const selection of selections)
+    results.push(await runOrExplain(selection, args, gate, signal));
   const fileResults = results.flatMap((result) => (result.ran ? result.files : []));
   await saveTimes(ROOT, fileResults);
   print(formatSlowest(fileResults));
   const left = TIER_NAMES.filter((tier) => !args.tiers.includes(tier));
   if (args.filters.length === 0 && left.length > 0)
     print(`\nnot run: ${left.map((tier) => `${tier} (npm run test:${tier})`).join(', ')}\n`);
+  print(gate.remarks(selected, filesNotRun(results)));
   print(formatSummary(results));
-  return totalsOf(results).failed > 0 ? 1 : 0;
+  return exitCodeOf(totalsOf(results).failed, filesNotRun(results));
 }
 
 async function runOrExplain(
-  tier: TierName,
-  files: readonly string[],
+  { tier, matching, files: selected }: Selection,
   args: RunTestsArguments,
+  gate: Gate,
   signal: AbortSignal,
 ): Promise<TierResult> {
-  if (files.length === 0) return withoutFiles(tier);
+  const { isStrict, resumes } = args.gate;
+  const files = slowestFirst(selected, await readTimes(ROOT)).filter((file) => gate.needs(file));
+  // Failed files come last, or one that keeps failing could use up every budget.
+  const hasFailed = (file: string): number => Number(gate.verdict(file).state === 'failed');
+  if (resumes) files.sort((left, right) => hasFailed(left) - hasFailed(right));
+  const earlier = resumes ? `, and ${selected.length - files.length} that passed earlier` : '';
+  print(`== ${tier}: ${files.length} files${earlier}\n`);
+  if (matching.length === 0) return withoutFiles(tier);
   if (tier === 'unit' && args.filters.length === 0) {
-    const empty = packagesWithoutTests(files);
+    const empty = packagesWithoutTests(matching);
     if (empty.length > 0) print(`no unit tests in: ${empty.join(', ')}\n`);
   }
-  if (TIER_SETTINGS[tier].needsMysqld) {
+  if (TIER_SETTINGS[tier].needsMysqld && files.length > 0) {
     const reason = await whyNoMysqld(signal);
     // Where nobody reads the output, a tier that was not run must not look like one that passed.
-    const outcome = IS_CI ? 'failed' : 'skipped';
+    const outcome = isStrict ? 'failed' : 'skipped';
     if (reason !== null) {
       print(`\n*** SKIP ${tier}: ${reason}\n\n`);
       return { tier, ran: false, outcome, reason, fileCount: files.length };
     }
   }
   const { isVerbose } = args;
-  return await runTier({ root: ROOT, tier, files, isVerbose, failsOnSkip: IS_CI, print, signal });
+  return await runTier({
+    root: ROOT,
+    tier,
+    files,
+    isVerbose,
+    failsOnSkip: isStrict,
+    gate,
+    print,
+    signal,
+  });
 }
 
 /** A tier without files would be green for ever: it fails, but for chaos, which is one program. */
@@ -101,7 +148,12 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
   });
 }
 try {
-  process.exitCode = await main(parseArguments(process.argv.slice(2)), controller.signal);
+  if (process.argv.includes('--help')) print(`${USAGE}\n`);
+  else
+    process.exitCode = await main(
+      parseArguments(process.argv.slice(2), process.env),
+      controller.signal,
+    );
 } catch (error) {
   process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
   process.exitCode = 1;

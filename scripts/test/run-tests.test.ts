@@ -1,35 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { runCommand } from '@radondb/tools';
-import { aFolder } from '../../tools/test/builders.ts';
 import { applyFilters, parseArguments } from '../src/testing/arguments.ts';
 import { slowestFirst } from '../src/testing/file-times.ts';
 import { runTier } from '../src/testing/run-tier.ts';
 import { runTestFile, SharedProcess } from '../src/testing/test-process.ts';
 import { countRecords, parseRecords, type TestRecord } from '../src/testing/test-record.ts';
 import { listTestFiles } from '../src/testing/tiers.ts';
-
-const RUNNER = fileURLToPath(new URL('../src/run-tests.ts', import.meta.url));
-
-async function aRepository(t: TestContext, files: Record<string, string>): Promise<string> {
-  const root = await aFolder(t);
-  await writeFile(join(root, 'package.json'), '{"type":"module"}');
-  for (const [path, text] of Object.entries(files)) {
-    await mkdir(dirname(join(root, path)), { recursive: true });
-    await writeFile(join(root, path), `import { describe, test } from 'node:test';\n${text}`);
-  }
-  return root;
-}
-
-async function runIn(root: string, args: readonly string[], env: NodeJS.ProcessEnv = {}) {
-  return await runCommand(
-    { file: process.execPath, args: [RUNNER] },
-    { args, env: { ...process.env, CI: '', RADONDB_TEST_ROOT: root, ...env }, timeoutMs: 60_000 },
-  );
-}
+import { aRepository, runIn } from './runner-fixture.ts';
 
 function aRecord(part: Partial<TestRecord>): TestRecord {
   const none = { skip: false, todo: false, failureType: '', error: '' } as const;
@@ -78,7 +57,10 @@ test('arguments are tiers in their order, filters, and nothing unknown', () => {
     'long',
   ]);
   const args = parseArguments(['integration', 'raft/', 'unit', '--verbose']);
-  assert.deepEqual(args, { tiers: ['unit', 'integration'], filters: ['raft/'], isVerbose: true });
+  assert.deepEqual(
+    [args.tiers, args.filters, args.isVerbose],
+    [['unit', 'integration'], ['raft/'], true],
+  );
   assert.deepEqual(applyFilters(['raft/test/a.test.ts', 'api/test/a.test.ts'], ['./raft']), [
     'raft/test/a.test.ts',
   ]);
@@ -246,6 +228,7 @@ test('files that start whole clusters run one at a time, after the others', asyn
   const order: string[] = [];
   await runTier({
     ...{ root, tier: 'integration', isVerbose: false, signal: t.signal },
+    gate: { hasTime: () => true, record: async () => {} },
     files: [
       'test/integration/cluster/cli-a.test.ts',
       'test/integration/cluster/local-b.test.ts',

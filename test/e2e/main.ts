@@ -1,9 +1,12 @@
-/** `npm run test:e2e [-- --short] [--logs] [--times N] [--from REVISION] [--seed N] [part of a scenario's name …]`: real kubelets, real pods, clients through the Services. */
-import { randomInt } from 'node:crypto';
+/** `npm run test:e2e`: real kubelets, real pods, clients through the Services. */
 import { readFile, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { type Gate, openGate } from '../../scripts/src/testing/gate.ts';
+import { GATE_OPTIONS, GATE_USAGE, gateOptions } from '../../scripts/src/testing/gate-options.ts';
+import { shardOf } from '../../scripts/src/testing/shards.ts';
+import { ROOT } from '../../scripts/src/testing/tiers.ts';
+import { exitCodeOf } from '../../scripts/src/testing/verdict.ts';
 import { textTable } from '../chaos/text-table.ts';
 import { seededRandom } from '../checker/random.ts';
 import { type NodeCluster, startNodeCluster } from '../nodes/cluster.ts';
@@ -33,8 +36,9 @@ import { ROLE_SCENARIOS } from './scenarios/roles.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
 import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
 import { TLS_SCENARIOS } from './scenarios/tls.ts';
+import { sequencesOf } from './sequences.ts';
 
-const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--seed N] [--network-policies] [--list] [part of a scenario's name …]`;
+const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISION] [--network-policies] [--list] ${GATE_USAGE} [part of a scenario's name …]`;
 const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
   ...TLS_SCENARIOS,
@@ -56,6 +60,8 @@ const SCENARIOS: readonly Scenario[] = [
   ...LIMIT_SCENARIOS,
   ...MAJORITY_SCENARIOS,
 ];
+/** In these groups, a scenario leaves the cluster in a state that a later one needs or undoes. */
+const INSEPARABLE = [STORAGE_SCENARIOS, SITE_SCENARIOS, UPGRADE_SCENARIOS];
 const NODES = 3;
 const NAMESPACE = 'shop';
 const NAME = 'demo';
@@ -76,10 +82,18 @@ async function main(): Promise<number> {
       from: { type: 'string' },
       help: { type: 'boolean' },
       'network-policies': { type: 'boolean' },
-      seed: { type: 'string' },
+      ...GATE_OPTIONS,
       times: { type: 'string', default: '1' },
     },
   });
+  if (values.help === true) {
+    print(USAGE);
+    return 0;
+  }
+  if (!/^[1-9]\d{0,3}$/.test(values.times))
+    throw new Error(`--times must be an integer from 1 to 9999, not "${values.times}".`);
+  if (values.resume === true && values.times !== '1')
+    throw new Error('--resume cannot be combined with --times, because one pass satisfies it.');
   const { from, 'network-policies': hasPolicies = false } = values;
   const all = hasPolicies ? [...POLICY_SCENARIOS, ...SCENARIOS] : SCENARIOS;
   const chosen = (from === undefined ? all : UPGRADE_SCENARIOS).filter(
@@ -87,15 +101,28 @@ async function main(): Promise<number> {
       (values.short !== true || isShort === true) &&
       (positionals.length === 0 || positionals.some((part) => name.includes(part))),
   );
-  if (values.help === true || values.list === true || chosen.length === 0) {
-    print([USAGE, ...all.map(({ name }) => `  ${name}`)].join('\n'));
-    return chosen.length === 0 ? 2 : 0;
+  const given = gateOptions(values, process.env);
+  const variant = [given.variables, hasPolicies && '--network-policies', from && `--from=${from}`];
+  const options = { ...given, variables: variant.filter(Boolean).join(' ') };
+  const sequences = shardOf(sequencesOf(chosen, INSEPARABLE), options.shard, (it) => it.length);
+  const names = sequences.flat().map(({ name }) => name);
+  const earlier = await openGate(ROOT, options);
+  const needed = sequences.filter((it) => it.some(({ name }) => earlier.needs(name)));
+  if (values.list === true) {
+    for (const { name } of needed.flat()) print(name);
+    return 0;
+  }
+  if (names.length === 0) throw new Error('No scenario matches the arguments. --list shows all.');
+  if (needed.length === 0) {
+    print(`${earlier.remarks(names, 0)}All ${names.length} scenarios passed earlier.`);
+    return 0;
   }
   const programs = {
     ...(await findPrograms(process.env)),
     ...(hasPolicies && { kubeRouter: await findKubeRouter(process.env) }),
   };
-  const { images, previous } = await enterOwnMachine(async () => ({
+  const { images, previous, start } = await enterOwnMachine(async () => ({
+    start: earlier.start,
     images: await prepareImages(),
     previous: from === undefined ? null : await previousVersion(from),
   }));
@@ -103,12 +130,18 @@ async function main(): Promise<number> {
   for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
     process.once(name, () => stop.abort(new Error(`${name} was received`)));
   const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(DEADLINE_MS)]);
-  const seed = Number(values.seed ?? randomInt(1, 2 ** 31));
+  const gate = await openGate(ROOT, options, start);
+  const { seed } = start;
+  process.env['RADONDB_TEST_SEED'] = String(seed);
+  print(gate.heading.trimEnd());
   const began = performance.now();
   const onStep = (what: string): void =>
     print(`${((performance.now() - began) / 1_000).toFixed(1).padStart(7)} s  ${what}`);
   const nodes = await startNodeCluster({ nodes: NODES, programs, signal, onStep });
-  const witness = join(tmpdir(), `radondb-e2e-logs-${seed}`);
+  const witness = join(gate.run, 'pods');
+  const queue = Array.from({ length: Number(values.times) }, () => needed).flat(2);
+  let notRun = queue.length;
+  let current: Running | undefined;
   const outcomes: Outcome[] = [];
   try {
     if (previous === null) {
@@ -122,15 +155,21 @@ async function main(): Promise<number> {
     const clusters = clustersOn(nodes, onStep);
     let members = 3;
     const random = seededRandom(seed);
-    const times = Array.from({ length: Number(values.times) }, () => chosen).flat();
-    for (const scenario of times) {
+    for (const scenario of queue) {
       signal.throwIfAborted();
+      // A sequence that the budget cut would have to start again.
+      if (!gate.hasTime() && needed.some(([first]) => first === scenario)) break;
+      current = { name: scenario.name, began: performance.now() };
+      notRun -= 1;
       const mysql = await clusters.next(scenario);
       const outcome = await runScenario(scenario, {
         ...{ nodes, mysql, members, signal },
         random: random.fork(scenario.name),
       });
       members = scenario.members ?? members;
+      stop.signal.throwIfAborted();
+      await record(gate, current, outcome);
+      current = undefined;
       outcomes.push(outcome);
       onStep(describe(outcome));
       if (outcome.problems.length === 0 && values.logs !== true) continue;
@@ -140,14 +179,30 @@ async function main(): Promise<number> {
       await saveWitness(nodes, join(witness, scenario.name.replaceAll(/\W+/g, '-')));
     }
   } catch (error) {
-    print(`FAILED: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`);
+    const problem = error instanceof Error ? (error.stack ?? error.message) : String(error);
+    print(`FAILED: ${problem}`);
+    // An interrupted scenario has neither passed nor failed.
+    if (current !== undefined && !stop.signal.aborted)
+      await record(gate, current, { ...NOTHING, scenario: current.name, problems: [problem] });
     await saveWitness(nodes, join(witness, 'end'));
     outcomes.push({ ...NOTHING, problems: ['the run did not end well'] });
   } finally {
     await nodes.down();
   }
   onStep('nothing is left');
-  return conclude(outcomes, witness, seed);
+  process.stdout.write(gate.remarks(names, notRun));
+  return conclude(outcomes, witness, seed, notRun);
+}
+
+type Running = { readonly name: string; readonly began: number };
+
+async function record(gate: Gate, { name, began }: Running, outcome: Outcome): Promise<void> {
+  await gate.record({
+    name,
+    outcome: outcome.problems.length === 0 ? 'passed' : 'failed',
+    durationMs: performance.now() - began,
+    output: `${[describe(outcome), ...outcome.timeline, ...outcome.problems].join('\n')}\n`,
+  });
 }
 
 /** Its images may have the names of this version's, so they are given others first. */
@@ -232,7 +287,12 @@ function describe(outcome: Outcome): string {
   return `${problems.length === 0 ? 'ok  ' : 'FAIL'} ${scenario}${away}, ${whole}`;
 }
 
-function conclude(outcomes: readonly Outcome[], witness: string, seed: number): number {
+function conclude(
+  outcomes: readonly Outcome[],
+  witness: string,
+  seed: number,
+  notRun: number,
+): number {
   const failed = outcomes.filter(({ problems }) => problems.length > 0);
   const rows = outcomes.map((it) => [
     ...[it.scenario, ms(it.anyMs), ms(it.primaryMs), ms(it.routedMs), String(it.errors)],
@@ -252,8 +312,9 @@ function conclude(outcomes: readonly Outcome[], witness: string, seed: number): 
   for (const { scenario, problems } of failed)
     for (const problem of problems) print(`FAILED: ${scenario}: ${problem}`);
   if (failed.length > 0) print(`logs were saved: ${witness}`);
-  print(`seed: ${seed}\n${outcomes.length - failed.length} passed, ${failed.length} failed`);
-  return failed.length === 0 ? 0 : 1;
+  const rest = notRun > 0 ? `, ${notRun} not run` : '';
+  print(`seed: ${seed}\n${outcomes.length - failed.length} passed, ${failed.length} failed${rest}`);
+  return exitCodeOf(failed.length, notRun);
 }
 
 function ms(value: number | null): string {
@@ -261,4 +322,10 @@ function ms(value: number | null): string {
   return Number.isFinite(value) ? `${Math.round(value)} ms` : 'never';
 }
 
-process.exitCode = await main();
+try {
+  process.exitCode = await main();
+} catch (error) {
+  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  // A start that failed halfway may have left something that keeps the process alive.
+  process.exit(1);
+}

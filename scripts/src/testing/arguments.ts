@@ -1,3 +1,5 @@
+import { parseArgs } from 'node:util';
+import { GATE_OPTIONS, GATE_USAGE, type GateOptions, gateOptions } from './gate-options.ts';
 import { TIER_NAMES, type TierName, USUAL_TIERS } from './tiers.ts';
 
 export type RunTestsArguments = {
@@ -6,13 +8,28 @@ export type RunTestsArguments = {
   readonly filters: readonly string[];
   /** Print the output of files that pass as well. */
   readonly isVerbose: boolean;
+  /** Print the selected files instead of running them. */
+  readonly lists: boolean;
+  readonly gate: GateOptions;
 };
 
+export const USAGE = `npm test -- [${TIER_NAMES.join('|')} …] [part of a path …] [--verbose] [--list] ${GATE_USAGE}`;
+const OPTIONS = {
+  ...GATE_OPTIONS,
+  verbose: { type: 'boolean' },
+  list: { type: 'boolean' },
+} as const;
+
 /** Tiers first or in between, everything else filters. @throws Error for an unknown option. */
-export function parseArguments(args: readonly string[]): RunTestsArguments {
-  const unknown = args.find((arg) => arg.startsWith('-') && arg !== '--verbose');
-  if (unknown !== undefined) throw new Error(`unknown option ${unknown}`);
-  const words = args.filter((arg) => !arg.startsWith('-'));
+export function parseArguments(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv = {},
+): RunTestsArguments {
+  const config = { args: [...args], options: OPTIONS, allowPositionals: true } as const;
+  for (const token of parseArgs({ ...config, strict: false, tokens: true }).tokens)
+    if (token.kind === 'option' && !Object.hasOwn(OPTIONS, token.name))
+      throw new Error(`unknown option ${token.rawName}\n${USAGE}`);
+  const { values, positionals: words } = parseArgs(config);
   const named = TIER_NAMES.filter((tier) => words.includes(tier));
   const filters = words.filter((word) => !TIER_NAMES.some((tier) => tier === word));
   // Who names a file wants that file, whatever tier it is in.
@@ -20,7 +37,9 @@ export function parseArguments(args: readonly string[]): RunTestsArguments {
   return {
     tiers: named.length > 0 ? named : unnamed,
     filters,
-    isVerbose: args.includes('--verbose'),
+    isVerbose: values.verbose === true,
+    lists: values.list === true,
+    gate: gateOptions(values, env),
   };
 }
 

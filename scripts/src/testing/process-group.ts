@@ -19,6 +19,17 @@ export type WatchOptions = {
 // What a test's clean-up may take after SIGTERM before the rest is killed.
 const GRACE_MS = 5_000;
 
+/** Stops the child's group if this process dies first, even by SIGKILL, which closes the pipe. */
+function guardGroup(child: ChildProcess): void {
+  if (child.pid === undefined) return;
+  const script = `read -r _; kill -TERM "-$0" && sleep ${GRACE_MS / 1000} && kill -KILL "-$0"`;
+  const guard = spawn('/bin/sh', ['-c', script, String(child.pid)], {
+    detached: true,
+    stdio: ['pipe', 'ignore', 'ignore'],
+  });
+  child.once('exit', () => guard.kill('SIGKILL'));
+}
+
 /** Node in a process group of its own. Whatever it leaves in that group is killed. */
 export class ProcessGroup {
   readonly #child: ChildProcess;
@@ -38,6 +49,7 @@ export class ProcessGroup {
       env,
       stdio: ['ignore', 'pipe', 'pipe', ...(hasChannel ? (['pipe'] as const) : [])],
     });
+    guardGroup(child);
     this.#child = child;
     this.#channel = child.stdio[3] as Duplex | undefined;
     // It fails when the process has died, which the exit code reports.

@@ -1,5 +1,8 @@
+import type { Gate } from './gate.ts';
 import { type FileResult, runProgram, runTestFile, SharedProcess } from './test-process.ts';
+import type { SkippedTest } from './test-record.ts';
 import { CHAOS_MAIN, runsAlone, TIER_SETTINGS, type TierName } from './tiers.ts';
+import type { Attempt } from './verdict.ts';
 
 /** What became of a tier. `skipped`: not one of its files was run. */
 export type TierResult =
@@ -7,6 +10,8 @@ export type TierResult =
       readonly tier: TierName;
       readonly ran: true;
       readonly files: readonly FileResult[];
+      /** How many files were not started, because the time budget was spent. */
+      readonly notRun: number;
       readonly durationMs: number;
     }
   | {
@@ -25,23 +30,29 @@ export type RunTierOptions = {
   readonly isVerbose: boolean;
   /** A skipped test fails, unless its reason starts with `optional:`. */
   readonly failsOnSkip: boolean;
+  readonly gate: Pick<Gate, 'hasTime' | 'record'>;
   readonly print: (text: string) => void;
   readonly signal: AbortSignal;
 };
 
 /** Runs a tier's files, as many at once as the tier allows, and prints a line for each. */
 export async function runTier(options: RunTierOptions): Promise<TierResult> {
-  const { tier, signal, print } = options;
+  const { tier, gate, signal, print } = options;
   const settings = TIER_SETTINGS[tier];
   const startedAt = performance.now();
   const results: FileResult[] = [];
   const work = async (queue: string[]) => {
     await using shared = settings.sharesProcesses ? new SharedProcess() : null;
     for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
+      if (signal.aborted || !gate.hasTime()) return;
+      const ended = await runOne(options, file, settings.fileTimeoutMs, shared);
+      // An interrupted file has neither passed nor failed.
       if (signal.aborted) return;
-      const result = await runOne(options, file, settings.fileTimeoutMs, shared);
+      const [outcome, output] = [outcomeOf(ended), describeFile(ended, true)];
+      await gate.record({ name: file, outcome, durationMs: ended.durationMs, output });
+      const result = options.failsOnSkip ? failRequiredSkips(ended) : ended;
       results.push(result);
-      if (!signal.aborted) print(describeFile(result, options.isVerbose));
+      print(describeFile(result, options.isVerbose));
     }
   };
   const together = options.files.filter((file) => !runsAlone(file));
@@ -49,7 +60,8 @@ export async function runTier(options: RunTierOptions): Promise<TierResult> {
   await work(options.files.filter(runsAlone));
   signal.throwIfAborted();
   const files = results.toSorted((left, right) => (left.file < right.file ? -1 : 1));
-  return { tier, ran: true, files, durationMs: performance.now() - startedAt };
+  const notRun = options.files.length - files.length;
+  return { tier, ran: true, files, notRun, durationMs: performance.now() - startedAt };
 }
 
 async function runOne(
@@ -64,12 +76,20 @@ async function runOne(
     // Minutes long, and its own lines are what a person watches.
     return await runProgram({ ...process, args: ['--short'], onOutput: print });
   }
-  const result = await (shared?.run(process) ?? runTestFile(process));
-  return options.failsOnSkip ? failRequiredSkips(result) : result;
+  return await (shared?.run(process) ?? runTestFile(process));
+}
+
+function isRequired({ reason }: SkippedTest): boolean {
+  return !reason.startsWith('optional:');
+}
+
+function outcomeOf(result: FileResult): Attempt['outcome'] {
+  if (result.failed > 0) return 'failed';
+  return result.skipped.some(isRequired) ? 'skipped' : 'passed';
 }
 
 function failRequiredSkips(result: FileResult): FileResult {
-  const required = result.skipped.filter(({ reason }) => !reason.startsWith('optional:'));
+  const required = result.skipped.filter(isRequired);
   const failures = required.map(({ name, reason }) => ({
     name,
     error: `a required test was skipped: ${reason}`,

@@ -19,10 +19,16 @@ export function totalsOf(results: readonly TierResult[]): Totals {
   return totals;
 }
 
+export function filesNotRun(results: readonly TierResult[]): number {
+  return results.reduce((sum, result) => sum + (result.ran ? result.notRun : 0), 0);
+}
+
 /** A paragraph for each tier, and the closing line `N passed, N failed, N skipped`. */
 export function formatSummary(results: readonly TierResult[]): string {
   const { passed, failed, skipped } = totalsOf(results);
-  const closing = `${passed} passed, ${failed} failed, ${skipped} skipped`;
+  const notRun = filesNotRun(results);
+  const rest = notRun > 0 ? `, ${count(notRun, 'file')} not run` : '';
+  const closing = `${passed} passed, ${failed} failed, ${skipped} skipped${rest}`;
   return `\n${results.map(formatTier).join('')}\n${closing}\n`;
 }
 

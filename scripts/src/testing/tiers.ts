@@ -2,6 +2,11 @@ import { readFileSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+
+/** The repository. Another root is for the tests of the runner. */
+export const ROOT: string =
+  process.env['RADONDB_TEST_ROOT'] ?? fileURLToPath(new URL('../../../', import.meta.url));
 
 export type TierName = 'unit' | 'smoke' | 'integration' | 'chaos' | 'long';
 

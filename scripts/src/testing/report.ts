@@ -1,0 +1,61 @@
+/** `npm run test:report`: prints the saved results, and runs no test. */
+import { existsSync } from 'node:fs';
+import { parseArgs } from 'node:util';
+import { runCommand } from '@radondb/tools';
+import { applyFilters } from './arguments.ts';
+import { openGate } from './gate.ts';
+import { GATE_OPTIONS, gateOptions, type Shard } from './gate-options.ts';
+import { shardOfFiles } from './shards.ts';
+import { listTestFiles, ROOT, TIER_NAMES } from './tiers.ts';
+import { exitCodeOf, formatReport } from './verdict.ts';
+
+const TIERS = [...TIER_NAMES, 'e2e'] as const;
+const DEFAULT_TIERS = ['long', 'e2e'] as const;
+const USAGE = `npm run test:report -- [${TIERS.join('|')} …] [part of a name …] [--since COMMIT] [--shard I/N] [--seed N] [--results FOLDER]\n`;
+
+async function main(): Promise<number> {
+  const { since, shard, seed, results } = GATE_OPTIONS;
+  const { values, positionals } = parseArgs({
+    allowPositionals: true,
+    options: { since, shard, seed, results, help: { type: 'boolean' } },
+  });
+  if (values.help === true) {
+    process.stdout.write(USAGE);
+    return 0;
+  }
+  const options = gateOptions({ ...values, resume: true }, process.env);
+  const gate = await openGate(ROOT, options);
+  if (options.folder !== undefined && !existsSync(gate.folder))
+    throw new Error(`The folder ${gate.folder} does not exist.`);
+  const named = TIERS.filter((tier) => positionals.includes(tier));
+  const filters = positionals.filter((word) => !named.some((tier) => tier === word));
+  const unnamed = filters.length > 0 ? TIERS : DEFAULT_TIERS;
+  const names = await Promise.all(
+    (named.length > 0 ? named : unnamed).map(async (tier) =>
+      tier === 'e2e'
+        ? await listScenarios(filters, options.shard)
+        : shardOfFiles(applyFilters(await listTestFiles(ROOT, tier), filters), options.shard),
+    ),
+  );
+  const verdicts = names.flat().map((name) => gate.verdict(name));
+  if (verdicts.length === 0) throw new Error('No test file or scenario matches the arguments.');
+  process.stdout.write(formatReport(verdicts, gate.scope));
+  const count = (state: string): number => verdicts.filter((it) => it.state === state).length;
+  return exitCodeOf(count('failed'), count('not run'));
+}
+
+async function listScenarios(filters: readonly string[], shard: Shard): Promise<string[]> {
+  const { code, stdout, stderr } = await runCommand(
+    { file: process.execPath, args: ['--conditions=@radondb/source', 'test/e2e/main.ts'] },
+    { args: ['--list', `--shard=${shard.index}/${shard.count}`, ...filters], cwd: ROOT },
+  );
+  if (code !== 0) throw new Error(`Cannot list the end-to-end scenarios: ${stderr}`);
+  return stdout.split('\n').filter(Boolean);
+}
+
+try {
+  process.exitCode = await main();
+} catch (error) {
+  process.stderr.write(`${error instanceof Error ? error.message : String(error)}\n`);
+  process.exitCode = 1;
+}
