@@ -1,4 +1,4 @@
-/** Finds and runs the suites of a directory: `interaction/`, `quorum/`, `confchange/`. */
+/** Finds and runs etcd-io/raft's data-driven suites. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { ConfChangeEnvironment } from './conf-change-suite.ts';
@@ -6,44 +6,62 @@ import { type Directive, type FileResult, runFile } from './datadriven.ts';
 import { InteractionEnvironment } from './interaction.ts';
 import { executeQuorum } from './quorum-suite.ts';
 import { Templates } from './templates.ts';
+import { fetchUpstream, upstreamTemplates } from './upstream.ts';
 
-/** `RAFT_SUITE_DIR`, or the folder beside the repository. */
-export const SUITE_DIRECTORY = path.resolve(
-  process.env['RAFT_SUITE_DIR'] ??
-    path.join(import.meta.dirname, '../../../../shared/conformance/etcd-raft'),
-);
+/** `name` is `SUITE/FILE`. */
+export type SuiteFile = { readonly name: string; readonly text: string };
 
-export const ABSENT = `SKIPPED: the conformance suites are not in ${SUITE_DIRECTORY}; set RAFT_SUITE_DIR to a directory with interaction/, quorum/, confchange/ and log-templates.tsv to run them`;
-
-export function suitesPresent(): boolean {
-  return existsSync(path.join(SUITE_DIRECTORY, 'log-templates.tsv'));
-}
+export type Suites = {
+  readonly directory: string;
+  readonly files: readonly SuiteFile[];
+  readonly templates: string;
+};
 
 const SUITES = ['quorum', 'confchange', 'interaction'] as const;
+const TEMPLATES = 'log-templates.tsv';
 
-export function suiteFiles(): string[] {
-  return SUITES.flatMap((suite) => {
-    const directory = path.join(SUITE_DIRECTORY, suite);
-    if (!existsSync(directory)) return [];
-    return readdirSync(directory)
-      .filter((name) => !name.startsWith('.') && !name.endsWith('~'))
-      .sort()
-      .map((name) => path.join(suite, name));
-  });
+/** The suites in `RAFT_SUITE_DIR`, or else those of the pinned release. */
+export function findSuites(env: NodeJS.ProcessEnv): Suites | { readonly reason: string } {
+  const given = env['RAFT_SUITE_DIR'];
+  if (given) {
+    const missing = [...SUITES, TEMPLATES].filter((name) => !existsSync(path.join(given, name)));
+    if (missing.length > 0)
+      throw new Error(`RAFT_SUITE_DIR must contain ${missing.join(', ')}, but ${given} does not.`);
+    const files = SUITES.flatMap((suite) => filesOf(suite, path.join(given, suite)));
+    return {
+      directory: given,
+      files,
+      templates: readFileSync(path.join(given, TEMPLATES), 'utf8'),
+    };
+  }
+  const upstream = fetchUpstream(env);
+  if ('reason' in upstream) return upstream;
+  const { directory } = upstream;
+  const files = SUITES.flatMap((suite) =>
+    filesOf(suite, path.join(directory, suite === 'interaction' ? '' : suite, 'testdata')),
+  );
+  return { directory, files, templates: upstreamTemplates(directory) };
 }
 
-function environment(suite: string): (directive: Directive) => string {
+function filesOf(suite: string, directory: string): SuiteFile[] {
+  const names = readdirSync(directory).filter((it) => !it.startsWith('.') && !it.endsWith('~'));
+  if (names.length === 0) throw new Error(`${directory} contains no test file.`);
+  return names.sort().map((name) => ({
+    name: path.join(suite, name),
+    text: readFileSync(path.join(directory, name), 'utf8'),
+  }));
+}
+
+function environment(suite: string, templates: string): (directive: Directive) => string {
   if (suite === 'quorum') return executeQuorum;
   if (suite === 'confchange') {
     const changes = new ConfChangeEnvironment();
     return (directive) => changes.execute(directive);
   }
-  const templates = readFileSync(path.join(SUITE_DIRECTORY, 'log-templates.tsv'), 'utf8');
   const interaction = new InteractionEnvironment(new Templates(templates));
   return (directive) => interaction.execute(directive);
 }
 
-export function runSuiteFile(file: string): FileResult {
-  const text = readFileSync(path.join(SUITE_DIRECTORY, file), 'utf8');
-  return runFile(file, text, environment(path.dirname(file)));
+export function runSuiteFile({ name, text }: SuiteFile, templates: string): FileResult {
+  return runFile(name, text, environment(path.dirname(name), templates));
 }

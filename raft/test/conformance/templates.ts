@@ -1,6 +1,6 @@
 /**
- * Turns the core's events into log lines, with templates read from the suite's folder: the wording is not ours. A
- * template is known by its place in that file; the number of its verbs must agree with the event's values.
+ * Turns the core's events into log lines, with templates that come with the suites: the wording is not ours. A
+ * template is known by its place in their list; the number of its verbs must agree with the event's values.
  */
 import type { ConfChangeRefusal, TraceEvent } from '@radondb/raft/core';
 import { MESSAGE_NAMES } from './names.ts';
