@@ -6,7 +6,6 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { apiCall } from '../integration/controller/api-call.ts';
 import {
@@ -17,6 +16,7 @@ import { FakeNodes } from '../integration/controller/fake-nodes.ts';
 import { type ControlPlane, startControlPlane } from '../support/kube/control-plane.ts';
 import { whyNoControlPlane } from '../support/kube/find.ts';
 import { kubectl } from '../support/kube/kubectl.ts';
+import { waiting } from '../support/wait.ts';
 import { CURRENT_ROOT, releasedRoot } from './released.ts';
 import { listedSurface, surfaceOf } from './surface.ts';
 
@@ -60,14 +60,11 @@ function upgradeSamples(released) {
       spec.template.metadata.annotations[REVISION],
     ]);
 
-  async function until(what, holds) {
-    const deadline = performance.now() + WITHIN_MS;
-    while (!(await holds())) {
-      const log = `${nodes.happened.slice(-10).join('\n')}\n${controller.log().slice(-3_000)}`;
-      assert.ok(performance.now() < deadline, `timed out waiting until ${what}\n${log}`);
-      await sleep(200);
-    }
-  }
+  const until = waiting({
+    withinMs: WITHIN_MS,
+    everyMs: 200,
+    explain: () => `${nodes.happened.slice(-10).join('\n')}\n${controller.log().slice(-3_000)}`,
+  });
 
   const isSettled = ({ metadata, spec, status }) => {
     const of = (type) => status?.conditions?.find((it) => it.type === type)?.status;

@@ -18,18 +18,22 @@ const run = promisify(execFile);
 const ROOT = path.join(import.meta.dirname, '../../..');
 const SEEDS = Number(process.env['UPGRADE_SEEDS'] ?? 12);
 
-/** Upgraded from. The first release takes their place: then its tag is all that stands here. */
-const EARLIER = [
+const LAST_RELEASE = ['5f31d25e', '0.2.0'] as const;
+/** The long tier adds these. */
+const OLDER = [
+  ['ec32ceb4', 'the later build of 0.1.0'],
+  ['430f9bd', 'the earlier build of 0.1.0'],
   ['2b9cca8', 'eight messages a batch, log of format 1'],
   ['4187a6c', 'refused votes tell nothing of commits'],
 ] as const;
+const EARLIER = process.env['UPGRADE_FROM'] === 'all' ? [LAST_RELEASE, ...OLDER] : [LAST_RELEASE];
 
 function absent(commit: string): string | false {
   try {
     execFileSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT, stdio: 'ignore' });
     return false;
   } catch {
-    return `optional: commit ${commit} is not here (a shallow clone, or no repository): fetch the history to test upgrades from it`;
+    return `commit ${commit} is not here (a shallow clone, or no repository): fetch the history to test upgrades from it`;
   }
 }
 
