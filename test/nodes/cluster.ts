@@ -1,8 +1,8 @@
 /** A whole Kubernetes with real nodes, all on this machine and apart from it. */
-import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../support/wait.ts';
+import { controlGroupTops, createNodeGroups } from './control-groups.ts';
 import { type ControlPlane, startControlPlane } from './control-plane.ts';
 import { hireJanitor } from './janitor.ts';
 import { openNetwork } from './network.ts';
@@ -14,9 +14,6 @@ import { makeVolumes } from './volumes.ts';
 import { saveLogs } from './witness.ts';
 
 const READY_WITHIN_MS = 180_000;
-const CONTROL_GROUPS = '/sys/fs/cgroup';
-/** Of the processor, for all pods together: beside other programs of this machine they are some twenty processes, not one. */
-const SHARES = '20480';
 
 export interface NodeCluster {
   /** State and logs of everything; gone after `down`. */
@@ -41,8 +38,7 @@ export async function startNodeCluster(options: {
   readonly onStep: (what: string) => void;
 }): Promise<NodeCluster> {
   const { programs, signal, onStep } = options;
-  const tops = await controlGroupTops();
-  const janitor = await hireJanitor(tops);
+  const janitor = await hireJanitor(await controlGroupTops());
   const { folder } = janitor;
   const nodes: RealNode[] = [];
   const down = async (): Promise<void> => {
@@ -53,6 +49,10 @@ export async function startNodeCluster(options: {
   let controlPlane: ControlPlane | null = null;
   try {
     const places = placesOf(options.nodes);
+    await createNodeGroups(
+      janitor.controlGroup,
+      places.map(({ name }) => name),
+    );
     await openNetwork(places);
     const pause = join(folder, 'pause.tar');
     await pauseImage(pause);
@@ -62,10 +62,6 @@ export async function startNodeCluster(options: {
     const { kubeconfig, caFile, kubectl } = plane;
     for (const place of places) {
       const controlGroup = `${janitor.controlGroup}/${place.name}`;
-      for (const top of tops) await mkdir(join(top, controlGroup));
-      await writeFile(`${CONTROL_GROUPS}/cpu${janitor.controlGroup}/cpu.shares`, SHARES).catch(
-        () => {},
-      );
       const more = { programs, kubeconfig, caFile, controlGroup, signal };
       nodes.push(new RealNode({ place, places, folder: join(folder, place.name), ...more }));
     }
@@ -99,14 +95,6 @@ export async function startNodeCluster(options: {
 
 const READY = 'jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}';
 
-/** Where control groups are made: one place for each hierarchy of version 1, or the one of version 2. */
-async function controlGroupTops(): Promise<readonly string[]> {
-  const entries = await readdir(CONTROL_GROUPS, { withFileTypes: true });
-  if (entries.some(({ name }) => name === 'cgroup.controllers')) return [CONTROL_GROUPS];
-  // `unified` among them, where both are mounted: runc makes its groups in all.
-  return entries.filter((it) => it.isDirectory()).map(({ name }) => join(CONTROL_GROUPS, name));
-}
-
 /** @throws Error at the deadline */
 export async function untilTrue(
   what: string,
@@ -114,10 +102,10 @@ export async function untilTrue(
   ask: () => Promise<boolean>,
   withinMs = READY_WITHIN_MS,
 ): Promise<void> {
-  const end = performance.now() + withinMs;
-  while (!(await ask())) {
+  const look = async (): Promise<boolean> => {
+    if (await ask()) return true;
     signal.throwIfAborted();
-    if (performance.now() > end) throw new Error(`not within ${withinMs} ms: ${what}`);
-    await sleep(200, undefined, { signal });
-  }
+    return false;
+  };
+  await eventually(what, look, { withinMs, everyMs: 200 });
 }
