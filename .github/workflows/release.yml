@@ -15,7 +15,17 @@ defaults:
     shell: bash
 
 jobs:
-  # Only this job runs code from the repository or its dependencies, and it cannot publish.
+  # Only the first three jobs run code from the repository or its dependencies, and they cannot publish.
+  ci:
+    uses: ./.github/workflows/ci.yml
+    permissions:
+      contents: read
+
+  shards:
+    uses: ./.github/workflows/nightly.yml
+    permissions:
+      contents: read
+
   build:
     runs-on: ubuntu-24.04
     # The images take their libraries from Debian's mirror.
@@ -48,7 +58,7 @@ jobs:
           compression-level: 0
 
   registry:
-    needs: build
+    needs: [ci, shards, build]
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 20
