@@ -15,7 +15,7 @@ if (folder === undefined || process.argv.length > 3) {
 // Where pods are processes of one machine there is one Node for all of them.
 const isLinked = process.env['RADONDB_INSTALL'] === 'link';
 const here = dirname(fileURLToPath(import.meta.url));
-// The SDKs of some backup stores, which the worker loads on demand. A local cluster needs no copies.
+// The SDKs of some backup stores, which the worker loads on demand.
 const sdks = (await readdir(here)).filter((name) => /^sdk-.+\.mjs$/.test(name));
 for (const [from, name, mode] of [
   [process.execPath, 'node', 0o755],

@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
 import { create, put } from '../../kube/test/support/direct.ts';
 import { FakeApiServer } from '../../kube/test/support/fake-api-server.ts';
+import { bundleTo } from '../../test/support/bundle-to.ts';
 import type { FromSubject } from './subject.ts';
 import { makeFleet } from './synthetic.ts';
 
@@ -48,7 +48,7 @@ try {
     `fleet     ${clusters} clusters, ${clusters * podsPerCluster} pods, ${total} objects in all`,
   );
   // As its image has it: one plain file. Stripping types at the start costs as much memory again.
-  const program = await bundleAgent(SUBJECT, join(directory, 'subject.mjs'));
+  const program = await bundleTo(SUBJECT, join(directory, 'subject.mjs'));
   const startedAt = performance.now();
   subject = fork(program, [kubeconfigOf(server.url), String(clusters)], {
     execArgv: ['--max-old-space-size=192', '--max-semi-space-size=4'],

@@ -13,11 +13,11 @@ import { pino } from 'pino';
 import { clientOf } from '../../box/src/control-plane/connection.ts';
 import { installDefinitions } from '../../box/src/control-plane/definitions.ts';
 import { startControlPlane } from '../../box/src/kube/control-plane.ts';
-import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
 import { isAlreadyExists, unless } from '../../kube/src/client/api-error.ts';
 import type { KubeObject } from '../../kube/src/kube-object.ts';
 import { Reflector } from '../../kube/src/reflector/reflector.ts';
 import * as resources from '../../kube/src/resources.ts';
+import { bundleTo } from '../../test/support/bundle-to.ts';
 import { CONTROL_PLANE, findKubeParts } from '../../tools/src/index.ts';
 import { cpusBetween, cpuTimes } from './cpu-times.ts';
 import { createCluster } from './features.ts';
@@ -78,7 +78,7 @@ try {
   print(
     `machine   ${cpu?.model}, ${availableParallelism()} CPUs, load ${load()}, Node ${process.version}`,
   );
-  const program = await bundleAgent(CONTROLLER, join(directory, 'controller.mjs'));
+  const program = await bundleTo(CONTROLLER, join(directory, 'controller.mjs'));
   const nodes = new SyntheticNodes(client, logger, signal);
   nodes.start();
   const fleet = followFleet();

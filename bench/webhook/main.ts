@@ -7,12 +7,12 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
 import { secretAfter } from '../../kube/src/webhook-certificates/apply-step.ts';
 import {
   DEFAULT_CERTIFICATE_TIMES,
   SECRET_KEYS,
 } from '../../kube/src/webhook-certificates/index.ts';
+import { bundleTo } from '../../test/support/bundle-to.ts';
 import { type LoadResult, loadAtFullSpeed, loadAtRate, type Target } from './load.ts';
 
 const WEBHOOK = fileURLToPath(new URL('../../webhook/src/main.ts', import.meta.url));
@@ -39,7 +39,7 @@ try {
     await writeFile(join(directory, key), secret[key] ?? '', { mode: 0o600 });
   }
   // As its image has it: one plain file. Stripping types at the start costs as much memory again.
-  const program = await bundleAgent(WEBHOOK, join(directory, 'webhook.mjs'));
+  const program = await bundleTo(WEBHOOK, join(directory, 'webhook.mjs'));
   const ca = secret[SECRET_KEYS.authority] ?? '';
   const start = async (): Promise<{ target: Target; healthPort: number }> => {
     child = startSubject(program);

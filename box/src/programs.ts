@@ -1,9 +1,9 @@
-/** The programs that the box starts, each as one plain JavaScript file: stripping hundreds of TypeScript files anew costs seconds. */
+/** The programs of a local cluster. A member runs the same bundles as in the agent image. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { messageOf } from '@radondb/runtime';
+import { AGENT_PROGRAMS, type Program, writeBundles } from '@radondb/tools/bundle';
+import { userCacheDir } from '@radondb/tools/cache';
 import type { Logger } from 'pino';
-import { bundleAgent } from './kubelet/agent-bundle.ts';
 
 export interface Programs {
   readonly agent: string;
@@ -12,23 +12,28 @@ export interface Programs {
   readonly controlPlane: string;
 }
 
-/** @param agentEntryPoint another agent than the one of this workspace */
+const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const CONTROL_PLANE: Program = {
+  source: 'box/src/control-plane/main.ts',
+  file: 'control-plane.mjs',
+};
+
+/** @param agentEntryPoint replaces the source of the agent, for tests */
 export async function preparePrograms(
   folder: string,
   log: Logger,
   agentEntryPoint?: string,
 ): Promise<Programs> {
-  const of = async (name: string, source: string): Promise<string> =>
-    await bundleAgent(source, join(folder, `${name}.mjs`)).catch((error: unknown) => {
-      // The source does as well, only slower and larger.
-      log.warn({ program: name, reason: messageOf(error) }, 'a program cannot be bundled');
-      return source;
-    });
-  const [agent, worker, install, controlPlane] = await Promise.all([
-    of('agent', agentEntryPoint ?? fileURLToPath(import.meta.resolve('@radondb/agent/main'))),
-    of('worker', fileURLToPath(import.meta.resolve('@radondb/agent/worker'))),
-    of('install', fileURLToPath(import.meta.resolve('@radondb/agent/install'))),
-    of('control-plane', fileURLToPath(new URL('./control-plane/main.ts', import.meta.url))),
-  ]);
-  return { agent, worker, install, controlPlane };
+  const programs = [...AGENT_PROGRAMS, CONTROL_PLANE].map((it) =>
+    it.file === 'agent.mjs' ? { ...it, source: agentEntryPoint ?? it.source } : it,
+  );
+  const cacheDir = userCacheDir(process.env);
+  const built = await writeBundles(programs, { root: ROOT, cacheDir, target: folder });
+  log.info({ built }, 'prepared the programs');
+  return {
+    agent: join(folder, 'agent.mjs'),
+    worker: join(folder, 'worker.mjs'),
+    install: join(folder, 'install.mjs'),
+    controlPlane: join(folder, CONTROL_PLANE.file),
+  };
 }

@@ -6,13 +6,13 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { assertSameCosts } from '../../backup/test/archiver/an-aged-archive.ts';
 import { aFolder } from '../../backup/test/archiver/an-archive.ts';
-import { bundleAgent } from '../../box/src/kubelet/agent-bundle.ts';
+import { bundleTo } from '../support/bundle-to.ts';
 
 const SOURCE = join(import.meta.dirname, '../support/aged-archive-process.ts');
 
 test('a million segments cost as much as 20,000', async (t) => {
   // The agent's workers are bundled too, and have these options in a member of 1Gi.
-  const program = await bundleAgent(SOURCE, join(aFolder(t), 'program.mjs'));
+  const program = await bundleTo(SOURCE, join(aFolder(t), 'program.mjs'));
   const measure = async (size) => {
     const args = ['--max-semi-space-size=2', '--max-old-space-size=128', program, String(size)];
     const run = promisify(execFile)(process.execPath, args, { signal: t.signal });

@@ -2,16 +2,7 @@
 
 import { DEFAULT_REGISTRY } from '@radondb/api';
 import type { DebianArchitecture } from '@radondb/tools';
-
-/** A program of this repository, as one file in /radondb. */
-export interface Program {
-  /** From the repository's root. */
-  readonly source: string;
-  /** Its name in /radondb. */
-  readonly file: string;
-  /** Other programs load these packages from this file, when they need them. */
-  readonly provides?: readonly string[];
-}
+import { AGENT_PROGRAMS, type Program } from '@radondb/tools/bundle';
 
 export interface ImageSpec {
   readonly name: 'operator' | 'agent';
@@ -44,25 +35,13 @@ export const OPERATOR: ImageSpec = {
   cmd: ['--help'],
 };
 
-/** In worker.mjs, an SDK would cost every worker the time and memory to parse it. */
-function sdk(name: string, provides: readonly string[]): Program {
-  return { source: `backup/src/store/sdk/${name}.ts`, file: `sdk-${name}.mjs`, provides };
-}
-
 /** Apart from the operator's, so that another operator alone changes no pod of a database (ADR 0038). */
 export const AGENT: ImageSpec = {
   name: 'agent',
   repository: `${DEFAULT_REGISTRY}/mysql-agent`,
   title: 'RadonDB MySQL agent',
   description: 'Copies node and the agent into a volume, for the container of a stock MySQL image.',
-  programs: [
-    { source: 'agent/src/main.ts', file: 'agent.mjs' },
-    { source: 'agent/src/worker.ts', file: 'worker.mjs' },
-    { source: 'agent/src/install.ts', file: 'install.mjs' },
-    sdk('azure-blob', ['@azure/storage-blob']),
-    sdk('azure-identity', ['@azure/identity']),
-    sdk('google', ['@google-cloud/storage', 'google-auth-library']),
-  ],
+  programs: AGENT_PROGRAMS,
   entrypoint: [NODE, `${FOLDER}/install.mjs`],
   cmd: ['/payload'],
 };

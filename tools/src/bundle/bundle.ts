@@ -1,29 +1,44 @@
-/** A program with all that it imports as one JavaScript file, and which packages are in it. */
+/** The bundler configuration for images and local clusters. */
 import { join } from 'node:path';
-import { build, type Plugin } from 'esbuild';
-import { AGENT, type Program } from './product.ts';
+import { fileURLToPath } from 'node:url';
+import type { Plugin } from 'esbuild';
+import { AGENT_PROGRAMS, type Program } from './programs.ts';
 
 export interface Bundle {
   readonly program: Program;
   readonly code: Buffer;
   /** Folders of the packages in it, as package-lock.json names them: `node_modules/pino`. Sorted. */
   readonly packages: readonly string[];
+  /** The files that were read, relative to the root. */
+  readonly inputs: readonly string[];
 }
+
+/** In an installed package, only Node's resolver can find the workspaces (bin/installed.cjs). */
+const WORKSPACES: Plugin = {
+  name: 'workspaces',
+  setup(builder) {
+    builder.onResolve({ filter: /^@radondb\// }, ({ path }) => ({
+      path: fileURLToPath(import.meta.resolve(path)),
+    }));
+  },
+};
 
 const SDK_FILES: Plugin = {
   name: 'sdk-files',
   setup(builder) {
     builder.onResolve({ filter: /azure|google/ }, ({ path }) => {
-      const sdk = AGENT.programs.find(({ provides }) => provides?.includes(path));
+      const sdk = AGENT_PROGRAMS.find(({ provides }) => provides?.includes(path));
       return sdk && { path: `./${sdk.file}`, external: true };
     });
   },
 };
 
+/** Bundles a program with all that it imports into one JavaScript file. */
 export async function bundleProgram(root: string, program: Program): Promise<Bundle> {
+  const { build } = await import('esbuild');
   const { outputFiles, metafile } = await build({
     entryPoints: [program.source],
-    // Names in the bundle are seen from here: nothing of this machine is in it.
+    // Paths in the bundle are relative to the root, so the build is reproducible.
     absWorkingDir: root,
     outfile: join(root, program.file),
     write: false,
@@ -32,7 +47,10 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
     format: 'esm',
     target: 'node24',
     conditions: ['@radondb/source'],
-    plugins: program.provides === undefined ? [SDK_FILES] : [],
+    plugins: [
+      ...(root.includes('/node_modules/') ? [WORKSPACES] : []),
+      ...(program.provides === undefined ? [SDK_FILES] : []),
+    ],
     // The Azure SDK loads it only for a format of listings that is never requested.
     external: ['apache-arrow'],
     // With "sideEffects": false, esbuild drops an index file of re-exports, and with it the
@@ -41,21 +59,26 @@ export async function bundleProgram(root: string, program: Program): Promise<Bun
     metafile: true,
     minifyWhitespace: true,
     minifySyntax: true,
-    // A licence asks to go along with its code; the whole texts are in usr/share/doc.
+    // Node prints the source line of an uncaught error.
+    lineLimit: 500,
+    // License notices must accompany the code. The images have the full texts in usr/share/doc.
     legalComments: 'eof',
-    // Packages in CommonJS ask for Node's own modules in their way.
+    // CommonJS packages load Node's built-in modules with require.
     banner: {
       js: "import{createRequire as __createRequire}from'node:module';const require=__createRequire(import.meta.url);",
     },
     logLevel: 'silent',
   });
   const [output] = outputFiles;
-  if (output === undefined) throw new Error(`esbuild made nothing of ${program.source}`);
-  const folders = Object.keys(metafile.inputs).flatMap((path) => packageFolder(path) ?? []);
+  if (output === undefined) throw new Error(`esbuild produced no output for ${program.source}`);
+  // esbuild appends import attributes to the path.
+  const inputs = Object.keys(metafile.inputs).map((it) => it.replace(/ with \{.*\}$/, ''));
+  const folders = inputs.flatMap((path) => packageFolder(path) ?? []);
   return {
     program,
     code: Buffer.from(output.contents),
     packages: [...new Set(folders)].toSorted(),
+    inputs,
   };
 }
 
