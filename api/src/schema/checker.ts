@@ -9,8 +9,15 @@ const MAXIMUM_ERRORS = 300;
 /** What is wrong with a value; an empty list when it has the schema's type. */
 export type Checker = (value: unknown) => readonly FieldProblem[];
 
-// `verbose`: errors carry their schema, from which the words for people come.
-const ajv = new Ajv({ allErrors: true, verbose: true, strict: true, allowUnionTypes: true });
+const ajv = new Ajv({
+  allErrors: true,
+  // Errors then carry their schema, which has the text of the message.
+  verbose: true,
+  strict: true,
+  allowUnionTypes: true,
+  // This pass only shortens the generated code, and doubles the time to compile a schema.
+  code: { optimize: false },
+});
 ajv.addVocabulary([
   'x-radondb-message',
   'x-kubernetes-validations',

@@ -45,6 +45,12 @@ export async function readBody(request: Request): Promise<unknown> {
 
 function fromYaml(text: string): unknown {
   try {
+    // Clients send server-side applies as JSON, which the YAML parser reads a hundred times as slowly.
+    return JSON.parse(text);
+  } catch {
+    // The body may still be YAML.
+  }
+  try {
     return parseYaml(text);
   } catch (cause) {
     throw badRequest(`error decoding YAML: ${String(cause)}`);
