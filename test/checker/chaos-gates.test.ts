@@ -13,6 +13,7 @@ const MACHINE = { cores: 2, load1: 0, stealTicks: 0, allTicks: 1, fsyncP50Ms: 1,
 async function run(
   kinds: readonly FaultKind[],
   misbehaviours: readonly Misbehaviour[] = [],
+  meddle = async (_: FakeCluster): Promise<unknown> => null,
 ): Promise<{ readonly report: ReportInput; readonly cluster: FakeCluster }> {
   const cluster = new FakeCluster(misbehaviours);
   // Long enough for another member to be opened meanwhile.
@@ -31,7 +32,13 @@ async function run(
       faults: planFaults({ seed: SEED, kinds, pace, count: kinds.length }),
       minimumFaults: 1,
     },
-    { cluster, database: cluster, print: () => undefined, signal: new AbortController().signal },
+    {
+      cluster,
+      database: cluster,
+      print: () => undefined,
+      signal: new AbortController().signal,
+      beforeFault: async () => void (await meddle(cluster)),
+    },
   );
   const machine = { start: MACHINE, end: MACHINE };
   return { cluster, report: { seed: SEED, startedAt: '', result, minimumFaults: 1, machine } };
@@ -49,10 +56,9 @@ describe('a run fails', () => {
   });
 
   it('for a failover that no fault explains, unless it is a short one', async () => {
-    const { report } = await run([]);
-    const restless = { ...report, result: { ...report.result, unprovoked: 1 } };
+    const { report: restless } = await run(['kill-both'], [], (it) => it.switchover());
     assert.match(text(restless), /1 failovers that no fault explains/);
-    assert.deepEqual(failures({ ...restless, isShort: true }), failures(report));
+    assert.deepEqual(failures({ ...restless, isShort: true }), []);
   });
 
   it('for a former primary that goes on acknowledging', async () => {

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Json } from '../integration/controller/api-call.ts';
-import { addressOf, holds, type Site, until } from '../support/site.ts';
+import { addressOf, holds, PATIENCE_MS, type Site, until } from '../support/site.ts';
+import { eventually } from '../support/wait.ts';
 import { Consumer } from './consumer.ts';
 import type { Stage } from './stage.ts';
 
@@ -38,17 +39,36 @@ export async function checkRound(stage: Stage): Promise<void> {
 
 /** The archive reaches the previous round, so the status has had time to show that. */
 async function checkBackups({ active, checkedAtMs, releasedUntilMs }: Stage): Promise<void> {
-  for (const { metadata, status } of await active.list('backups')) {
-    const result = `${metadata.name}: ${JSON.stringify(status)}`;
-    // Release 0.1.0 cannot replay CREATE FUNCTION, and its verdict stays after the upgrade.
-    const isOfRelease = Date.parse(status?.verification?.at) < releasedUntilMs;
-    if (isOfRelease && result.includes('(error 1418)')) continue;
-    assert.match(status?.verification?.outcome ?? 'Verified', /Verified|Incomplete/, result);
-  }
+  await checkVerifications(() => active.list('backups'), releasedUntilMs);
   await active.waitFor('the archive is current', (cluster) => {
     const to = Date.parse(cluster.status.recoverable?.at(-1)?.to);
     return holds(cluster, 'Archiving') && to >= checkedAtMs;
   });
+}
+
+/** A stored backup that asks for a verification must get one. A bad outcome fails at once. */
+export async function checkVerifications(
+  list: () => Promise<Json[]>,
+  releasedUntilMs: number,
+  withinMs = PATIENCE_MS,
+): Promise<void> {
+  let missing: string[] = [];
+  const look = async () => {
+    missing = [];
+    for (const { metadata, spec, status } of await list()) {
+      const result = `${metadata.name}: ${JSON.stringify(status)}`;
+      // Release 0.1.0 cannot replay CREATE FUNCTION, and its verdict stays after the upgrade.
+      const isOfRelease = Date.parse(status?.verification?.at) < releasedUntilMs;
+      if (isOfRelease && result.includes('(error 1418)')) continue;
+      if (status?.verification)
+        assert.match(status.verification.outcome, /Verified|Incomplete/, result);
+      else if (status?.id && spec.verify !== false && !metadata.deletionTimestamp)
+        missing.push(result);
+    }
+    return missing.length === 0;
+  };
+  const explain = () => missing.join('\n');
+  await eventually('every requested verification', look, { withinMs, everyMs: 500, explain });
 }
 
 async function checkRows(stage: Stage): Promise<void> {

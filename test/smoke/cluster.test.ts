@@ -6,6 +6,7 @@ import { after, before, describe, it } from 'node:test';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
 import { connectMysql } from '../support/profile.ts';
 import { DemoCluster } from '../support/radondb-command.ts';
+import { unexcusedWarnings, watchStarvation } from '../support/starvation.ts';
 import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
 
 const found = await findRealMysqld();
@@ -13,6 +14,7 @@ const skip = 'reason' in found ? found.reason : false;
 
 describe('a cluster of three members under a writing client', { skip }, () => {
   let demo: DemoCluster;
+  let starvation: ReturnType<typeof watchStarvation>;
   let login: Login;
   let writer: SteadyWriter;
 
@@ -29,6 +31,7 @@ describe('a cluster of three members under a writing client', { skip }, () => {
 
   before(async () => {
     demo = new DemoCluster();
+    starvation = watchStarvation(demo.data);
     await demo.ok('up', '--detach', '--timeout', '220s');
   });
   after(async () => {
@@ -51,12 +54,8 @@ describe('a cluster of three members under a writing client', { skip }, () => {
         expected,
       );
     // An overloaded test machine stalls the agents, and their missed deadlines are true reports.
-    // Stalls that are too short to be logged can add up to a brief pause of the primary.
-    const isOverloaded = records.some((it) => it.stoodStillMs !== undefined || it.pausedMs < 1_000);
-    const late = /event loop stalled|lost contact with the quorum|did not answer within/;
-    const warnings = records.filter(
-      (it) => it.level >= 40 && !(isOverloaded && late.test(`${it.msg} ${it.error}`)),
-    );
+    starvation.stop();
+    const warnings = unexcusedWarnings(records, starvation.waits);
     assert.deepEqual(warnings, [], JSON.stringify(warnings));
   });
 

@@ -36,7 +36,8 @@ function* endlessDump(): Generator<string> {
 
 /** @returns the version of the server that it ran on */
 export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promise<string> {
-  const demo = new DemoCluster(env);
+  // sysbench 1.0 cannot use TLS without a client certificate.
+  const demo = new DemoCluster(env, { allowsPlaintext: true });
   t.after(() => demo.close());
   const { mysqldump } = await findMysqld({
     env: { ...process.env, ...env },
@@ -100,6 +101,8 @@ export async function moveIn(t: TestContext, env: NodeJS.ProcessEnv = {}): Promi
       const { out, err } = await sysbenchEnded;
       assert.fail(`sysbench has ended early: ${out}${err}\n${await demo.ok('logs', 'demo')}`);
     }
+    if ((await demo.status()).epoch !== before.epoch)
+      assert.fail(`the load alone has caused a failover:\n${await demo.ok('logs', 'demo')}`);
     process.kill(mysqldPid, 'SIGKILL');
     await demo.eventually('a new primary', async () => {
       const { epoch, primary } = await demo.status();
