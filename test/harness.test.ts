@@ -54,6 +54,8 @@ test('only starvation at that time excuses a lost lease', () => {
   for (const waits of [[], starved(5_000), starved(12_000)])
     assert.deepEqual(unexcusedWarnings(log, waits), [lost]);
   assert.deepEqual(unexcusedWarnings(log, starved(8_900)), []);
+  const stall = { ...lost, msg: 'event loop stalled', stoodStillMs: 900 };
+  assert.deepEqual(unexcusedWarnings([stall], starved(8_900)), [stall]);
   assert.equal(unexcusedWarnings([{ ...lost, msg: 'disk full' }], starved(8_900)).length, 1);
 });
 

@@ -6,7 +6,10 @@ const EVERY_MS = 100;
 const SEARCH_EVERY = 10;
 /** Half of the 300 ms that a lease has left when its renewal is due. */
 const STARVED_MS = 150;
-const LOOK_BACK_MS = 1_000;
+/** A lease lasts 400 ms, and its loss is logged 100 ms later. */
+const LOOK_BACK_MS = 500;
+/** An agent does not log a stall of this length. */
+const UNLOGGED_MS = 200;
 const LATE = /event loop stalled|lost contact with the quorum|did not answer within/;
 
 /** Between two unix times, a process was ready to run for `waitedMs` without a processor. */
@@ -21,12 +24,16 @@ export interface Wait {
 export function unexcusedWarnings(records, waits: readonly Wait[]) {
   const wasStarved = ({ time, stoodStillMs = 0 }) => {
     const atMs = new Date(time).getTime();
-    const sinceMs = atMs - Math.max(LOOK_BACK_MS, stoodStillMs);
+    const sinceMs = atMs - (stoodStillMs || LOOK_BACK_MS);
+    // Waiting must explain half of a stall, or the part that made it long enough to be logged.
+    const neededMs = stoodStillMs
+      ? Math.min(stoodStillMs / 2, stoodStillMs - UNLOGGED_MS)
+      : STARVED_MS;
     // The kernel counts a wait when it ends, which can be after another agent's warning.
     const near = waits.filter((it) => it.toMs >= sinceMs && it.fromMs - it.waitedMs <= atMs);
     return Map.groupBy(near, ({ pid }) => pid)
       .values()
-      .some((own) => own.reduce((sum, it) => sum + it.waitedMs, 0) >= STARVED_MS);
+      .some((own) => own.reduce((sum, it) => sum + it.waitedMs, 0) >= neededMs);
   };
   return records.filter(
     (it) => it.level >= 40 && !(LATE.test(`${it.msg} ${it.error}`) && wasStarved(it)),
