@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { processesOf } from '../chaos/process-check.ts';
-import type { Site } from '../support/site.ts';
+import { type Site, until } from '../support/site.ts';
 
 /** For one site of at most five voters and one reader. Memory is anonymous memory. */
 const BOUNDS = {
@@ -47,15 +47,23 @@ export async function checkBounds(site: Site, peaks: Usage): Promise<void> {
     note(`${kind}MiB`, kiB / 1024, words);
     note(`${kind}Files`, files, words);
   }
+  const redoMiB = site.box.profile.settings === 'default' ? 0 : await addedRedoMiB(site);
   for (const { name, local } of (await site.status()).members) {
     // du fails if a file is deleted meanwhile, but still prints the sum.
     const { stdout } = await promisify(execFile)('du', ['-sm', local.dataDir]).catch((it) => it);
-    note('volumeMiB', Number.parseInt(stdout, 10), name);
+    note('volumeMiB', Number.parseInt(stdout, 10) - redoMiB, name);
   }
   for (const kind of OBJECTS) {
     const names = (await site.list(kind)).map(({ metadata }) => metadata.name);
     note(kind, names.length, names.join(' '));
   }
+}
+
+/** The redo log is allocated at the start. A memory limit makes it larger than its default of 100 MiB. */
+async function addedRedoMiB(site: Site): Promise<number> {
+  const read = () => site.session((it) => it.rows('SELECT @@innodb_redo_log_capacity AS bytes'));
+  const [{ bytes }] = await until('the size of the redo log is read', read);
+  return Number(bytes) / 2 ** 20 - 100;
 }
 
 function useOf(pid: number): { kiB: number; files: number } {
