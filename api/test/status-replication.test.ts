@@ -42,7 +42,8 @@ for (const [name, stopped] of [
 
 test('a replica that cannot connect to the primary does not count as redundancy', () => {
   const mysql = aMysqlReport({ ioRunning: false, lastError: '2003: cannot connect' });
-  const { Ready, Redundant } = conditionsWith({ mysql }, {});
+  const { Ready, Redundant, ReplicationHealthy } = conditionsWith({ mysql }, {});
+  assert.doesNotMatch(ReplicationHealthy.message, /rebuil/, 'a clone could not connect either');
   assert.deepEqual([Ready, Redundant].map(verdict), [
     'False/MembersNotReady',
     'False/VotersMissing',

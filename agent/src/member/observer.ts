@@ -13,6 +13,7 @@ import { beyond, skippedIn } from '../core/content.ts';
 import { isMigrating, upstreamOf } from '../core/site.ts';
 import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { MysqlObservation } from '../ports.ts';
+import { endLoginDeadlock } from './blocked-logins.ts';
 import {
   holdsNow,
   isLead,
@@ -169,7 +170,7 @@ export class Observer {
     });
   }
 
-  /** Fact 7: commits that nobody acknowledged, or semi-sync off, mean that I1 does not hold: this primary must not go on. */
+  /** Kills a primary that does not enforce semi-sync (I1, fact 7), and helps replicas to connect. */
   #judgePrimary(epoch: number, waitsFor: number): void {
     const { memory, server, log } = this.#context;
     const semiSync = memory.mysqld.observation?.semiSync;
@@ -197,6 +198,10 @@ export class Observer {
       void server.kill().catch(() => undefined);
       return;
     }
+    // This comes first because it needs an idle session: the agent cannot log in either.
+    endLoginDeadlock(this.#context).catch((error: unknown) =>
+      log.debug({ error: String(error) }, 'cannot check for blocked logins'),
+    );
     if (semiSync.sourceClients < waitsFor) this.#makeWay(waitsFor);
     const unsafe = memory.mysqld.observation?.unsafeSettings ?? [];
     if (unsafe.length === 0) {

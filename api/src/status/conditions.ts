@@ -211,10 +211,13 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
       ({ member, mysql, applierStopped }) =>
         `${member}: ${applierStopped ?? mysql?.lastError ?? 'a replication thread is not running'}`,
     );
+    const advice = broken.some((report) => applierErrorOf(report) !== null)
+      ? 'The agent retries; if the error persists, rebuild the member (kubectl radondb rebuild).'
+      : 'The agent retries; if the error persists, check the network and the logs of the primary.';
     return draft(
       'False',
       R.replicationError,
-      `Replication has stopped. ${list.join('; ')}. The agent retries; if the error persists, rebuild the member (kubectl radondb rebuild).`,
+      `Replication has stopped. ${list.join('; ')}. ${advice}`,
     );
   }
   const away = replicas.filter((name) => !view.ready.includes(name));

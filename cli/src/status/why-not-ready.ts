@@ -111,9 +111,8 @@ function todoOf(reason: string, name: string, { command, place }: Words): string
     case 'PrimaryNotServing':
     case 'PrimaryNotLabelled':
     case 'ErrantTransactions':
-      return logs;
     case 'ReplicationError':
-      return `${logs}; if this persists: ${command} rebuild ${name} MEMBER${place}`;
+      return logs;
     case 'ApplierStopped':
       return 'see docs/guides/stopped-replication.md';
     case 'PrimaryKeyMissing':
