@@ -9,11 +9,9 @@ import { isEarlierIncarnation } from '@radondb/api';
 import type { SiteIdentity } from '../core/site.ts';
 import type { Silence } from '../core/voter-change.ts';
 import { newestOf, readBytes, TwoSlotFile } from './two-slot-file.ts';
+import type { UnsoundFields } from './unsound.ts';
 
-/** So `unsound` begins where a clone's own first start has lost some: the next clone would lose it too, for as long as it is prepared on the primary. */
-export const LOST_BY_CLONE = 'recovery of its clone';
-
-export interface MemberRecord {
+export interface MemberRecord extends UnsoundFields {
   readonly formatVersion: 1;
   readonly clusterId: string;
   readonly member: string;
@@ -42,8 +40,6 @@ export interface MemberRecord {
   readonly silence: Silence | null;
   /** A server was initialised or cloned here once: an empty folder then is a loss, not a first start. */
   readonly hadData: boolean;
-  /** Why its rows may not be what its GTIDs say: only a clone mends that. Absent or null: they are. */
-  readonly unsound?: string | null;
   /** A person keeps clients out; absent: no. */
   readonly fencedByHand?: boolean;
   /** The cluster begins anew with this disk, and has not yet: its log may be begun by this member alone. Absent or null: it has, or never did. */

@@ -13,6 +13,7 @@ import { currentPrimaryship, delayOf, type Primaryship } from '../core/cluster-l
 import { isStandby } from '../core/site.ts';
 import { acknowledges } from '../core/voter-change.ts';
 import { isOnDisk, type MemberFile } from '../disk/member-file.ts';
+import { markUnsound } from '../disk/unsound.ts';
 import type { LoginCheck } from '../logins/login-check.ts';
 import { readEmptiedTables } from '../mysqld/emptied-tables.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
@@ -233,7 +234,7 @@ export async function startServer(context: MemberContext, signal: AbortSignal): 
       const amnesiaSinceEpoch = Math.max(file.record.promise, file.record.amnesiaSinceEpoch ?? 0);
       await file.update({ amnesiaSinceEpoch });
     },
-    onUnsound: async (unsound) => await file.update({ unsound }),
+    onUnsound: async (unsound) => await file.update(markUnsound('recovery', unsound)),
   });
   memory.mysqld.startMs = Math.round(context.clock.monotonicMs() - beganAtMs);
   await dropSourceChannel(context);

@@ -17,7 +17,7 @@ import {
   isReader,
   readersOf,
 } from '../core/cluster-log.ts';
-import { LOST_BY_CLONE } from '../disk/member-file.ts';
+import { unsoundKindOf } from '../disk/unsound.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
@@ -219,20 +219,21 @@ function isHanging({ memory, clock }: MemberContext): boolean {
 }
 
 function unsoundness({ file, config, cluster }: MemberContext): readonly Finding[] {
-  const { unsound } = file.record;
-  if (typeof unsound !== 'string') return [];
+  const kind = unsoundKindOf(file.record);
+  if (kind === null) return [];
   const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
   const advice = isPrimary
     ? 'The missing rows are in its binlogs. Save them, then switch over so that it is rebuilt'
-    : unsound.startsWith(LOST_BY_CLONE)
+    : kind === 'clone'
       ? 'It will be cloned again: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
       : 'It will be rebuilt as soon as no write depends on it, unless the primary has lost rows too';
-  const message = `${config.member}: ${unsound}. ${advice}`;
-  const reason = unsound.startsWith('recovery')
-    ? 'XaRolledBack'
-    : unsound.startsWith('its applier')
-      ? 'ApplierStands'
-      : 'TransactionsSkipped';
+  const message = `${config.member}: ${file.record.unsound}. ${advice}`;
+  const reason =
+    kind === 'recovery' || kind === 'clone'
+      ? 'XaRolledBack'
+      : kind === 'applier'
+        ? 'ApplierStands'
+        : 'TransactionsSkipped';
   return [{ type: 'DataSound', status: 'False', reason, message }];
 }
 

@@ -11,7 +11,7 @@ import {
 import { currentPrimaryship, isReader, type Primaryship } from '../core/cluster-log.ts';
 import { beyond, skippedIn } from '../core/content.ts';
 import { isMigrating, upstreamOf } from '../core/site.ts';
-import { LOST_BY_CLONE } from '../disk/member-file.ts';
+import { markUnsound, unsoundKindOf } from '../disk/unsound.ts';
 import type { MysqlObservation } from '../ports.ts';
 import { endLoginDeadlock } from './blocked-logins.ts';
 import {
@@ -285,14 +285,14 @@ export class Observer {
     this.#onChange();
   }
 
-  /** Beside the member's steps, which a promise must not wait for. */
+  /** Requests a rebuild of unsound data. It runs outside the member's turn, so no promise waits for it. */
   #replaceUnsound(): void {
     const { file, memory, clock, log } = this.#context;
     const { unsound } = file.record;
     const isWanted = typeof unsound === 'string' && memory.rebuild.reason === null;
     const everyMs = lacksRoom(this.#context)
       ? REPLACE_WITHOUT_ROOM_MS
-      : unsound?.startsWith(LOST_BY_CLONE)
+      : unsoundKindOf(file.record) === 'clone'
         ? REPLACE_CLONE_MS
         : REPLACE_EVERY_MS;
     const lastMs = Math.max(this.#replacedAtMs, memory.rebuild.clonedAtMs);
@@ -332,7 +332,7 @@ export class Observer {
     this.#onChange();
   }
 
-  /** Its source will never send them: only a clone brings them. Whoever is elected meanwhile must have them (core/choose.ts). */
+  /** Records transactions that the source has skipped. Only a clone supplies them, and core/choose.ts elects no member that lacks them. */
   #lookForSkipped(current: Primaryship): void {
     const { memory, file, log } = this.#context;
     const seen = memory.mysqld.observation;
@@ -349,7 +349,7 @@ export class Observer {
     if (isEmptyGtids(skipped)) return;
     const unsound = `its source has never sent ${formatGtidSet(skipped)}`;
     log.warn({ unsound }, 'the GTID set has a gap; this member must be rebuilt');
-    file.update({ unsound }).catch((error: unknown) => {
+    file.update(markUnsound('skipped', unsound)).catch((error: unknown) => {
       log.warn({ error: String(error) }, 'cannot record the GTID gap in member.json');
     });
   }

@@ -5,6 +5,7 @@ import { codeOf } from '@radondb/runtime';
 import type { Primaryship } from '../core/cluster-log.ts';
 import { beyond } from '../core/content.ts';
 import { isMigrating } from '../core/site.ts';
+import { markUnsound } from '../disk/unsound.ts';
 import { type MemberContext, report, settle } from './context.ts';
 import { killServer } from './disconnect.ts';
 import { answerForNothing, hasNoRoom, makeRoom, ROOM_FINDING } from './make-room.ts';
@@ -70,7 +71,7 @@ async function clone(
     // disk, which may be the only one that has everything.
     beforeSwap: async (unsound) => {
       await answerForNothing(context, primaryship, signal);
-      if (unsound !== null) await file.update({ unsound });
+      if (unsound !== null) await file.update(markUnsound('clone', unsound));
     },
     onProgress: ({ bytesDone, bytesTotal, isDonorBusy }) => {
       if (isDonorBusy) memory.rebuild.progress = `waiting for another clone of ${donor} to finish`;

@@ -7,6 +7,7 @@ import {
   type StoppedApplier,
   trackApplier,
 } from '../core/repair.ts';
+import { markUnsound, unsoundKindOf } from '../disk/unsound.ts';
 import type { MysqlObservation } from '../ports.ts';
 import type { MemberContext } from './context.ts';
 import { mayForceApply } from './force-apply.ts';
@@ -16,8 +17,6 @@ import { otherReplicaOf } from './rebuild.ts';
 const RETRY_MS = { permanent: 10_000, other: 300_000 } as const;
 /** Each rebuild within this time of the previous one doubles the wait, up to this time. */
 const BACK_OFF_MS = 3_600_000;
-/** Begins `unsound` in the member file, also as earlier releases wrote it. */
-const MARK = 'its applier';
 const ASK_EVERY_MS = 2_000;
 const ASK_MS = 1_000;
 
@@ -71,8 +70,8 @@ export class ApplierWatch {
     if (cluster.state.epoch !== epoch || memory.replica.stoppedApplier?.sinceMs !== stopped.sinceMs)
       return;
     this.#rebuilds = { count: count + 1, lastAtMs: clock.monotonicMs() };
-    const unsound = `${MARK} has stopped with error ${Number.parseInt(stopped.error, 10)}`;
-    await file.update({ unsound });
+    const unsound = `its applier has stopped with error ${Number.parseInt(stopped.error, 10)}`;
+    await file.update(markUnsound('applier', unsound));
     log.warn({ unsound }, 'this replica will be rebuilt from the primary');
   }
 }
@@ -89,5 +88,5 @@ export function whyCannotApply(context: MemberContext): string | null {
  * from a primary that kept the mark.
  */
 export async function cancelRepair({ file }: MemberContext): Promise<void> {
-  if (file.record.unsound?.startsWith(MARK) === true) await file.update({ unsound: null });
+  if (unsoundKindOf(file.record) === 'applier') await file.update({ unsound: null });
 }

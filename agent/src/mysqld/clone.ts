@@ -13,7 +13,6 @@ import {
 import { messageOf } from '@radondb/runtime';
 import { exists, removeDurably, syncTree } from '@radondb/runtime/files';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import { LOST_BY_CLONE } from '../disk/member-file.ts';
 import type { CloneProgress, ReplicationSource } from '../ports.ts';
 import { recordBase } from './disk-content.ts';
 import { readDonorGtids } from './donor-gtids.ts';
@@ -114,7 +113,7 @@ export async function fetchClone(
     const { xa } = await rolledBackSince(layout.log, logFrom);
     return xa === 0
       ? null
-      : `${LOST_BY_CLONE} rolled back ${xa} XA transaction(s) that may still be prepared on its donor`;
+      : `recovery of its clone rolled back ${xa} XA transaction(s) that may still be prepared on its donor`;
   } catch (error) {
     await removeUnfinished(layout);
     signal.throwIfAborted();

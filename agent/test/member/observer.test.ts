@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { suite, type TestContext, test } from 'node:test';
-import { LOST_BY_CLONE } from '../../src/disk/member-file.ts';
+import { markUnsound } from '../../src/disk/unsound.ts';
 import { Observer } from '../../src/member/observer.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, CLOCK, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
@@ -66,12 +66,14 @@ suite('the observer', () => {
     reports.set('C', stopped as never);
     await eventually('is rebuilt', () => server.said('clone') > 0);
     assert.match(file.record.unsound ?? '', /error 1062/u);
+    assert.equal(file.record.unsoundKind.kind, 'applier');
     assert.doesNotMatch(file.record.unsound ?? '', /bob/u);
   });
 
   test('a clone that is not sound is replaced after ten minutes: until its XA transactions have ended the next one would lose them too', async (t) => {
-    const unsound = `${LOST_BY_CLONE} rolled back 1 XA transaction(s) that its donor may hold prepared`;
-    const harness = await aMember(t, { record: { unsound } });
+    const harness = await aMember(t, {
+      record: markUnsound('clone', 'XA transactions are missing'),
+    });
     const { server, file, reports, context } = harness;
     await harness.rests('catching-up');
     const executed = String(gtids('1:1-10'));

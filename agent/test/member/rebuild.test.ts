@@ -50,6 +50,7 @@ suite('a rebuild that a person asks for', () => {
     await member.rebuild(ask, never);
     await eventually('cloned', () => file.record.rebuilt === 'r1');
     assert.equal(file.record.unsound, server.cloneIsUnsound);
+    assert.equal(file.record.unsoundKind.kind, 'clone');
     await rests('catching-up');
     assert.equal(server.said('clone'), 1, 'the next would lack it too');
   });

@@ -1,0 +1,40 @@
+/** Why the rows of a member may not match its GTID set, as recorded in the member file. */
+
+export type UnsoundKind =
+  /** Crash recovery has rolled back prepared XA transactions. */
+  | 'recovery'
+  /** The first start of a clone has. Every clone loses them while they are prepared on the donor. */
+  | 'clone'
+  /** The applier has stopped at an error. */
+  | 'applier'
+  /** The source has never sent some transactions. */
+  | 'skipped';
+
+export interface UnsoundFields {
+  /** The explanation for users. Absent or null: the data is sound. */
+  readonly unsound?: string | null;
+  /**
+   * The kind applies only while `text` equals `unsound`. After a downgrade, an agent of 0.2.0 or
+   * earlier changes `unsound` and leaves this field as it is.
+   */
+  readonly unsoundKind?: { readonly kind: UnsoundKind; readonly text: string };
+}
+
+/** How the explanations of 0.2.0 and earlier begin. The first match applies. */
+const LEGACY_PREFIXES: readonly (readonly [prefix: string, kind: UnsoundKind])[] = [
+  ['recovery of its clone', 'clone'],
+  ['recovery', 'recovery'],
+  ['its applier', 'applier'],
+];
+
+/** Returns the change of the member file that marks the data as unsound. */
+export function markUnsound(kind: UnsoundKind, text: string): UnsoundFields {
+  return { unsound: text, unsoundKind: { kind, text } };
+}
+
+/** Returns null if the data is sound. */
+export function unsoundKindOf({ unsound, unsoundKind }: UnsoundFields): UnsoundKind | null {
+  if (typeof unsound !== 'string') return null;
+  if (unsoundKind?.text === unsound) return unsoundKind.kind;
+  return LEGACY_PREFIXES.find(([prefix]) => unsound.startsWith(prefix))?.[1] ?? 'skipped';
+}
