@@ -1,5 +1,6 @@
 /** What the agent does for each endpoint of its API. */
 
+import { PeerRefusedError } from '@radondb/agent-client';
 import type { SwitchoverAnswer, SwitchoverRequest } from '@radondb/api';
 import type { MembersRequest, WantedMember } from '@radondb/api/agent-protocol';
 import {
@@ -21,7 +22,7 @@ import type { Monitor } from './member/monitor.ts';
 import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
-import { waitUntilApplied } from './member/switchover.ts';
+import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import type { HostRestrictions } from './proxy/host-restrictions.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
@@ -144,7 +145,11 @@ async function switchover(
   const signal = AbortSignal.any([caller, AbortSignal.timeout(request.timeoutMs)]);
   const primary = currentPrimaryship(cluster.state)?.primary;
   if (primary !== undefined && primary !== config.member && cluster.state.phase === 'open')
-    return await peers.switchover(primary, request, { signal });
+    return await peers.switchover(primary, request, { signal }).catch((error: unknown) => {
+      // The caller adds "refused" to the message itself.
+      if (!(error instanceof PeerRefusedError) || error.code !== 'REFUSED') throw error;
+      throw new SwitchoverRefusedError(`on ${primary}, ${error.explanation}`, error.details);
+    });
   return await member.switchover(request, signal);
 }
 

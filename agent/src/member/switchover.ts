@@ -45,7 +45,7 @@ export class SwitchoverRefusedError extends Error {
   }
 }
 
-/** Checks and chooses; changes nothing. @throws SwitchoverRefusedError with every reason at once. */
+/** Chooses the target and waits until it has caught up. @throws SwitchoverRefusedError with all reasons */
 export async function planSwitchover(
   context: MemberContext,
   request: SwitchoverRequest,
@@ -69,7 +69,8 @@ export async function planSwitchover(
     Promise.all(others.map((o) => peers.status(o, { timeoutMs: 1_000 }).catch(() => null))),
   ]);
   const problems = long.map(
-    (t) => `connection ${t.id} has been in a ${t.what} for ${t.ageSeconds} s: end it, or wait`,
+    (t) =>
+      `connection ${t.id} has been in a ${t.what} for ${Math.round(t.ageSeconds)} s: end it, or wait`,
   );
   const objections = new Map([
     ...seriesObjections(context, reports, request.allowsNewerSeries === true),
@@ -94,8 +95,7 @@ export async function planSwitchover(
     const why = seen?.leaving ? 'it is shutting down' : (seen?.why ?? 'its agent does not answer');
     problems.push(`${request.to} is not in sync: ${why}`);
   } else if (names.length === 0) problems.push('no other voter is in sync: see `radondb status`');
-  if (problems.length > 0)
-    throw new SwitchoverRefusedError(`switchover refused: ${problems.join('; ')}`, problems);
+  if (problems.length > 0) throw new SwitchoverRefusedError(problems.join('; '), problems);
   // A role counts only while the member is near enough to take over in time.
   const rank = (report: MemberReport | null): number =>
     lagOf(report) > ROLE_LAG_MS ? LAGGING_RANK : rankOf(config.election, report?.member ?? '');

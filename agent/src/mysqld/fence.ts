@@ -283,8 +283,9 @@ export function bypassQuery(ownUsers: readonly string[]): string {
 }
 
 /**
- * Transactions and DDL that run for longer than that, and clones. A transaction that waits for
- * another client's table lock or global read lock is left out: it could wait indefinitely.
+ * Finds clones, and transactions and DDL statements that are older than the limit. Two kinds of
+ * transaction are left out, because they may never end: one that is idle and has no changes, and
+ * one that waits for another client's table lock or global read lock.
  */
 export function longTransactionsQuery(
   olderThanSeconds: number,
@@ -294,6 +295,7 @@ export function longTransactionsQuery(
   return `SELECT t.trx_mysql_thread_id AS id, TIMESTAMPDIFF(MICROSECOND, t.trx_started, ${INNODB_NOW}) / 1000000 AS age, 'transaction' AS what
       FROM information_schema.innodb_trx t JOIN performance_schema.processlist p ON p.ID = t.trx_mysql_thread_id
       WHERE ${isClient(ownUsers)} AND TIMESTAMPDIFF(MICROSECOND, t.trx_started, ${INNODB_NOW}) / 1000000 > ${age}
+        AND (p.COMMAND <> 'Sleep' OR t.trx_rows_modified > 0)
         AND COALESCE(p.STATE, '') NOT REGEXP '^Waiting for (global read lock|commit lock|table metadata lock|table flush)$'
     UNION ALL SELECT p.ID, p.TIME, 'DDL' FROM performance_schema.processlist p
       WHERE ${isClient(ownUsers)} AND p.TIME > ${age} AND p.INFO REGEXP '^[[:space:]]*(ALTER|CREATE|DROP|OPTIMIZE|RENAME|TRUNCATE|ANALYZE|REPAIR)[[:space:]]'

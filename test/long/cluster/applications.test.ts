@@ -219,7 +219,10 @@ describe('the applications of the guide', { skip }, () => {
     const migrations = await startMigrations('before');
     await sleep(11_000);
     const refusal = await demo.run('switchover', 'demo');
-    assert.match(refusal.err, /switchover refused: connection \d+ has been in a transaction[^(]*$/);
+    assert.match(
+      refusal.err,
+      /demo-\d refused: (on demo-\d, )?connection \d+ has been in a transaction[^(]*$/,
+    );
     for (const migration of migrations) succeeded(await migration.resume());
 
     await changePrimary('switchover');
