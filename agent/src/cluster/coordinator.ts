@@ -19,7 +19,7 @@ import {
 import { Isolation } from '../core/isolation.ts';
 import { Lateness, ProcessorTime } from '../core/lateness.ts';
 import type { SiteIdentity } from '../core/site.ts';
-import { isDraining } from '../core/time-to-open.ts';
+import { awaitsRecovery, isDraining } from '../core/time-to-open.ts';
 import type { Peers, RaftNode, RaftStatus } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';
@@ -206,7 +206,11 @@ export class Coordinator {
       if (told?.health.clones) this.#clonedAtMs = Math.max(this.#clonedAtMs, told.heardAtMs);
     }
     const elected = health.of(currentPrimaryship(cluster.state)?.primary ?? '');
-    if (elected !== null && isDraining(elected.health)) this.#drainedAtMs = elected.heardAtMs;
+    if (
+      elected !== null &&
+      (isDraining(elected.health) || awaitsRecovery(cluster.state, elected.health))
+    )
+      this.#drainedAtMs = elected.heardAtMs;
     const promises = this.#collection?.fresh(now) ?? [];
     const choosable =
       promises.length > 0 && choosePrimary(cluster.state, promises).kind === 'elect';

@@ -4,6 +4,7 @@
  */
 import { containsGtids, type MemberHealth, parseGtidSet, unionGtids } from '@radondb/api';
 import { drainTimeMs } from '@radondb/api/agent-protocol';
+import type { ClusterState } from './cluster-log.ts';
 import type { Promised } from './promised.ts';
 
 /**
@@ -63,4 +64,15 @@ export function soonerThan(
 export function isDraining(health: MemberHealth): boolean {
   const { backlog } = health;
   return backlog !== undefined && backlog.transactions > 0 && backlog.stalledMs < SIGNIFICANT_MS;
+}
+
+/**
+ * Whether the leader waits for the crash recovery of the elected member, whose own agent ends a
+ * start that makes no progress. Its first election keeps the deadline, so that another voter can
+ * take over. It is elected again only if no other can, and a restart would then gain nothing.
+ */
+export function awaitsRecovery({ lineage, config }: ClusterState, health: MemberHealth): boolean {
+  if (health.mysqld !== 'starting') return false;
+  const elections = lineage.filter((it) => it.barrier === null && it.primary === health.member);
+  return config.voters.length === 1 || elections.length > 1;
 }

@@ -97,6 +97,29 @@ function aLeader(
 }
 
 suite('the raft leader', () => {
+  const once = [...OPEN_UNDER_A, revoke(2), elect(2, 'A', '1:1-9')];
+  for (const [whom, log, waits] of [
+    ['a member that is elected for the first time', once, false],
+    ['a member that is elected again', [...once, revoke(3), elect(3, 'A', '1:1-9')], true],
+    ['the only voter', [found('A'), ...once.slice(1)], true],
+  ])
+    test(`${waits ? 'waits for' : 'ends'} a long crash recovery of ${whom}`, async (t) => {
+      let aheadMs = 0;
+      t.mock.method(CLOCK, 'monotonicMs', () => performance.now() + aheadMs);
+      const { raft, cluster, health, proposed } = aLeader(t, log);
+      const { epoch } = cluster.state;
+      const reports = async (mysqld, forMs) => {
+        for (const endMs = aheadMs + forMs; aheadMs < endMs; aheadMs += 150)
+          health.hear(aHealth({ member: 'A', epoch, mysqld }));
+        await afterSomeTicks(raft);
+      };
+      await reports('starting', 200_000);
+      await reports('up', 10_000);
+      assert.equal(proposed('revoke') === 0, waits);
+      await reports('up', 200_000);
+      assert.notEqual(proposed('revoke'), 0, 'the promotion itself still has a deadline');
+    });
+
   test('revokes while leadership is still on its way to a primary that has died', async (t) => {
     const { raft, proposed } = aLeader(t);
     let asked = 0;

@@ -3,6 +3,7 @@ import { messageOf } from '@radondb/runtime';
 import { MysqlUnreachableError } from '../client/errors.ts';
 import { logSize, readLogTail } from './log-tail.ts';
 import { type MysqldProcess, type MysqldProgram, spawnMysqld } from './mysqld-process.ts';
+import { watchProgress } from './progress.ts';
 import { MysqldStartError } from './start-error.ts';
 
 const POLL_MS = 20;
@@ -25,6 +26,7 @@ export async function runServer(options: {
   readonly config: MysqldProgram;
   readonly args: readonly string[];
   readonly logFile: string;
+  /** The longest time without progress. A start that makes progress has no limit. */
   readonly deadlineMs: number;
   readonly signal: AbortSignal;
   readonly onSpawn?: (child: MysqldProcess) => void;
@@ -45,7 +47,7 @@ export async function runServer(options: {
     throw new MysqldStartError(`cannot execute mysqld: ${reason}`, 'Check the path of mysqld.', []);
   }
   options.onSpawn?.(child);
-  const deadline = performance.now() + deadlineMs;
+  const stalledMs = watchProgress(child.pid);
   try {
     let patienceMs = FIRST_CONNECT_MS;
     for (;;) {
@@ -54,8 +56,8 @@ export async function runServer(options: {
         const exit = await child.exited;
         throw await fail(`mysqld exited during startup (${exit.signal ?? `code ${exit.code}`})`);
       }
-      if (performance.now() > deadline)
-        throw await fail(`mysqld did not accept connections within ${deadlineMs} ms`);
+      if ((await stalledMs()) > deadlineMs)
+        throw await fail(`mysqld made no progress for ${deadlineMs} ms during startup`);
       const asked = performance.now();
       if (await answers(options.connect, patienceMs)) return child;
       if (performance.now() - asked >= patienceMs - EARLY_MS) {
