@@ -22,7 +22,12 @@ import { endPause, pausePrimary } from './lost-lease.ts';
 import { judgedByLog, memberView } from './member-view.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
-import { applyReadOnly, isReadOnlyDue } from './read-only.ts';
+import {
+  applyReadOnly,
+  hasStrayReadOnly,
+  isReadOnlyDue,
+  revertStrayReadOnly,
+} from './read-only.ts';
 import { askForRebuild } from './rebuild.ts';
 import { ACTIONS, afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
 import { reseed } from './reseed.ts';
@@ -182,6 +187,8 @@ export class Member {
 
   async guardReadOnly(): Promise<void> {
     const context = this.#context;
+    if (hasStrayReadOnly(context))
+      await this.#guard((signal) => revertStrayReadOnly(context, signal));
     if (isReadOnlyDue(context)) await this.#guard((signal) => applyReadOnly(context, signal));
   }
 

@@ -53,6 +53,8 @@ class PrimaryMemory {
   paused: ForThisStart | null = null;
   /** The agent keeps read_only on because of `spec.readOnly`. */
   readOnly: (ForThisStart & ReadOnlyReport) | null = null;
+  /** The `serving` whose writes are stopped for the cutover of a restore. */
+  drained: ForThisStart | null = null;
   /** The highest version of the voters that this member has proposed. */
   proposedVersion = 0;
   /** The `serving` that a switchover is about to end, so that proxies begin nothing new here. No write's safety depends on it. */

@@ -1,5 +1,6 @@
-/** Makes an open primary read-only, or writable again, when `spec.readOnly` changes. */
+/** Keeps an open primary read-only while `spec.readOnly` is set, and writable otherwise. */
 import type { MemberReport } from '@radondb/api';
+import type { MysqlObservation } from '../ports.ts';
 import { holdsNow, type MemberContext, staysReadOnly, trustedEpoch } from './context.ts';
 
 /** Whether `applyReadOnly` has anything to do. */
@@ -40,6 +41,35 @@ export async function applyReadOnly(context: MemberContext, signal: AbortSignal)
   if (obstacle === null) log.info({ epoch }, 'spec.readOnly is in force; clients cannot write');
   else if (obstacle !== before?.obstacle)
     log.warn({ obstacle }, 'spec.readOnly is not in force yet');
+}
+
+/**
+ * Whether the open primary was seen to reject writes for no reason. A SET that the agent has
+ * abandoned, as in a cancelled switchover, can take effect after the statement that undid it.
+ */
+export function hasStrayReadOnly(
+  context: MemberContext,
+  seen: MysqlObservation | null = context.memory.mysqld.observation,
+): boolean {
+  const { primary, mysqld } = context.memory;
+  if (seen === null || trustedEpoch(context) === null) return false;
+  if (mysqld.space === 'none' || primary.drained === primary.serving) return false;
+  const isWanted = staysReadOnly(context) || holdsNow(primary.readOnly, context) !== null;
+  return seen.superReadOnly || (seen.readOnly && !isWanted);
+}
+
+/** Runs in the member's turn, so that it undoes no fence and no switchover. */
+export async function revertStrayReadOnly(
+  context: MemberContext,
+  signal: AbortSignal,
+): Promise<void> {
+  const { server, config, log } = context;
+  if (!hasStrayReadOnly(context)) return;
+  // The last observation may be older than the promotion.
+  const seen = await server.sql.observe(config.times.leaseMs);
+  if (signal.aborted || !hasStrayReadOnly(context, seen)) return;
+  log.warn({}, 'the primary is unexpectedly read-only; making it writable');
+  await server.sql.allowWrites(staysReadOnly(context));
 }
 
 export function readOnlyField(context: MemberContext): Pick<MemberReport, 'readOnly'> {

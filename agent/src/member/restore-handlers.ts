@@ -58,7 +58,7 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
   const isServing = (): boolean =>
     holdsNow(serving, context) !== null && memory.primary.serving === serving;
   if (!isServing()) throw new SupersededError('it is not the writable primary');
-  if (await server.sql.denyWrites(DENY_MS, signal)) {
+  if (await denyForCutover(context, signal)) {
     // Only a new epoch may make a server writable again, so this one is ended.
     const giveUp = (): void => {
       if (!isServing() || memory.leaving) return;
@@ -76,4 +76,20 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
     await waitFor(isArchived, { deadlineMs: ARCHIVE_MS, everyMs: 100, signal });
   }
   if (!isServing()) throw new SupersededError('it is no longer the writable primary');
+}
+
+/** Sets super_read_only, and keeps the agent from reverting it unless the attempt fails. */
+export async function denyForCutover(
+  { server, memory: { primary } }: MemberContext,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const { serving } = primary;
+  let isDenied = false;
+  primary.drained = serving;
+  try {
+    isDenied = await server.sql.denyWrites(DENY_MS, signal);
+    return isDenied;
+  } finally {
+    primary.drained = isDenied ? serving : null;
+  }
 }

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { readOnlyField } from '../../src/member/read-only.ts';
+import { denyForCutover } from '../../src/member/restore-handlers.ts';
 import { SpaceGuard } from '../../src/member/space-guard.ts';
 import { elect, gtids, revoke } from '../core/builders.ts';
 import { aMember, eventually, OPEN_UNDER_A } from './fakes/a-member.ts';
@@ -95,5 +96,41 @@ suite('spec.readOnly', () => {
     raft.commit(ON);
     await cluster.propose(OFF, { timeoutMs: 1_000 });
     assert.equal(cluster.state.readOnly, undefined);
+  });
+});
+
+suite('super_read_only on an open primary', () => {
+  const { signal } = new AbortController();
+  const failedCutover = async (context) => {
+    context.server.sql.denyWrites = () => Promise.reject(new Error('abandoned'));
+    await assert.rejects(denyForCutover(context, signal), /abandoned/);
+  };
+  for (const [when, prepare, expected] of [
+    ['is reverted', () => {}, [false, false]],
+    ['is reverted after a cutover has abandoned it', failedCutover, [false, false]],
+    ['becomes read_only under spec.readOnly', (it) => (it.config.readOnly = true), [false, true]],
+    ['stays on a full disk', (it) => (it.memory.mysqld.space = 'none'), [true, true]],
+    ['stays for the cutover of a restore', (it) => denyForCutover(it, signal), [true, true]],
+  ])
+    test(when, async (t) => {
+      const { server, context, look } = await aPrimary(t);
+      await prepare(context);
+      Object.assign(server, { readOnly: true, clientsReadOnly: true });
+      context.memory.mysqld.observation = await server.sql.observe();
+      await look();
+      assert.deepEqual([server.readOnly, server.clientsReadOnly], expected);
+    });
+
+  test('stays if the epoch ends while the agent checks it', async (t) => {
+    const { server, raft, context, look } = await aPrimary(t);
+    server.readOnly = true;
+    const seen = await server.sql.observe();
+    context.memory.mysqld.observation = seen;
+    server.sql.observe = async () => {
+      raft.commit(revoke(3));
+      return seen;
+    };
+    await look();
+    assert.deepEqual([context.cluster.state.epoch, server.readOnly], [3, true]);
   });
 });

@@ -63,7 +63,7 @@ export function available(view: ClusterView): ConditionDraft {
   if (primary?.state === 'primary' && primary.mysql?.readOnly === true)
     return no(
       R.primaryNotServing,
-      `${log.primary} does not accept writes because super_read_only was enabled on it. Disable it, or move the primary: radondb switchover.`,
+      `${log.primary} does not accept writes because super_read_only was enabled on it. If its agent does not disable it within seconds, move the primary: radondb switchover.`,
     );
   return no(
     R.primaryNotServing,
