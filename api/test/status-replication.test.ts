@@ -78,3 +78,27 @@ test('a replica whose init_connect writes can still take over', () => {
   const logins = { replicas: 'accepted', clients: 'needs-writes', cause: 'read-only' };
   assert.equal(verdict(conditionsWith({ logins }, { logins }).Redundant), 'True/CanLoseOne');
 });
+
+test('a stopped applier in a cluster of two asks for a third voter instead of a rebuild', () => {
+  const log = { ...aMemberReport().log, voters: ['demo-0', 'demo-1'] };
+  const reports = new Map(
+    [
+      {
+        member: 'demo-0',
+        role: 'primary',
+        state: 'primary',
+        mysql: aMysqlReport({ readOnly: false }),
+      },
+      { member: 'demo-1', applierStopped: ERROR },
+    ].map((it) => [it.member, aMemberReport({ ...it, log })]),
+  );
+  const cluster = aCluster({ replicas: 2 });
+  const { conditions } = computeStatus({ cluster, reports, now: '2026-11-22T10:00:00Z' });
+  for (const type of ['Ready', 'ReplicationHealthy']) {
+    assert.match(conditions.find((it) => it.type === type).message, /set spec\.replicas to 3/);
+    assert.doesNotMatch(
+      conditionsWith({ applierStopped: ERROR }, {})[type].message,
+      /spec\.replicas/,
+    );
+  }
+});

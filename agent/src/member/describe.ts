@@ -17,6 +17,7 @@ import {
   isReader,
   readersOf,
 } from '../core/cluster-log.ts';
+import { isStandby } from '../core/site.ts';
 import { unsoundKindOf } from '../disk/unsound.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { backlogField } from './backlog-sampler.ts';
@@ -222,11 +223,17 @@ function unsoundness({ file, config, cluster }: MemberContext): readonly Finding
   const kind = unsoundKindOf(file.record);
   if (kind === null) return [];
   const isPrimary = currentPrimaryship(cluster.state)?.primary === config.member;
+  const { voters } = cluster.state.config;
+  const isNeeded =
+    voters.length === 2 && voters.includes(config.member) && !isStandby(cluster.state);
+  const rebuild = isNeeded
+    ? 'Commits depend on it: set spec.replicas to 3, and it will be rebuilt'
+    : 'It will be rebuilt as soon as no write depends on it';
   const advice = isPrimary
     ? 'The missing rows are in its binlogs. Save them, then switch over so that it is rebuilt'
     : kind === 'clone'
       ? 'It will be cloned again: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
-      : 'It will be rebuilt as soon as no write depends on it, unless the primary has lost rows too';
+      : `${rebuild}, unless the primary has lost rows too`;
   const message = `${config.member}: ${file.record.unsound}. ${advice}`;
   const reason =
     kind === 'recovery' || kind === 'clone'

@@ -124,6 +124,14 @@ function stoppedAppliers(view: ClusterView, names: readonly string[]): readonly 
   });
 }
 
+/** The advice for a stopped replica on which all commits depend; null if there is none. */
+function thirdVoterAdvice(view: ClusterView): string | null {
+  const voters = view.log?.voters ?? [];
+  const [stopped] = stoppedAppliers(view, voters);
+  if (voters.length !== 2 || stopped === undefined || view.site?.role === 'standby') return null;
+  return `Commits depend on ${stopped}, so it cannot be rebuilt yet: set spec.replicas to 3, and it is rebuilt automatically.`;
+}
+
 export function redundant(view: ClusterView): ConditionDraft {
   const voters = view.log?.voters ?? [];
   const draft = (status: 'True' | 'False', reason: string, message: string): ConditionDraft => ({
@@ -217,7 +225,7 @@ export function replicationHealthy(view: ClusterView): ConditionDraft {
     return draft(
       'False',
       R.replicationError,
-      `Replication has stopped. ${list.join('; ')}. ${advice}`,
+      `Replication has stopped. ${list.join('; ')}. ${thirdVoterAdvice(view) ?? advice}`,
     );
   }
   const away = replicas.filter((name) => !view.ready.includes(name));
@@ -249,7 +257,7 @@ export function ready(view: ClusterView): ConditionDraft {
     return draft(
       'False',
       stoppedAppliers(view, away).length > 0 ? R.applierStopped : R.membersNotReady,
-      `${serving}. ${describeMembers(view, away)}.`,
+      `${serving}. ${describeMembers(view, away)}. ${thirdVoterAdvice(view) ?? ''}`.trimEnd(),
     );
   }
   const changing = membershipDifference(view);
