@@ -165,8 +165,15 @@ RadonDBReplicaLags:
     series:
       radondb_receiver_running{demo-reader-0,reader="true",delayed="true"}: 1
       radondb_replica_lag_seconds{demo-reader-0,reader="true",delayed="true"}: 3600
+      radondb_replica_excess_lag_seconds{demo-reader-0,reader="true",delayed="true"}: 1
       radondb_receiver_running{demo-reader-1,reader="true",delayed="true"}: 1
     fires: []
+  - when: a delayed reader is two minutes behind its delay
+    at: 11m
+    series:
+      radondb_receiver_running{demo-reader-0,reader="true",delayed="true"}: 1
+      radondb_replica_excess_lag_seconds{demo-reader-0,reader="true",delayed="true"}: 120
+    fires: ['{demo-reader-0,reader="true",delayed="true"}']
   - when: a reader without a delay is two minutes behind
     at: 11m
     series:

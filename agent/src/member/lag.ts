@@ -1,6 +1,6 @@
 /** How old what a replica shows may be. */
 import { containsGtids, parseGtidSet } from '@radondb/api';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryship, delayOf } from '../core/cluster-log.ts';
 import { isLead, type MemberContext, servingEpoch } from './context.ts';
 import type { ToldByPrimary } from './memory.ts';
 import { isStaleStandby, noteSiteLag } from './site/freshness.ts';
@@ -9,11 +9,12 @@ import { isStaleStandby, noteSiteLag } from './site/freshness.ts';
 const APPLIER_MAY_REST_MS = 10_000;
 /** The primary says so often what it has, and so often that is looked for here. Less than this is no lag. */
 const BETWEEN_LOOKS_MS = 2_000;
-const MOST_TOLD = 32;
+/** The kept reports are this fraction of the lag apart, so a lag of a day needs about 300 of them. */
+const RESOLUTION = 1 / 32;
 
 /**
- * After each look at mysqld. The server itself only knows of what it has received: one that comes back after an hour, and has received nothing yet, says that it
- * does not lag. So what the primary had a moment ago is looked for here.
+ * Compares each observation with the GTID sets that the primary has reported. The server's own lag
+ * covers only what it has received, and is zero on a replica that has received nothing for an hour.
  */
 export function noteReplicating(context: MemberContext): void {
   const { memory, clock } = context;
@@ -34,9 +35,9 @@ export function noteReplicating(context: MemberContext): void {
   );
   if (here >= 0) memory.replica.upToDateAtMs = told[here]?.atMs ?? nowMs;
   const ahead = told.slice(here + 1);
-  // Hours behind every other one will do, again and again.
-  const kept = ahead.length < MOST_TOLD ? ahead : ahead.filter((_, i) => i % 2 === 0);
-  memory.replica.toldByPrimary = latest === null ? kept : [...kept, latest];
+  const ageMs = (mark: ToldByPrimary | undefined): number => nowMs - (mark?.atMs ?? nowMs);
+  const isDue = latest !== null && ageMs(ahead.at(-1)) >= ageMs(ahead[0]) * RESOLUTION;
+  memory.replica.toldByPrimary = isDue ? [...ahead, latest] : ahead;
 }
 
 /** Null: nobody serves, or has said so lately. */
@@ -58,6 +59,19 @@ export function lagOf(context: MemberContext): number | null {
   if (restsMs === null) return null;
   // The server cannot say while none of its workers has anything to do just now.
   return restsMs <= BETWEEN_LOOKS_MS ? (seen.lagMs ?? restsMs) : Math.max(seen.lagMs ?? 0, restsMs);
+}
+
+/**
+ * How far a delayed reader is behind its delay at least, in milliseconds; null for other members.
+ * `lagOf` is an upper bound, and is unknown until a whole delay has passed since the agent started.
+ */
+export function excessLagOf({ cluster, config, memory, clock }: MemberContext): number | null {
+  const delayMs = delayOf(cluster.state, config.member) * 1_000;
+  const seen = memory.mysqld.observation;
+  if (delayMs === 0 || seen === null) return null;
+  const [unapplied] = memory.replica.toldByPrimary;
+  const ageMs = unapplied === undefined ? 0 : clock.monotonicMs() - unapplied.atMs;
+  return Math.max(delayMs, ageMs, seen.lagMs ?? 0) - delayMs;
 }
 
 /** Whether clients that ask for any replica may be sent here. */

@@ -16,6 +16,7 @@ import type { Settings } from '../settings/settings.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import { isPaused, type MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
+import { excessLagOf } from './lag.ts';
 import type { Member } from './member.ts';
 
 export interface MonitorParts {
@@ -116,6 +117,7 @@ export class Monitor implements MetricsAppDeps {
       leaderChanges: this.#leaderChanges,
       fsyncMs: { p50: p50Ms, p99: p99Ms },
       leaseRemainingMs: lease.valid ? lease.remainingMs : null,
+      excessLagMs: excessLagOf(context),
       mysqldRestarts: Math.max(0, server.generation - 1),
       acknowledgedCommits: memory.mysqld.observation?.semiSync.acknowledgedCommits ?? null,
       unsafeCommits: memory.primary.unsafeCommits,

@@ -17,6 +17,8 @@ export interface AgentMetricsExtra {
   readonly fsyncMs?: { readonly p50: number; readonly p99: number } | null;
   /** Null where there is no lease, which is everywhere but on the primary. Milliseconds. */
   readonly leaseRemainingMs?: number | null;
+  /** Null unless the member is a delayed reader. */
+  readonly excessLagMs?: number | null;
   /** Rpl_semi_sync_source_yes_tx. */
   readonly acknowledgedCommits?: number | null;
   /** Since the agent started: the server that answered them has been ended. */
@@ -122,6 +124,8 @@ class ReportedMetrics implements AgentMetrics {
   }
 
   #extra(extra: AgentMetricsExtra): void {
+    const { excessLagMs = null } = extra;
+    this.#gauge('excessLag', excessLagMs === null ? null : excessLagMs / 1_000);
     this.#total('raftLeaderChanges', extra.leaderChanges ?? null);
     this.#total('acknowledgements', extra.acknowledgedCommits ?? null);
     this.#total('unsafeCommits', extra.unsafeCommits ?? null);

@@ -75,6 +75,10 @@ export const METRICS = Object.freeze({
     'Commits that were acknowledged by replicas.',
   ],
   lag: ['radondb_replica_lag_seconds', 'Replication lag behind the primary.'],
+  excessLag: [
+    'radondb_replica_excess_lag_seconds',
+    'Replication lag of a delayed reader beyond its delay.',
+  ],
   backlog: [
     'radondb_replica_backlog_transactions',
     'Transactions that this voter has received and not yet applied.',

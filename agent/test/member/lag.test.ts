@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import { isReadable } from '../../src/member/describe.ts';
-import { isFreshEnough, lagOf, noteReplicating } from '../../src/member/lag.ts';
+import { excessLagOf, isFreshEnough, lagOf, noteReplicating } from '../../src/member/lag.ts';
 import { aHealth, elect, found, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually } from './fakes/a-member.ts';
 
@@ -54,5 +54,38 @@ suite('the lag of a replica', () => {
     assert.equal(isFreshEnough(replica), false);
     await look('1:1-2000');
     assert.equal(lagOf(replica), 0);
+  });
+
+  test('that is delayed by an hour is measured within 4%, and so is its excess', async (t) => {
+    const { context, server, rests } = await aMember(t);
+    await rests('following');
+    const seen = { ...(await server.sql.observe()), source: {}, lagMs: null };
+    // The primary commits one transaction a second.
+    let second = 0;
+    const written = (at: number) => gtids(`1:1-${at + 10_000}`);
+    const told = () => aHealth({ serving: 1, executed: String(written(second)) });
+    const settings = { readers: [{ name: 'R', delaySeconds: 3_600 }] };
+    const reader = {
+      ...context,
+      config: { ...context.config, member: 'R' },
+      cluster: { state: { ...context.cluster.state, settings } },
+      clock: { monotonicMs: () => second * 1_000 },
+      health: { of: () => ({ health: told(), heardAtMs: second * 1_000 }) },
+    };
+    const run = (untilSecond: number, behind: number, check = () => {}) => {
+      for (; second < untilSecond; second += 5) {
+        context.memory.mysqld.observation = { ...seen, executed: written(second - behind) };
+        noteReplicating(reader);
+        check();
+      }
+    };
+    const within = (ms, least, most) =>
+      assert.ok(ms >= least * 1_000 && ms <= most * 1_000, `${ms} ms`);
+    run(8_000, 3_600, () => assert.equal(excessLagOf(reader), 0));
+    run(12_000, 3_600, () => within(lagOf(reader), 3_600, 3_744));
+    run(12_500, 4_000);
+    run(20_000, 4_000, () => within(excessLagOf(reader), 240, 400));
+    assert.ok(context.memory.replica.toldByPrimary.length < 40);
+    assert.equal(excessLagOf(context), null);
   });
 });

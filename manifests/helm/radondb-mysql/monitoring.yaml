@@ -193,13 +193,13 @@ rules:
                 description: If it does not recover automatically, check kubectl radondb logs, then run kubectl radondb rebuild.
                 runbook: docs/runbook/availability.md#radondbreplicationstopped
             - alert: RadonDBReplicaLags
-              expr: radondb_replica_lag_seconds{delayed=""} > 60 or (radondb_receiver_running{delayed=""} == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
+              expr: radondb_replica_lag_seconds{delayed=""} > 60 or radondb_replica_excess_lag_seconds > 60 or (radondb_receiver_running{delayed=""} == 1 unless on (namespace, pod) radondb_replica_lag_seconds)
               for: 10m
               labels:
                 severity: warning
               annotations:
                 summary: "{{ $labels.namespace }}/{{ $labels.pod }} is more than a minute behind"
-                description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started.
+                description: The replica is removed from the read Service, and a failover to it would take longer. A replica that reports no lag has not caught up since its agent started. For a delayed reader, only the lag beyond its delay counts.
                 runbook: docs/runbook/availability.md#radondbreplicalags
             - alert: RadonDBNeedsAttention
               expr: |
