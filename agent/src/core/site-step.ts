@@ -168,6 +168,6 @@ export function foundingSite({
   if (wanted.active !== wanted.self || peer?.role === 'active') return standby;
   // An empty cluster must neither take writes in place of lost data nor fence a site that has them.
   if (recovered === null && peer?.hasData === true) return standby;
-  if (peer === null && wanted.term > 1) return 'wait';
+  if (peer === null && (wanted.term > 1 || wanted.waitForPeer === true)) return 'wait';
   return { ...names, role: 'active', term: wanted.term, dataTerm: wanted.term };
 }

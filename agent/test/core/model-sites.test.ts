@@ -17,6 +17,7 @@ for (const [name, world, expected] of [
   ['sites of one member', { voters: 1, forces: true }, ['take-over', 'force', 'discard']],
   ['forced promotions', { forces: true }, ['force', 'fence', 'discard']],
   ['sites that are re-created', { forces: true, recreates: true }, ['force', 'discard']],
+  ['re-created sites that wait for their peer', { recreates: true, waitForPeer: true }, ['force']],
   ['data folders that vanish', { forces: true, destroys: true }, ['take-over', 'force']],
   ['the archive', { archives: true }, ['take-over', 'archived transaction', 'archived writer']],
   ['the archive and forced promotions', { archives: true, forces: true }, ['force', 'discard']],

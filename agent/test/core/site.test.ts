@@ -152,6 +152,11 @@ test('neither a new cluster nor a recovery takes the active role from the other 
   assert.equal(role(spec, east({ role: 'standby', hasData: false })), 'active');
   assert.equal(role(spec, null), 'wait');
   assert.equal(role({ ...spec, term: 1 }, null), 'active');
+  const waits = { ...spec, term: 1, waitForPeer: true };
+  assert.equal(role(waits, null), 'wait');
+  assert.equal(role(waits, east({ role: 'standby', hasData: false })), 'active');
+  assert.equal(role({ ...waits, active: 'east' }, null), 'standby');
+  assert.equal(role(waits, null, { site: { ...WEST, term: 1, role: 'active' } }), 'active');
   const disk = (saved) => ({ site: { ...WEST, term: 4, role: saved } });
   assert.equal(role(spec, null, disk('standby')), 'standby');
   assert.equal(role(null, null, disk('standby')), 'standby');

@@ -21,6 +21,8 @@ export interface SiteSettings {
   readonly extraNames?: readonly string[];
   /** Absent: a standby serves reads however old its data is. */
   readonly refusesStaleReads?: boolean;
+  /** Absent: a new cluster may become active in term 1 without an answer from the other site. */
+  readonly waitForPeer?: boolean;
 }
 
 /** `POST /v1/sites`. Null: the cluster has no `spec.sites`. */
@@ -38,6 +40,7 @@ export const siteSettingsSchema = Type.Object({
   discardTerm: Type.Optional(count),
   extraNames: Type.Optional(Type.Array(text)),
   refusesStaleReads: Type.Optional(flag),
+  waitForPeer: Type.Optional(flag),
 });
 
 /** @throws ProtocolError listing everything that is wrong. */

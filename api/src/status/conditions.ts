@@ -35,13 +35,18 @@ export function available(view: ClusterView): ConditionDraft {
       `${answering.length} of ${log.voters.length} voters answer and ${quorum} are needed: bring back ${away.join(' or ')}. Writes then resume automatically.`,
     );
   }
+  const obstacle = toldObstacle(view);
   if (log.phase === 'none') {
+    if (obstacle?.reason === 'WaitingForOtherSite')
+      return no(
+        obstacle.reason,
+        'This cluster is new, and accepts no writes until the other site, which may have the data, has answered. Restore the link. If that site has no data to keep, remove spec.sites.waitForPeer, which lets a cluster in term 1 start alone.',
+      );
     return no(
       R.starting,
       `The first primary has not been elected yet. ${describeMembers(view, view.declared)}.`,
     );
   }
-  const obstacle = toldObstacle(view);
   const stopped = stoppedAppliers(view, log.voters);
   if (obstacle?.reason === 'NoCandidate' && stopped.length > 0)
     return no(

@@ -27,7 +27,13 @@ test('a running cluster gains its link by a rolling restart, and later changes r
   assert.equal(volumes.find(({ name }) => name === 'link').secret.optional, true);
   world.writes.length = 0;
   world.spec({
-    sites: { ...EAST, peer: { name: 'west', address: 'w:7443' }, active: 'west', term: 2 },
+    sites: {
+      ...EAST,
+      peer: { name: 'west', address: 'w:7443' },
+      active: 'west',
+      term: 2,
+      waitForPeer: true,
+    },
   });
   await converge(world);
   assert.deepEqual(restarts(world), []);

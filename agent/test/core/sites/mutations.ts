@@ -3,7 +3,7 @@ import { followArchive } from '@radondb/backup/archiver';
 import { choosePrimary } from '../../../src/core/choose.ts';
 import { applyEntry } from '../../../src/core/cluster-log.ts';
 import { nextMemberStep } from '../../../src/core/member-step.ts';
-import { nextSiteStep } from '../../../src/core/site-step.ts';
+import { foundingSite, nextSiteStep } from '../../../src/core/site-step.ts';
 import { planCatchUp } from '../../../src/links/archive-plan.ts';
 import type { SitesOptions } from './run.ts';
 
@@ -123,6 +123,19 @@ export const SITE_MUTATIONS: readonly SiteMutation[] = [
           const step = nextSiteStep(view);
           return step.do === 'revoke' && step.change.kind === 'fence' ? { do: 'rest' } : step;
         },
+      },
+    },
+  },
+  {
+    rule: 'D8',
+    what: 'a re-created site ignores waitForPeer',
+    noticed: /an empty site is active/,
+    pinned: 70,
+    world: {
+      recreates: true,
+      waitForPeer: true,
+      rules: {
+        foundingSite: (it) => foundingSite({ ...it, wanted: { ...it.wanted, waitForPeer: false } }),
       },
     },
   },

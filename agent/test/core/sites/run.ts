@@ -1,4 +1,5 @@
 /** One run of two sites: faults and requests for a while, then peace. The seed decides everything. */
+import { lastOpened } from '../../../src/core/cluster-log.ts';
 import { isStandby, upstreamOf } from '../../../src/core/site.ts';
 import { isSameWriter, writerOf } from '../../../src/core/site-status.ts';
 import { Violation } from '../model/checks.ts';
@@ -14,6 +15,8 @@ export interface SitesOptions {
   readonly forces?: boolean;
   /** A site is deleted and re-created, empty. */
   readonly recreates?: boolean;
+  /** `spec.sites.waitForPeer` is set once both sites exist. */
+  readonly waitForPeer?: boolean;
   /** Data folders may vanish; the end of such a run is not judged. */
   readonly destroys?: boolean;
   /** The active site archives its binlog, and the standby may apply that at any time. */
@@ -78,7 +81,8 @@ class Pair {
   }
 
   #wanted(index: number): Wanted {
-    return { ...this.#commit, self: NAMES[index]!, peer: { name: NAMES[1 - index]! } };
+    const waitForPeer = this.#options.waitForPeer === true && this.#sites.length === 2;
+    return { ...this.#commit, waitForPeer, self: NAMES[index]!, peer: { name: NAMES[1 - index]! } };
   }
 
   #create(index: number): void {
@@ -97,6 +101,8 @@ class Pair {
     site.other = other ?? site;
     site.now = other?.now ?? 0;
     if (!site.found(`cluster-${this.#created}`)) return;
+    if (this.#options.waitForPeer && other && lastOpened(other.truth) && !isStandby(site.truth))
+      throw new Violation('an empty site is active although the other has data');
     this.#sites[index] = site;
     if (other !== undefined) other.other = site;
   }

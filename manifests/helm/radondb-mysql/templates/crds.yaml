@@ -2869,6 +2869,9 @@ spec:
                     staleReads:
                       type: boolean
                       description: "Whether this site, as a standby, still serves reads when it has diverged or may be more than spec.ha.maxLag behind the active site. Default: false, except for clusters created before this field existed."
+                    waitForPeer:
+                      type: boolean
+                      description: "Whether a new cluster that is declared active in term 1 waits for the other site to answer, as it always does in later terms. This keeps a site that is recreated empty from accepting writes. Default: false."
                     service:
                       type: object
                       description: The Service NAME-link, which the other site connects to.

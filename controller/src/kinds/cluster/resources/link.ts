@@ -49,5 +49,6 @@ export function siteSettings(sites: Sites, model: ClusterModel): SiteSettings {
     ...(discard && { discardTerm: discard.term }),
     ...(extraNames.length > 0 && { extraNames }),
     ...(!staleReads && { refusesStaleReads: true }),
+    ...(sites.waitForPeer && { waitForPeer: true }),
   };
 }
