@@ -21,6 +21,8 @@ export interface MemberSeen {
   readonly answers: boolean;
   /** Follows the primary of this epoch; both threads run. */
   readonly follows: boolean;
+  /** Its receiver runs in this epoch, even if its applier has stopped or its data is unsound. */
+  readonly receives: boolean;
   /** I8. */
   readonly whole: boolean;
   readonly lagMs: number;
@@ -213,7 +215,8 @@ function change(
   const { config } = view.state;
   const plan = planVoterChange(config, voters);
   const inBoth = config.voters.filter((name) => voters.includes(name));
-  const there = acknowledging(view, inBoth);
+  // The barrier needs only receivers, and a broken voter may need the joiner for its rebuild (I13).
+  const there = acknowledging(view, inBoth, plan.joiner === null ? 'follows' : 'receives');
   if (plan.waitBefore > 0 && plan.barrier && there < plan.waitBefore && plan.silence !== null)
     return wait(
       'AwaitingVoters',
@@ -227,12 +230,16 @@ function change(
   return { do: 'change', change: plan, unreachable };
 }
 
-/** On a standby nobody acknowledges, and those count who would after a promotion. */
-function acknowledging({ members, self, state }: MembershipView, of: readonly string[]): number {
+/** Counts the members that acknowledge commits or, on a standby, would after a promotion. */
+function acknowledging(
+  { members, self, state }: MembershipView,
+  of: readonly string[],
+  required: 'follows' | 'receives' = 'follows',
+): number {
   return of.filter((name) => {
     const seen = members.get(name);
-    const follows = name !== self && seen?.answers === true && seen.follows;
-    return follows && (seen.acknowledges || isStandby(state));
+    const isConnected = name !== self && seen?.answers === true && seen[required];
+    return isConnected && (seen.acknowledges || isStandby(state));
   }).length;
 }
 

@@ -409,16 +409,25 @@ export class Membership {
 }
 
 const NOT_SEEN: MemberSeen = Object.freeze({
-  ...{ answers: false, follows: false, whole: false, lagMs: 0, acknowledges: false },
+  ...{
+    answers: false,
+    follows: false,
+    receives: false,
+    whole: false,
+    lagMs: 0,
+    acknowledges: false,
+  },
   ...{ appliedVersion: 0, silentBefore: null, why: '' },
 });
 
 function seenOf(told: MemberReport, epoch: number): MemberSeen {
   const { mysql } = told;
-  const follows = told.state === 'following' && told.log.epoch === epoch;
+  const isReplica = ['following', 'catching-up'].includes(told.state) && told.log.epoch === epoch;
+  const receives = isReplica && mysql?.ioRunning === true;
   return {
     answers: true,
-    follows: follows && mysql?.ioRunning === true && mysql.sqlRunning,
+    follows: receives && told.state === 'following' && mysql.sqlRunning,
+    receives,
     whole: !told.amnesiac,
     // Unknown until it has once been up to date.
     lagMs: mysql?.lagMs ?? Number.MAX_SAFE_INTEGER,

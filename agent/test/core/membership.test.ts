@@ -24,7 +24,7 @@ const inRaft = (name: string, change: Partial<RaftMember> = {}): RaftMember => (
 });
 
 const seen = (change: Partial<MemberSeen> = {}): MemberSeen => ({
-  ...{ answers: true, follows: true, whole: true, lagMs: 0, acknowledges: true },
+  ...{ answers: true, follows: true, receives: true, whole: true, lagMs: 0, acknowledges: true },
   ...{ appliedVersion: 1, silentBefore: null, why: '' },
   ...change,
 });
@@ -91,6 +91,16 @@ suite('a voter joins', () => {
     assert.equal(next(grow, { ...rest, members: withD({ whole: false }) }), 'wait JoinerCatchesUp');
     assert.equal(next(grow, { ...rest, members: withD({}) }), 'raft-voter D');
     assert.equal(next(grow, { ...rest, raft: voter, members: withD({}) }), 'change ABCD');
+  });
+
+  test('voters with stopped appliers count for a joiner, and not for a leaver', () => {
+    const members = (change) => withD({}).set('B', seen(change)).set('C', seen(change));
+    const rest = { raft: voter, admitted: everybody };
+    const stopped = members({ follows: false });
+    assert.equal(next(grow, { ...rest, members: stopped }), 'change ABCD');
+    assert.equal(next(wanted('A', 'B'), { members: stopped }), 'wait AwaitingVoters');
+    const cutOff = members({ follows: false, receives: false });
+    assert.equal(next(grow, { ...rest, members: cutOff }), 'wait AwaitingVoters');
   });
 
   test('one that dies between raft’s vote and its own counts in raft no more', () => {

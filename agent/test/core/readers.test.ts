@@ -111,7 +111,7 @@ suite('a reader among the members', () => {
     ...change,
   });
   const seen: MemberSeen = {
-    ...{ answers: true, follows: true, whole: true, lagMs: 0, acknowledges: true },
+    ...{ answers: true, follows: true, receives: true, whole: true, lagMs: 0, acknowledges: true },
     ...{ appliedVersion: 1, silentBefore: null, why: '' },
   };
   const silent = { ...seen, acknowledges: false };

@@ -61,6 +61,19 @@ function follows(
 const voters = ({ cluster }: Harness): string => cluster.state.config.voters.join('');
 
 suite('the open primary', () => {
+  test('adds a third voter while the applier of the second has stopped', async (t) => {
+    const harness = await aPrimary(t, 'A', 'B');
+    follows(harness, 'B');
+    follows(harness, 'C', { acknowledges: false });
+    const stopped = harness.reports.get('B');
+    stopped.state = 'catching-up';
+    stopped.mysql.sqlRunning = false;
+    const barriers = harness.server.said('barrier');
+    harness.raft.commit(wanted(1, 'A', 'B', 'C'));
+    await eventually('C votes', () => voters(harness) === 'ABC');
+    assert.equal(harness.server.said('barrier'), barriers + 1, 'B has acknowledged the change');
+  });
+
   test('takes a voter out: silent, barrier, members, and only then out of raft', async (t) => {
     const harness = await aPrimary(t, 'A', 'B', 'C');
     const { raft, server, marks, journal, cluster } = harness;

@@ -134,6 +134,7 @@ function thirdVoterAdvice(view: ClusterView): string | null {
   const voters = view.log?.voters ?? [];
   const [stopped] = stoppedAppliers(view, voters);
   if (voters.length !== 2 || stopped === undefined || view.site?.role === 'standby') return null;
+  if (view.declaredVoters.length > 2) return `${stopped} is rebuilt when a third voter has joined.`;
   return `Commits depend on ${stopped}, so it cannot be rebuilt yet: set spec.replicas to 3, and it is rebuilt automatically.`;
 }
 

@@ -12,7 +12,14 @@ import type { ProtocolWorld } from './world.ts';
 
 const STUCK_MS = 1_000;
 const NOT_SEEN: MemberSeen = {
-  ...{ answers: false, follows: false, whole: false, lagMs: 0, acknowledges: false },
+  ...{
+    answers: false,
+    follows: false,
+    receives: false,
+    whole: false,
+    lagMs: 0,
+    acknowledges: false,
+  },
   ...{ appliedVersion: 0, silentBefore: null, why: '' },
 };
 
@@ -85,11 +92,13 @@ function raftMembers(world: ProtocolWorld, node: Node): readonly RaftMember[] {
 function seen(world: ProtocolWorld, from: Node, of: Node): MemberSeen {
   if (!of.running || !world.linked(from, of)) return NOT_SEEN;
   const { state, memory, mysql, record } = of;
-  const runs = mysql.receiver?.generation !== null && mysql.applying && !mysql.applierError;
+  const receives =
+    of.holdsNow(memory.following) === from.state.epoch && mysql.receiver?.generation !== null;
   return {
     answers: true,
     // Also when its server hangs: its agent says what it saw last.
-    follows: of.holdsNow(memory.following) === from.state.epoch && runs,
+    follows: receives && mysql.applying && !mysql.applierError,
+    receives,
     whole: record.amnesiaSinceEpoch === null,
     lagMs: mysql.unapplied.length * 100,
     acknowledges: mysql.receiver?.acknowledge ?? false,
