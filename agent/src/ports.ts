@@ -69,7 +69,7 @@ export interface MysqlObservation {
     readonly replicaEnabled: boolean;
     readonly replicaActive: boolean;
   };
-  /** What is received is on the disk before it is acknowledged, and stays there: sync_relay_log, sync_binlog and innodb_flush_log_at_trx_commit are 1. */
+  /** Transactions are durable before they are acknowledged, through `sync_relay_log=1` or the gate. */
   readonly syncsRelayLog: boolean;
   /** sync_binlog, innodb_flush_log_at_trx_commit, relay_log_recovery, … read back; names of those that are not as I1/I5 demand. */
   readonly unsafeSettings: readonly string[];

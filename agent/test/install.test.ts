@@ -19,13 +19,19 @@ async function aPayload(t: TestContext) {
   await copyFile(fileURLToPath(new URL('../src/install.ts', import.meta.url)), program);
   await writeFile(join(image, 'agent.mjs'), 'console.log("the agent")\n');
   await writeFile(join(image, 'worker.mjs'), '');
+  await writeFile(join(image, 'relay-gate.mjs'), '');
   return { program, target };
 }
 
 test('the payload is copied whole, executable, and can be copied again', async (t) => {
   const { program, target } = await aPayload(t);
   for (let turn = 0; turn < 2; turn += 1) await run(process.execPath, [program, target]);
-  assert.deepEqual((await readdir(target)).sort(), ['agent.mjs', 'node', 'worker.mjs']);
+  assert.deepEqual((await readdir(target)).sort(), [
+    'agent.mjs',
+    'node',
+    'relay-gate.mjs',
+    'worker.mjs',
+  ]);
   assert.equal(await readFile(join(target, 'agent.mjs'), 'utf8'), 'console.log("the agent")\n');
   assert.equal((await stat(join(target, 'node'))).mode & 0o111, 0o111);
   const { stdout } = await run(join(target, 'node'), [join(target, 'agent.mjs')]);

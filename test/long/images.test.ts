@@ -331,6 +331,7 @@ describe('the images', { timeout: 300_000 }, () => {
       assert.deepEqual((await readdir(payload)).toSorted(), [
         'agent.mjs',
         'node',
+        'relay-gate.mjs',
         'sdk-azure-blob.mjs',
         'sdk-azure-identity.mjs',
         'sdk-google.mjs',

@@ -51,6 +51,7 @@ import { schedulerArgs, startArgs } from './server-args.ts';
 import { newestRelayed, reportRecovery } from './start-checks.ts';
 import { type StartGuard, UNGUARDED } from './start-guard.ts';
 import { StartMarker } from './start-marker.ts';
+import { StrictRelayLog } from './strict-relay-log.ts';
 import { prepareTimeZones } from './time-zones.ts';
 
 /** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
@@ -90,6 +91,7 @@ class MysqldServerAdapter implements MysqldServer {
   readonly #marker: StartMarker;
   readonly #sql: MysqldSqlAdapter;
   readonly #writeback: RelayWriteback;
+  readonly #strict: StrictRelayLog;
   readonly #guard: StartGuard;
   readonly #listeners: ExitListener[] = [];
   #child: MysqldProcess | null = null;
@@ -120,6 +122,9 @@ class MysqldServerAdapter implements MysqldServer {
     this.#log = log;
     this.#layout = mysqldLayout(config.directory);
     this.#marker = new StartMarker(this.#layout.startsFile);
+    const { admin, mysql } = config.listen;
+    const gate = { dataFolder: this.#layout.data, host: admin.host, ...spokenFrom(mysql) };
+    this.#strict = new StrictRelayLog(gate, log, () => this.#child?.signal('SIGKILL'));
     this.#sql = this.#connection(this.#layout.data);
     this.#writeback = writeback;
     this.#guard = guard;
@@ -186,6 +191,7 @@ class MysqldServerAdapter implements MysqldServer {
         this.#credentials,
         this.#layout.temporary,
       );
+      await this.#strict.beforeStart(found);
       const relayed = await newestRelayed(this.#layout, this.#log);
       const logFrom = await logSize(this.#layout.log);
       const binlog = (await readLogIndex(this.#layout.data, BINLOG_INDEX)).at(-1) ?? null;
@@ -215,6 +221,7 @@ class MysqldServerAdapter implements MysqldServer {
           cut: rewound?.voidXids.length ?? 0,
         });
         await this.#marker.afterStart();
+        await this.#strict.afterStart(this.#sql, relayed);
         await timeZones.finish(this.#sql);
         if (child.ended) throw new MysqldStateError('mysqld exited immediately after starting');
         this.#state = 'up';
@@ -304,6 +311,7 @@ class MysqldServerAdapter implements MysqldServer {
 
   async scan(): Promise<DiskContent> {
     return await this.#whileDown('scan', async () => {
+      if (this.#scanned === null) await this.#strict.repair();
       this.#scanned ??= await readDiskContent(this.#layout.data);
       return this.#scanned;
     });
@@ -437,6 +445,7 @@ class MysqldServerAdapter implements MysqldServer {
       replication,
       ...spokenFrom(this.#config.listen.mysql),
       dataFolder,
+      gate: () => this.#strict.gate,
     });
   }
 
@@ -456,6 +465,7 @@ class MysqldServerAdapter implements MysqldServer {
       this.#child = null;
       this.#state = 'down';
       this.#sql.reset();
+      this.#strict.afterExit();
       this.#log.info({ ...exit, generation }, 'mysqld exited');
       for (const listener of this.#listeners) listener({ ...exit, generation });
     });

@@ -1,4 +1,4 @@
-import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { only, quote, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
 import { Turn } from '@radondb/runtime';
@@ -12,6 +12,7 @@ import type {
   ServerContent,
   SettingChange,
 } from '../ports.ts';
+import type { RelayGate } from '../relay-gate/gate.ts';
 import { type ApplicationAccount, ensureApplicationAccount } from './application-account.ts';
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
@@ -25,6 +26,7 @@ import { pastSuperReadOnly } from './site-accounts.ts';
 
 const OBSERVE_MS = 2_000;
 const STATEMENT_MS = 5_000;
+const RELAY_SYNC_MS = 10_000;
 /** Accounts are written while W acknowledgements are waited for, several times. */
 const ACCOUNT_MS = 15_000;
 /** Rows of radondb.epoch that nudges take in turn: all that its TINYINT has after the barrier's. */
@@ -46,6 +48,8 @@ export interface MysqldSqlOptions {
   readonly dataFolder: string;
   /** Address that a receiver connects from. @default the server's choice */
   readonly localAddress?: string;
+  /** The relay log gate of the running server, if it has one. */
+  readonly gate: () => RelayGate | null;
 }
 
 /** `MysqldSql` over the admin interface, with mysql2. */
@@ -54,6 +58,7 @@ export class MysqldSqlAdapter implements MysqldSql {
   readonly #replication: Replication;
   readonly #semiSync: SemiSync;
   readonly #fence: Fence;
+  readonly #gate: () => RelayGate | null;
   readonly #ownUsers: readonly string[];
   readonly #replicationUser: string;
   readonly #readOnly = new ReadOnlySwitch();
@@ -66,7 +71,8 @@ export class MysqldSqlAdapter implements MysqldSql {
     this.#replicationUser = options.replication.user;
     const own = [...options.ownUsers, ...replicaAccounts(options.replication.user)];
     this.#ownUsers = own;
-    this.#replication = new Replication(this.#sessions, options.localAddress ?? null, own);
+    this.#gate = options.gate;
+    this.#replication = new Replication(this.#sessions, { ...options, ownUsers: own });
     this.#semiSync = new SemiSync(this.#sessions);
     this.#fence = new Fence(this.#sessions, own, options.dataFolder);
   }
@@ -96,11 +102,11 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async observe(deadlineMs = OBSERVE_MS): Promise<MysqlObservation> {
-    return await this.#sessions.use(
-      { what: 'read the server status', deadlineMs },
-      async (session) =>
-        observationOf(only(await session.rows(observationQuery(this.#ownUsers)), 'observe')),
-    );
+    const gate = this.#gate();
+    const rows = await this.rows('read the server status', observationQuery(this.#ownUsers), {
+      deadlineMs,
+    });
+    return await synced(observationOf(only(rows, 'observe'), gate), gate, deadlineMs);
   }
 
   async answer(deadlineMs: number): Promise<void> {
@@ -136,7 +142,8 @@ export class MysqldSqlAdapter implements MysqldSql {
   }
 
   async content(): Promise<ServerContent> {
-    return await this.#replication.content();
+    const gate = this.#gate();
+    return await synced(await this.#replication.content(), gate, RELAY_SYNC_MS);
   }
 
   /**
@@ -380,6 +387,16 @@ export class MysqldSqlAdapter implements MysqldSql {
   async close(): Promise<void> {
     this.#sessions.close();
   }
+}
+
+/** With `durability: strict`, no caller may count a transaction as received before it is durable (I8). */
+async function synced<T extends Pick<ServerContent, 'executed' | 'retrieved'>>(
+  held: T,
+  gate: RelayGate | null,
+  deadlineMs: number,
+): Promise<T> {
+  if (gate !== null && !containsGtids(held.executed, held.retrieved)) await gate.sync(deadlineMs);
+  return held;
 }
 
 /** The GTIDs that the server reports with the answer (session_track_gtids); mysql2's types do not tell of it. */

@@ -3,6 +3,7 @@ import { parseGtidSet } from '@radondb/api/gtid';
 import { quote } from '@radondb/mysql/client';
 import type { RowDataPacket } from 'mysql2/promise';
 import type { MysqlObservation } from '../ports.ts';
+import type { RelayGate } from '../relay-gate/gate.ts';
 
 /** Names and values that I1, I5 and the scanner rest on; anything else is reported as unsafe. */
 const DEMANDED: readonly (readonly [name: string, value: string])[] = [
@@ -68,13 +69,25 @@ export function observationQuery(ownUsers: readonly string[]): string {
     @@GLOBAL.gtid_executed AS executed`;
 }
 
-/** The row of `observationQuery`. */
-export function observationOf(row: RowDataPacket): MysqlObservation {
+/** Reads the row of `observationQuery`. It names the real source in place of the gate's address. */
+export function observationOf(row: RowDataPacket, gate: RelayGate | null): MysqlObservation {
   const variables = record(row['variables']);
   const status = record(row['status']);
   const receiver = row['receiver'] === null ? null : record(row['receiver']);
   const on = (name: string) => isOn(variables[name]);
   const host = text(receiver?.['host']);
+  const dialed = { host, port: Number(receiver?.['port']) };
+  const behindGate = gate?.sourceBehind(dialed) ?? null;
+  const source = behindGate ?? dialed;
+  const error = text(receiver?.['error']).replace(
+    `${host}:${dialed.port}`,
+    `${source.host}:${source.port}`,
+  );
+  const state = receiverState(text(receiver?.['state']));
+  const replicaActive = isOn(status['Rpl_semi_sync_replica_status']);
+  // The receiver of a migration connects directly, and never acknowledges (M1).
+  const isGated = gate !== null && (behindGate !== null || state === 'OFF' || !replicaActive);
+  const isOne = (name: string): boolean => Number(variables[name]) === 1;
   return {
     version: text(row['version']),
     serverUuid: text(row['uuid']),
@@ -85,12 +98,12 @@ export function observationOf(row: RowDataPacket): MysqlObservation {
     superReadOnly: on('super_read_only'),
     offline: on('offline_mode'),
     connections: Number(row['clients']),
-    source: host === '' ? null : { host, port: Number(receiver?.['port']) },
-    receiver: receiverState(text(receiver?.['state'])),
+    source: host === '' ? null : source,
+    receiver: state,
     receiverError:
       Number(receiver?.['errno'] ?? 0) === 0
         ? null
-        : withoutData(`${receiver?.['errno']}: ${text(receiver?.['error'])}`),
+        : withoutData(`${receiver?.['errno']}: ${error}`),
     applierRunning: row['applier'] === 'ON',
     applierError: applierErrorOf(row),
     lagMs: lagOf(row, host !== ''),
@@ -110,12 +123,13 @@ export function observationOf(row: RowDataPacket): MysqlObservation {
       unacknowledgedCommits: Number(status['Rpl_semi_sync_source_no_tx'] ?? 0),
       acknowledgedCommits: Number(status['Rpl_semi_sync_source_yes_tx'] ?? 0),
       replicaEnabled: on('rpl_semi_sync_replica_enabled'),
-      replicaActive: isOn(status['Rpl_semi_sync_replica_status']),
+      replicaActive,
     },
-    // What was applied leaves the relay log: then it must be on the disk elsewhere.
-    syncsRelayLog: ['sync_relay_log', 'sync_binlog', 'innodb_flush_log_at_trx_commit'].every(
-      (name) => Number(variables[name]) === 1,
-    ),
+    // Applied transactions leave the relay log, so their commits must be durable too.
+    syncsRelayLog:
+      (isGated || isOne('sync_relay_log')) &&
+      isOne('sync_binlog') &&
+      isOne('innodb_flush_log_at_trx_commit'),
     unsafeSettings: DEMANDED.filter(([name, value]) => !matches(variables[name], value)).map(
       ([name]) => name,
     ),

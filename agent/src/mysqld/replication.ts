@@ -16,7 +16,9 @@ import {
   type Sessions,
 } from '@radondb/mysql/client';
 import type { ReplicationSource, ServerContent } from '../ports.ts';
+import type { RelayGate } from '../relay-gate/gate.ts';
 import { killApplierBlockers } from './applier-blockers.ts';
+import { changeSource, type DialedSource, isSameSource } from './change-source.ts';
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
 import { UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';
@@ -24,8 +26,8 @@ import { waitFor } from './wait-for.ts';
 
 const STATEMENT_MS = 10_000;
 const HALVES_EVERY_MS = 20;
-const HEARTBEAT_SECONDS = 0.5;
-const RETRY_COUNT = 86_400;
+/** A receiver that has not stopped by then loses its connection through the gate (fact 9). */
+const DISCONNECT_AFTER_MS = 50;
 /** After that the server tries by itself. */
 const CONNECT_SOON_MS = 1_000;
 const CONNECT_LOOK_MS = 5;
@@ -42,7 +44,8 @@ export type OnDrop = (dropped: GtidSet, when: 'next' | 'done') => Promise<void>;
 /** The receiver (IO thread) and the applier (SQL threads) of the one channel there is. */
 export class Replication {
   readonly #sessions: Sessions;
-  readonly #localAddress: string | null;
+  readonly #localAddress: string;
+  readonly #gate: () => RelayGate | null;
   readonly #ownUsers: readonly string[];
   /** Changes of the channel one after the other. */
   #last: Promise<unknown> = Promise.resolve();
@@ -50,11 +53,18 @@ export class Replication {
   #startedWith: string | null = null;
   onBlockersKilled: (sessions: number) => void = () => {};
 
-  /** @param localAddress that the receiver connects from; null: the system's choice */
-  constructor(sessions: Sessions, localAddress: string | null, ownUsers: readonly string[]) {
-    this.#ownUsers = ownUsers;
+  constructor(
+    sessions: Sessions,
+    options: {
+      readonly ownUsers: readonly string[];
+      readonly localAddress?: string;
+      readonly gate: () => RelayGate | null;
+    },
+  ) {
     this.#sessions = sessions;
-    this.#localAddress = localAddress;
+    this.#ownUsers = options.ownUsers;
+    this.#localAddress = options.localAddress ?? '';
+    this.#gate = options.gate;
   }
 
   /** mysqld has ended. */
@@ -78,7 +88,7 @@ export class Replication {
         const [receiver, switchedOff] = await Promise.allSettled([
           this.#sessions.use(use, async (session) => {
             // Where there is none, as on a primary, this does nothing.
-            await session.execute('STOP REPLICA IO_THREAD');
+            await this.#endReceiver(session);
             // STOP can return early or fail silently; this is the proof (fact 9).
             return (await readReceiver(session)).state === 'OFF';
           }),
@@ -116,7 +126,7 @@ export class Replication {
 
   /** The receiver only. @throws when the relay log would be dropped (I5) */
   async receive(
-    source: ReplicationSource,
+    wanted: ReplicationSource,
     options: {
       readonly acknowledge: boolean;
       readonly signal?: AbortSignal;
@@ -125,6 +135,7 @@ export class Replication {
   ): Promise<void> {
     await this.#inTurn(() =>
       this.#use('change the replication source', async (session) => {
+        const source = await this.#dialed(wanted);
         const before = await readChannel(session);
         const sameSource = isSameSource(before, source);
         const key = JSON.stringify([source.user, source.password]);
@@ -144,13 +155,14 @@ export class Replication {
     );
   }
 
-  async aim(source: ReplicationSource, onDrop: OnDrop): Promise<void> {
+  async aim(wanted: ReplicationSource, onDrop: OnDrop): Promise<void> {
     await this.#inTurn(() =>
       this.#use('prepare the next replication source', async (session) => {
+        const source = await this.#dialed(wanted);
         const before = await readChannel(session);
         const isIdle = before.receiver === 'OFF' && before.applier === 'ON';
         if (!isIdle || before.applierFailed || isSameSource(before, source)) return;
-        await session.execute(changeSource(source, { before, localAddress: this.#localAddress }));
+        await session.execute(changeSource(source, before));
         const { retrieved } = before;
         await admitLostRelayLog(session, { retrieved, admitted: EMPTY_GTIDS }, onDrop);
       }),
@@ -256,7 +268,7 @@ export class Replication {
   async resetReplica(): Promise<void> {
     await this.#inTurn(() =>
       this.#use('reset the replica', async (session) => {
-        await session.execute('STOP REPLICA IO_THREAD');
+        await this.#endReceiver(session);
         await this.#endApplier(session);
         await session.execute('RESET REPLICA ALL');
       }),
@@ -264,9 +276,24 @@ export class Replication {
     this.#startedWith = null;
   }
 
+  async #dialed(source: ReplicationSource): Promise<DialedSource> {
+    const local = await this.#gate()?.addressFor(source);
+    return { ...source, ...local, bind: local === undefined ? this.#localAddress : '' };
+  }
+
+  /** Stops the receiver and shuts the gate, so that it cannot reconnect (I3). */
+  async #endReceiver(session: Session): Promise<void> {
+    const gate = this.#gate();
+    // If the statement fails, the receiver must still be restarted to pass the gate again.
+    this.#startedWith = null;
+    const timer = setTimeout(() => void gate?.shut().catch(() => {}), DISCONNECT_AFTER_MS);
+    await session.execute('STOP REPLICA IO_THREAD').finally(() => clearTimeout(timer));
+    await gate?.shut();
+  }
+
   async #restartReceiver(
     session: Session,
-    source: ReplicationSource,
+    source: DialedSource,
     change: {
       readonly acknowledge: boolean;
       readonly signal?: AbortSignal;
@@ -284,10 +311,10 @@ export class Replication {
       !containsGtids(before.executed, before.retrieved)
     )
       await session.execute('START REPLICA SQL_THREAD');
-    if (before.receiver !== 'OFF') await session.execute('STOP REPLICA IO_THREAD');
+    if (before.receiver !== 'OFF') await this.#endReceiver(session);
     if (!sameSource) {
       const admitted = await admitDrop(session, before, onDrop);
-      await session.execute(changeSource(source, { before, localAddress: this.#localAddress }));
+      await session.execute(changeSource(source, before));
       await admitLostRelayLog(session, { retrieved: before.retrieved, admitted }, onDrop);
     }
     await session.execute(`SET GLOBAL rpl_semi_sync_replica_enabled=${acknowledge ? 'ON' : 'OFF'}`);
@@ -296,6 +323,7 @@ export class Replication {
         `START REPLICA IO_THREAD USER=${quote(source.user)} PASSWORD=${quote(source.password)}`,
       );
     };
+    await this.#gate()?.admit(source);
     await start();
     await connectSoon(session, start, change.signal);
   }
@@ -421,43 +449,4 @@ async function admitLostRelayLog(
   if (onDrop === undefined)
     throw new UnsafeServerError(`the relay log was purged with unapplied transactions: ${lost}`);
   await onDrop(lost, 'done');
-}
-
-function changeSource(
-  source: ReplicationSource,
-  how: { readonly before: ChannelState; readonly localAddress: string | null },
-): string {
-  const { before, localAddress } = how;
-  const tls =
-    source.caFile === null
-      ? ['SOURCE_SSL=0', 'GET_SOURCE_PUBLIC_KEY=1']
-      : // Members are reached by addresses that may not stand in their certificates: the cluster's own CA is the check.
-        [
-          'SOURCE_SSL=1',
-          `SOURCE_SSL_CA=${quote(source.caFile)}`,
-          'SOURCE_SSL_VERIFY_SERVER_CERT=0',
-          'GET_SOURCE_PUBLIC_KEY=0',
-        ];
-  const options = [
-    `SOURCE_HOST=${quote(source.host)}`,
-    `SOURCE_PORT=${source.port}`,
-    ...(localAddress === null ? [] : [`SOURCE_BIND=${quote(localAddress)}`]),
-    'SOURCE_CONNECT_RETRY=1',
-    `SOURCE_RETRY_COUNT=${RETRY_COUNT}`,
-    `SOURCE_HEARTBEAT_PERIOD=${HEARTBEAT_SECONDS}`,
-    ...tls,
-    // May not be named while the applier runs, and need not: it stays.
-    ...(before.autoPosition ? [] : ['SOURCE_AUTO_POSITION=1']),
-  ];
-  return `CHANGE REPLICATION SOURCE TO ${options.join(', ')}`;
-}
-
-function isSameSource(now: ChannelState, wanted: ReplicationSource): boolean {
-  return (
-    now.source !== null &&
-    now.source.host === wanted.host &&
-    now.source.port === wanted.port &&
-    now.caFile === wanted.caFile &&
-    now.autoPosition
-  );
 }

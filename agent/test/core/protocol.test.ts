@@ -54,20 +54,11 @@ suite('the protocol on raft', { concurrency: false }, () => {
     }
   });
 
-  const POWER_FAILS = { 'power loss': 10, 'power loss of two': 5, 'power loss of all': 3 };
-  const strict = { voters: 3, faults: POWER_FAILS, rules: { saysThatItSyncs: true } };
-
-  test('durability: strict: no power loss makes a voter forget, and none needs to say so (I8)', () => {
-    const rules = { ...strict.rules, syncsRelayLogs: true };
-    for (let seed = FROM; seed < FROM + RUNS; seed += 1)
-      assert.equal(runProtocol({ ...strict, rules, seed }).violation, null, `seed ${seed}`);
-  });
-
-  test('… and a replica that says so, and does not sync what it acknowledges, loses it', () => {
+  test('durability: strict loses a write if the gate does not wait for the sync (I8)', () => {
     const mutation = { rule: 'I8', what: 'not synced', isLiveness: false, from: 1, within: 100 };
-    const world = { voters: 3, faults: POWER_FAILS };
-    const found = hunt({ ...mutation, world, rules: strict.rules }, { from: 1, seeds: 100 });
-    assert.ok(found !== null);
+    const { rules: strict, ...world } = WORLDS['three that are strict'];
+    const rules = { ...strict, gateWaitsForTheSync: false };
+    assert.ok(hunt({ ...mutation, world, rules }, { from: 1, seeds: 100 }) !== null);
   });
 
   test('a seed replays: the same run, step by step', () => {

@@ -4,6 +4,7 @@ process.env['PROTOCOL_RUNS'] ??= '20';
 await import('../core/model.test.ts');
 await import('../core/model-voters.test.ts');
 await import('../core/model-repair.test.ts');
+await import('../core/model-strict.test.ts');
 await import('../core/model-sites.test.ts');
 await import('../core/model-migration.test.ts');
 await import('../core/model-upgrade.test.ts');

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { RowDataPacket } from 'mysql2/promise';
+import { readRecord } from '../../../agent/src/disk/member-file.ts';
 import { findControlPlane, whyNoControlPlane } from '../../support/kube/find.ts';
 import { kubectl as runKubectl } from '../../support/kube/kubectl.ts';
 import { connectMysql } from '../../support/profile.ts';
@@ -52,7 +53,9 @@ describe('spec.ha', { skip }, () => {
       const connection = await connectMysql({ host, port: Number(port), user, password });
       const [rows] = await connection.query<RowDataPacket[]>('SELECT @@sync_relay_log AS every');
       connection.destroy();
-      assert.equal(rows[0]?.['every'], 1, name);
+      assert.equal(rows[0]?.['every'], 0, `the gate of ${name} syncs in place of mysqld`);
+      const record = await readRecord(`${local.dataDir}/agent/member.json`);
+      assert.equal(record.syncsRelayLog, true, name);
     }
   });
 

@@ -17,6 +17,7 @@ function sdk(name: string, provides: readonly string[]): Program {
 export const AGENT_PROGRAMS: readonly Program[] = [
   { source: 'agent/src/main.ts', file: 'agent.mjs' },
   { source: 'agent/src/worker.ts', file: 'worker.mjs' },
+  { source: 'agent/src/relay-gate/thread.ts', file: 'relay-gate.mjs' },
   { source: 'agent/src/install.ts', file: 'install.mjs' },
   sdk('azure-blob', ['@azure/storage-blob']),
   sdk('azure-identity', ['@azure/identity']),

@@ -11,6 +11,7 @@ import {
 import { lostIn } from '../../../src/core/content.ts';
 import { isStandby, mayRewind, upstreamOf } from '../../../src/core/site.ts';
 import { checkWhole } from './checks.ts';
+import { syncBeforeCounting } from './gate.ts';
 import type { JobOf } from './job-of.ts';
 import { start, startApplier } from './mysqld-control.ts';
 import type { Node, Trim } from './node.ts';
@@ -175,5 +176,8 @@ export function becomeWhole(world: World, node: Node, job: JobOf<'become-whole'>
     const there = primary.running && world.linked(node, primary) && !primary.mysql.frozen;
     if (there && primary.holdsNow(primary.memory.serving) === job.epoch)
       job.mark = world.write(primary, job.epoch, false);
-  } else if (mysql.holds(job.mark)) done();
+  } else if (mysql.holds(job.mark)) {
+    syncBeforeCounting(world, node);
+    done();
+  }
 }

@@ -4,6 +4,7 @@ import type { Promised } from '../../../src/core/choose.ts';
 import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster-log.ts';
 import { isStandby } from '../../../src/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
+import { syncBeforeCounting } from './gate.ts';
 import type { Node } from './node.ts';
 import { promise } from './promise.ts';
 import { checkSeries } from './upgrade.ts';
@@ -57,6 +58,7 @@ export function promiseOf(world: World, member: Node, epoch: number): Promised |
 function answer(world: World, member: Node): Promised {
   const { mysql, record, memory } = member;
   const { rules } = world;
+  syncBeforeCounting(world, member);
   const executed = mysql.up ? mysql.executed : mysql.scannedBinlog;
   const emptied = !mysql.hasData && rules.anEmptiedDiskSpeaksForNothing;
   return {

@@ -4,6 +4,7 @@ import { currentPrimaryship } from '../../../src/core/cluster-log.ts';
 import { lostIn } from '../../../src/core/content.ts';
 import type { OtherReplica } from '../../../src/core/repair.ts';
 import { nameOf, Violation } from './checks.ts';
+import { syncBeforeCounting } from './gate.ts';
 import type { JobOf } from './job-of.ts';
 import type { Node } from './node.ts';
 import type { World } from './world.ts';
@@ -23,6 +24,7 @@ export function repair(world: World, node: Node): void {
   const isVoter = voters.includes(node.name);
   const peers = voters.map((name) => world.node(name)).filter((n) => n !== node && n !== primary);
   const reachable = peers.filter((peer) => answers(world, node, peer));
+  for (const peer of reachable) syncBeforeCounting(world, peer);
   const others = reachable.map(reportOf);
   if (rules.rebuiltBefore({ name: node.name, isVoter }, others) !== null) return;
   const held = unionGtids(mysql.executed, mysql.retrieved);

@@ -67,9 +67,10 @@ export interface Rules {
   readonly amnesiaIsAdmittedBeforeTheSwap: boolean;
   readonly clonesFromThePrimary: boolean;
   readonly givesUpOnlyByTheNewestLog: boolean;
-  /** `durability: strict`: what replicas say of their disks, and whether it is so. */
-  readonly saysThatItSyncs: boolean;
-  readonly syncsRelayLogs: boolean;
+  /** `durability: strict`: receivers are behind the relay log gate, and a reboot is no amnesia. */
+  readonly isStrict: boolean;
+  readonly gateWaitsForTheSync: boolean;
+  readonly gateHoldsTheDumpRequest: boolean;
 }
 
 export const SOUND: Rules = Object.freeze({
@@ -124,6 +125,7 @@ export const SOUND: Rules = Object.freeze({
   amnesiaIsAdmittedBeforeTheSwap: true,
   clonesFromThePrimary: true,
   givesUpOnlyByTheNewestLog: true,
-  saysThatItSyncs: false,
-  syncsRelayLogs: false,
+  isStrict: false,
+  gateWaitsForTheSync: true,
+  gateHoldsTheDumpRequest: true,
 });

@@ -224,7 +224,7 @@ function losesPower(world: World, node: Node): void {
   node.agentUp = false;
   node.job = null;
   const left = world.random.below(mysql.relay.length + 1);
-  mysql.losePower(world.rules.syncsRelayLogs ? mysql.relay.length : left);
+  mysql.losePower(left);
   node.boot += 1;
   world.say(() => `${node.name}: loses power, keeps ${mysql.relay.length} of its relay log`);
 }

@@ -11,6 +11,7 @@ import {
 } from '../../../src/core/cluster-log.ts';
 import { isStandby } from '../../../src/core/site.ts';
 import { checkAcknowledged, checkElected, checkName, checkWorld, nameOf } from './checks.ts';
+import { acknowledge, passGate } from './gate.ts';
 import type { Tx } from './mysql.ts';
 import { Memory, Node } from './node.ts';
 import { Random } from './random.ts';
@@ -72,8 +73,7 @@ export class World {
     this.#nextUuid = shape.firstUuid ?? 1;
     const all = 'ABCDEFG'.slice(0, shape.voters + shape.readers).split('');
     this.nodes = all.map((name) => new Node(name, this.newUuid()));
-    if (this.rules.saysThatItSyncs)
-      for (const node of this.nodes) node.update({ syncsRelayLog: true });
+    if (this.rules.isStrict) for (const node of this.nodes) node.update({ syncsRelayLog: true });
     this.raft = new Set(this.nodes.slice(0, shape.voters));
     this.begin(all.slice(0, shape.voters));
   }
@@ -236,6 +236,7 @@ export class World {
     const { mysql } = node;
     const { receiver } = mysql;
     if (!mysql.up || mysql.frozen || receiver === null) return false;
+    if (passGate(this, node)) return true;
     const source = this.node(receiver.source);
     const locked = source.mysql.lockedOut.has(node.name);
     const isNew = receiver.generation !== source.mysql.generation;
@@ -252,8 +253,12 @@ export class World {
     for (;;) {
       const tx = source.mysql.binlog[receiver.cursor];
       if (tx === undefined) return false;
-      // What it has already is skipped by auto-position, and not acknowledged again.
+      const acknowledges = receiver.acknowledge && source.mysql.wait !== null;
+      const ack = { from: node.name, to: source.name, generation: receiver.generation, tx };
+      // Auto-positioning skips what the replica has. The source can count that as acknowledged.
       if (mysql.committed.has(tx) || mysql.relay.includes(tx)) {
+        if (this.rules.isStrict && acknowledges && !source.mysql.committed.has(tx))
+          acknowledge(this, ack, this.rules.gateHoldsTheDumpRequest);
         receiver.cursor += 1;
         continue;
       }
@@ -265,8 +270,7 @@ export class World {
       receiver.cursor += 1;
       mysql.relay.push(tx);
       this.say(() => `${node.name} receives ${nameOf(tx)} from ${source.name}`);
-      if (receiver.acknowledge && source.mysql.wait !== null)
-        this.sendAck({ from: node.name, to: source.name, generation: receiver.generation, tx });
+      if (acknowledges) acknowledge(this, ack, this.rules.isStrict);
       return true;
     }
   }

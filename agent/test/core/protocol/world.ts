@@ -289,7 +289,7 @@ export class ProtocolWorld extends World {
     node.job = null;
     node.change = null;
     const left = this.random.below(mysql.relay.length + 1);
-    mysql.losePower(this.rules.syncsRelayLogs ? mysql.relay.length : left);
+    mysql.losePower(left);
     node.boot += 1;
     this.#silent.add(node);
     this.#crash(node);

@@ -18,6 +18,11 @@ export const WORLDS = {
   'three whose data vanish': { voters: 3, faults: { 'data destroyed': 1.5 } },
   'three with roles': { voters: 3, rules: { election: changingRoles } },
   'three that are upgraded': { voters: 3, upgrades: true },
+  'three that are strict': {
+    voters: 3,
+    rules: { isStrict: true },
+    faults: { 'power loss': 10, 'power loss of two': 5, 'power loss of all': 3 },
+  },
 } satisfies Readonly<Record<string, ProtocolWorldOptions>>;
 
 export type WorldName = keyof typeof WORLDS;

@@ -1,0 +1,114 @@
+/**
+ * Relays the receiver's connection to its source. mysqld writes a transaction to the relay log
+ * before it acknowledges it. So whatever the receiver sends is passed on only after a sync that
+ * began after those bytes arrived. Acknowledgements that arrive during a sync share the next one.
+ *
+ * A failed sync is not caught: it ends the thread, and with it all connections.
+ */
+import { once } from 'node:events';
+import fs from 'node:fs';
+import net from 'node:net';
+import { join } from 'node:path';
+import { parentPort, workerData } from 'node:worker_threads';
+import {
+  type Address,
+  CHECKPOINT_FILE,
+  type Checkpoint,
+  type GateCommand,
+  type GateRoute,
+  type GateSettings,
+} from './protocol.ts';
+import { RelayLogSyncer } from './syncer.ts';
+
+const CHECKPOINT_EVERY_MS = 1_000;
+/** One sector, which is overwritten in place and needs no free space. */
+const CHECKPOINT_BYTES = 512;
+const BUFFER_BYTES = 65_536;
+
+const { dataFolder, host, localAddress } = workerData as GateSettings;
+const syncer = new RelayLogSyncer(dataFolder);
+const checkpointFd = fs.openSync(join(dataFolder, CHECKPOINT_FILE), 'w', 0o600);
+const listeners = new Map<net.Server, GateRoute>();
+const sockets = new Set<net.Socket>();
+let admittedPort: number | null = null;
+let lastRoute: GateRoute | undefined;
+let savedCheckpoint = '';
+
+function relay(receiver: net.Socket, address: Address): void {
+  const buffer = Buffer.allocUnsafe(BUFFER_BYTES);
+  const resume = (): void => void (receiver.writableLength === 0 && source.resume());
+  // One buffer serves all reads, so reading pauses until the receiver has taken its content.
+  const callback = (bytes: number): boolean => {
+    receiver.write(buffer.subarray(0, bytes), resume);
+    return receiver.writableLength === 0;
+  };
+  const source: net.Socket = net.connect({
+    ...address,
+    localAddress,
+    noDelay: true,
+    onread: { buffer, callback },
+  });
+  receiver.on('data', (bytes: Buffer) => {
+    syncer.sync();
+    if (!source.write(bytes)) receiver.pause();
+  });
+  source.on('drain', () => receiver.resume());
+  source.on('close', () => receiver.destroySoon());
+  receiver.on('close', () => source.destroy());
+  for (const socket of [receiver, source]) {
+    sockets.add(socket);
+    // mysqld reports the lost connection and reconnects.
+    socket.on('error', () => {}).on('close', () => sockets.delete(socket));
+  }
+}
+
+async function listen(source: Address, preferredPort: number): Promise<number> {
+  for (const route of listeners.values())
+    if (route.source.host === source.host && route.source.port === source.port) return route.port;
+  const server = net.createServer({ noDelay: true }, (receiver) => {
+    if (receiver.localPort === admittedPort) relay(receiver, source);
+    else receiver.destroy();
+  });
+  const bind = (port: number): Promise<unknown> => once(server.listen(port, host), 'listening');
+  await bind(preferredPort).catch(() => bind(0));
+  const { port } = server.address() as net.AddressInfo;
+  listeners.set(server, { port, source });
+  lastRoute ??= { port, source };
+  return port;
+}
+
+/** A port stays bound for as long as mysqld may connect to it, so that no other source gets it (I3). */
+function admit(port: number | null): void {
+  admittedPort = port;
+  for (const socket of sockets) socket.destroy();
+  if (port === null) return;
+  for (const [server, route] of listeners) {
+    if (route.port === port) lastRoute = route;
+    else listeners.delete(server.close());
+  }
+}
+
+function saveCheckpoint(): void {
+  const text = JSON.stringify({ synced: syncer.synced, route: lastRoute } satisfies Checkpoint);
+  if (text === savedCheckpoint) return;
+  fs.writeSync(checkpointFd, text.padEnd(CHECKPOINT_BYTES), 0);
+  fs.fdatasyncSync(checkpointFd);
+  savedCheckpoint = text;
+}
+
+saveCheckpoint();
+setInterval(() => {
+  try {
+    saveCheckpoint();
+  } catch {
+    // The previous checkpoint is still a valid lower bound.
+  }
+}, CHECKPOINT_EVERY_MS);
+
+parentPort?.on('message', ({ id, ...command }: GateCommand & { readonly id: number }) => {
+  const answer = (port = 0): void => parentPort?.postMessage({ id, port });
+  if (command.do === 'listen') return void listen(command.source, command.port).then(answer);
+  if (command.do === 'admit') admit(command.port);
+  else syncer.sync();
+  answer();
+});

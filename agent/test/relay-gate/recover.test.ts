@@ -1,0 +1,55 @@
+import assert from 'node:assert/strict';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { it } from 'node:test';
+import { scanRelayLogs } from '@radondb/mysql/binlog';
+import fc from 'fast-check';
+import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
+import { identityOf } from '../../src/relay-gate/protocol.ts';
+import { repairRelayLog } from '../../src/relay-gate/recover.ts';
+import { aDataFolder } from './a-folder.ts';
+
+const log = new LogBuilder().format().previous([]);
+const ENDS = Array.from({ length: 12 }, (_, index) => log.transaction(index + 1).size);
+const RUNS = { seed: 1, numRuns: 100 };
+const offsets = fc.noBias(fc.integer({ min: ENDS[0], max: ENDS.at(-2) }));
+const damages = fc.constantFrom(
+  (at) => log.bytes.subarray(0, at),
+  (at) => log.bytes.fill(0, at, at + 200),
+  (at) => log.bytes.fill(0xa5, at, at + 200),
+);
+
+function aRelayLog(t) {
+  const { folder, path, index } = aDataFolder(t);
+  index(1);
+  const repair = (content, bytes, name = 'relay-log.1') => {
+    writeFileSync(path(1), content);
+    const identity = identityOf(name, statSync(path(1), { bigint: true }));
+    return repairRelayLog(folder, { synced: { identity, bytes } });
+  };
+  return { folder, file: path(1), repair };
+}
+
+it('keeps exactly the transactions before any damage of the unsynced tail', async (t) => {
+  const { folder, repair } = aRelayLog(t);
+  const holds = async (at, unsynced, damage) => {
+    await repair(damage(at), at - unsynced);
+    const count = ENDS.filter((end) => end <= at).length;
+    const { content } = await scanRelayLogs(folder, 'relay-log.index');
+    assert.equal(String(content), `${UUID}:1${count > 1 ? `-${count}` : ''}`);
+  };
+  await fc.assert(fc.asyncProperty(offsets, fc.nat(100), damages, holds), RUNS);
+});
+
+it('reports damage of a synced transaction, and leaves the file unchanged', async (t) => {
+  const { file, repair } = aRelayLog(t);
+  const holds = async (at, damage) => {
+    const synced = ENDS.find((end) => end > at);
+    await assert.rejects(repair(damage(at), synced), { code: 'BINLOG_CORRUPT' });
+    assert.deepEqual(readFileSync(file), damage(at));
+  };
+  await fc.assert(fc.asyncProperty(offsets, damages, holds), RUNS);
+});
+
+it('ignores the synced length of another file', async (t) => {
+  assert.equal(await aRelayLog(t).repair(log.bytes, 2 * log.size, 'relay-log.0'), 0);
+});
