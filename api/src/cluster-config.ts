@@ -193,6 +193,7 @@ const clusterConfigSchema = Type.Object({
   failover: Type.Object({
     enabled: Type.Boolean(),
     delayMs: Type.Integer({ minimum: 0, 'x-radondb-message': 'must be 0 or more' }),
+    immediateOnCrash: Type.Optional(Type.Boolean()),
   }),
   durability: Type.Enum(['standard', 'strict'], { type: 'string' }),
   maxLagMs: Type.Optional(Type.Integer({ minimum: 1 })),

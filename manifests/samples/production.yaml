@@ -40,7 +40,7 @@ spec:
   ha:
     # Replicas sync each transaction to disk before they acknowledge it.
     durability: strict
-    # A network stall of a second causes no failover, but each failover takes 3 s longer.
+    # A network stall of a second causes no failover, but a lost node is replaced 3 s later.
     failover:
       delay: 3s
   # Clients must use TLS. The Secret shop-mysql has the CA certificate.

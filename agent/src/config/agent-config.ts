@@ -1,5 +1,6 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
 
+import type { HaSettings } from '@radondb/api/agent-protocol';
 import type { BackupConfig } from '@radondb/api';
 import type {
   AutoscaleSettings,
@@ -99,7 +100,7 @@ export interface AgentConfig {
   readonly credentialsFile: string;
   /** Only in a pod: where the application's Secret is mounted. */
   readonly applicationFolder?: string;
-  readonly failover: { readonly enabled: boolean; readonly delayMs: number };
+  readonly failover: HaSettings['failover'];
   /** A replica that is further behind is not read from. @default no bound */
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */

@@ -3,6 +3,7 @@
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
 
+import type { HaSettings } from '@radondb/api/agent-protocol';
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
 import { drainTimeMs, type ElectionSettings } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
@@ -14,6 +15,7 @@ import {
   type Primaryship,
   quorumOf,
 } from './cluster-log.ts';
+import { crashDelayMs } from './crash-delay.ts';
 import { patienceWith } from './lateness.ts';
 import { NON_PROMOTABLE_PATIENCE_MS } from './roles.ts';
 import { isMigrating, isStandby } from './site.ts';
@@ -57,7 +59,7 @@ export interface LeaderView {
   /** Epochs begun since the last one that opened. */
   readonly unopenedEpochs: number;
   readonly founding: { readonly clusterId: string; readonly voters: readonly string[] };
-  readonly failover: { readonly enabled: boolean; readonly delayMs: number };
+  readonly failover: HaSettings['failover'];
   readonly election?: ElectionSettings | undefined;
 }
 
@@ -283,7 +285,8 @@ function watchOpen(view: LeaderView, times: CoordinationTimes): LeaderDecision {
       message: `${trouble.cause}; automatic failover is off (spec.ha.failover.enabled): start ${name}, or set it to true to promote another member`,
     };
   }
-  if (trouble.agoMs < view.failover.delayMs) {
+  const hasExited = sight?.health?.mysqld === 'exited' && sight.health.epoch >= view.state.epoch;
+  if (trouble.agoMs < (hasExited ? crashDelayMs(view.failover, view) : view.failover.delayMs)) {
     return {
       do: 'wait',
       reason: 'FailoverDelay',

@@ -1,5 +1,6 @@
 /** What the agent reports about itself: the member report, the probes and the metrics. */
 
+import { crashDelayMs } from '../core/crash-delay.ts';
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
 import type { TaskStatus } from '@radondb/runtime';
@@ -75,6 +76,7 @@ export class Monitor implements MetricsAppDeps {
     });
     const report = {
       ...own,
+      crashDelayMs: crashDelayMs(config.failover, context.cluster),
       ...this.#parts.reported(),
       ...(link && { link }),
       ...(own.draining && { proxyConnections: this.#proxyConnections() }),

@@ -1,5 +1,6 @@
 /** Looks at the room on the member's disk, and stops a primary's writes before there is none: statements then end with an error instead of waiting for ever. */
 
+import { crashDelayMs } from '../core/crash-delay.ts';
 import type { DiskSpace } from '@radondb/runtime/files';
 import { wantedVoters } from '../core/cluster-log.ts';
 import { describeSpace, judgeSpace, type SpaceVerdict } from '../core/disk-space.ts';
@@ -98,7 +99,8 @@ export class SpaceGuard {
   async refuge(): Promise<string | null> {
     const { cluster, config, clock, peers } = this.#context;
     const now = clock.monotonicMs();
-    const { enabled, delayMs } = config.failover;
+    const { enabled } = config.failover;
+    const delayMs = crashDelayMs(config.failover, cluster);
     const mayEnd = this.isStanding() && delayMs < ROOM_IS_SOUGHT_EVERY_MS;
     const mayHandOver = this.#isStopped() && this.#verdict === 'none';
     if (!(mayEnd || mayHandOver) || !enabled || now < this.#askAgainAtMs) return null;

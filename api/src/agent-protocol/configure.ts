@@ -14,7 +14,10 @@ import {
 
 /** What agents decide by; the same for all of a cluster. */
 export interface HaSettings {
-  readonly failover: { readonly enabled: boolean; readonly delayMs: number };
+  readonly failover: {
+readonly enabled: boolean; readonly delayMs: number;
+/** Absent: the delay also applies when mysqld has exited. */
+readonly immediateOnCrash?: boolean };
   /** A replica that is further behind is not read from. */
   readonly maxLagMs: number;
   /** Absent: writes are never throttled. */
@@ -54,7 +57,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
     config: configSchema,
     ha: Type.Optional(
       Type.Object({
-        failover: Type.Object({ enabled: flag, delayMs: count }),
+        failover: Type.Object({ enabled: flag, delayMs: count, immediateOnCrash: Type.Optional(flag) }),
         maxLagMs: count,
         requireTls: Type.Optional(flag),
         readOnly: Type.Optional(flag),

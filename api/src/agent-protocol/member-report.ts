@@ -202,6 +202,8 @@ export interface MemberReport {
   readonly backlog?: Backlog;
   /** How long the last start of mysqld took. */
   readonly startMs?: number;
+  /** How long a failover would wait if the primary's mysqld exited now. Absent: the whole delay. */
+  readonly crashDelayMs?: number;
   /** What flow control adds to each group commit. Absent while it is not active. */
   readonly throttleDelayMs?: number;
   /** Only from replicas of a cluster whose readers are scaled by load. */
@@ -371,6 +373,7 @@ const memberReportSchema = Type.Object({
   commitsHang: Type.Optional(flag),
   backlog: Type.Optional(backlogSchema),
   startMs: Type.Optional(count),
+  crashDelayMs: Type.Optional(count),
   throttleDelayMs: Type.Optional(amount),
   load: Type.Optional(loadSchema),
   draining: Type.Optional(flag),

@@ -15,6 +15,8 @@ export interface VersionedDefaults {
   readonly flowControl: boolean;
   /** The default of `spec.ha.warmReplicas`. */
   readonly warmReplicas: boolean;
+  /** The default of `spec.ha.failover.immediateOnCrash`. */
+  readonly immediateOnCrash: boolean;
   /** The default of `spec.sites.staleReads`. */
   readonly staleReads: boolean;
   /** Whether a cluster without `spec.networkPolicy` has a policy that admits all clients. */
@@ -31,6 +33,7 @@ const FIRST: VersionedDefaults = {
   config: {},
   flowControl: false,
   warmReplicas: false,
+  immediateOnCrash: false,
   staleReads: true,
   openNetworkPolicy: true,
   platformDefaults: false,
@@ -48,6 +51,7 @@ const SECOND: VersionedDefaults = {
   },
   flowControl: true,
   warmReplicas: false,
+  immediateOnCrash: false,
   staleReads: true,
   openNetworkPolicy: false,
   platformDefaults: true,
@@ -62,7 +66,9 @@ const THIRD: VersionedDefaults = {
   plansForWorkers: true,
 };
 
-const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD];
+const FOURTH: VersionedDefaults = { ...THIRD, immediateOnCrash: true };
+
+const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH];
 
 /** The version of a cluster that has none recorded. */
 export const FIRST_DEFAULTS_VERSION = 1;

@@ -55,10 +55,11 @@ export function estimatedFailover(
       mysql?.sqlRunning === true && fencedByHand !== true && !refusesLogins(view, member),
   );
   if (applying.length === 0) return undefined;
-  const delayMs = new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0;
+  const primary = view.members.get(log.primary ?? '');
+  const delayMs = primary?.crashDelayMs ?? (new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0);
   const outageMs = (ms: number): number => Math.round((delayMs + ELECTION_MS + ms) / 100) * 100;
   const drainsMs = applying.map(({ backlog }) => (backlog ? drainTimeMs(backlog) : 0));
-  const startMs = view.members.get(log.primary ?? '')?.startMs ?? Number.POSITIVE_INFINITY;
+  const startMs = primary?.startMs ?? Number.POSITIVE_INFINITY;
   return {
     fastestMs: outageMs(Math.min(...drainsMs, startMs + RECOVERY_MS)),
     slowestMs: outageMs(Math.max(...drainsMs)),

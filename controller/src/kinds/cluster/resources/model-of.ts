@@ -96,6 +96,7 @@ export function modelOf(options: {
     failover: {
       enabled: spec.ha.failover.enabled,
       delayMs: parseDurationMs(spec.ha.failover.delay),
+      ...((spec.ha.failover.immediateOnCrash ?? versionedDefaults(kept.defaultsVersion).immediateOnCrash) && { immediateOnCrash: true }),
     },
     durability: spec.ha.durability,
     logs: logSettingsOf(config, spec.logs),

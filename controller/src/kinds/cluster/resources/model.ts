@@ -1,5 +1,6 @@
 /** Everything that the objects of a cluster are made from: the complete spec, what was decided once and is kept, and the operator's own settings. */
 
+import type { HaSettings } from '@radondb/api/agent-protocol';
 import type { ClusterConfigMember, ClusterRecovery, CompleteMysqlClusterSpec } from '@radondb/api';
 import type {
   AutoscaleSettings,
@@ -59,7 +60,7 @@ export interface ClusterModel {
     readonly className: string | null;
     readonly reclaimPolicy: 'Retain' | 'Delete';
   };
-  readonly failover: { readonly enabled: boolean; readonly delayMs: number };
+  readonly failover: HaSettings['failover'];
   readonly durability: 'standard' | 'strict';
   readonly maxLagMs: number;
   /** Absent: the default log settings. */
