@@ -58,7 +58,7 @@ async function delaysOf(store, timeline, arrivals, periods) {
 
 async function measure(cleanUps: CleanUps) {
   process.env['RADONDB_LOCAL_BACKUPS'] = 'manual';
-  const product = await startProduct(true, cleanUps);
+  const product = await startProduct({}, cleanUps);
   const [primary] = await product.servers();
   await prepare(primary, load.tableSize);
   const status = await product.status();

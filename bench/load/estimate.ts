@@ -88,7 +88,7 @@ async function measure(product: Product, writer: CheckedWriter, name: string, re
 }
 
 async function benchmark(cleanUps: CleanUps): Promise<void> {
-  const product = await startProduct(true, cleanUps);
+  const product = await startProduct({}, cleanUps);
   await prepare((await product.servers())[0], TABLE_SIZE);
   const writer = new CheckedWriter(product.endpoint);
   await writer.createTable();

@@ -4,6 +4,7 @@ import { availableParallelism, cpus, loadavg } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { Profile } from '../../test/support/profile.ts';
 import { CheckedWriter } from './checked-writer.ts';
 import { measureFailover } from './failover.ts';
 import {
@@ -12,6 +13,7 @@ import {
   REPOSITORY,
   runAndCleanUp,
   signalAll,
+  type Subject,
   startBare,
   startProduct,
   waitUntilApplied,
@@ -57,12 +59,16 @@ const runs = whole('runs', values.runs ?? (kind === 'failover' ? '5' : '2'));
 const tableSize = whole('table-size', values['table-size']);
 const rate = whole('rate', values.rate, 0);
 const flowControl = !values['no-flow-control'];
-const file = values.json ?? join(REPOSITORY, `bench/results/load/${kind}.json`);
+const changes = flowControl ? {} : { 'ha.flowControl.enabled': false };
+const profile = new Profile();
+const isProduction = profile.settings === 'production';
+const file = values.json ?? join(REPOSITORY, `bench/results/load/${kind}${isProduction ? '-production' : ''}.json`);
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const results = {
   startedAt: new Date().toISOString(),
   machine: { cores: availableParallelism(), cpu: cpus()[0]?.model, loadBefore: loadavg()[0] },
+  profile: String(profile),
   options: { seconds, tableSize, rate, flowControl, bareSettings: values['bare-setting'] },
   runs: [],
 };
@@ -99,9 +105,9 @@ async function failovers(product: Product): Promise<void> {
   }
 }
 
-/** The agents and the local runtime must not take processor time from the bare servers. */
-async function whileStopped<T>(product: Product, work: () => Promise<T>): Promise<T> {
-  const pids = product.pids();
+/** The agents and the local runtime must not take processor time from the subject that is measured. */
+async function whileStopped<T>(others: readonly Subject[], work: () => Promise<T>): Promise<T> {
+  const pids = others.flatMap((it) => it.pids?.() ?? []);
   signalAll(pids, 'SIGSTOP');
   try {
     return await work();
@@ -112,21 +118,30 @@ async function whileStopped<T>(product: Product, work: () => Promise<T>): Promis
   }
 }
 
-async function throughput(product: Product, cleanUps: CleanUps): Promise<void> {
-  const bare = await startBare(values['bare-setting'], cleanUps);
-  await prepare((await bare.servers())[0], tableSize);
-  await waitUntilApplied(await bare.servers());
+async function withTables<T extends Subject>(subject: T): Promise<T> {
+  await prepare((await subject.servers())[0], tableSize);
+  await waitUntilApplied(await subject.servers());
+  return subject;
+}
+
+async function throughput(cleanUps: CleanUps): Promise<void> {
+  const start = async (durability: string) => await withTables(await startProduct({ ...changes, 'ha.durability': durability }, cleanUps));
+  const subjects = {
+    bare: await withTables(await startBare(values['bare-setting'], cleanUps)),
+    cluster: await start('standard'),
+    ...(isProduction && { strict: await start('strict') }),
+  };
   for (const [load, round] of loads()) {
-    const pair = {};
-    const turns = [
-      async () => (pair.cluster = await measureThroughput(product, load)),
-      async () => (pair.bare = await whileStopped(product, () => measureThroughput(bare, load))),
-    ];
-    for (const turn of round % 2 === 0 ? turns : turns.toReversed()) await turn();
-    const ratio = pair.cluster.sustainedPerSecond / pair.bare.sustainedPerSecond;
-    await save({ workload: load.workload, ratio, ...pair });
+    const measured = {};
+    const turns = Object.entries(subjects);
+    for (const [name, subject] of round % 2 === 0 ? turns : turns.toReversed()) {
+      const others = Object.values(subjects).filter((it) => it !== subject);
+      measured[name] = await whileStopped(others, () => measureThroughput(subject, load));
+    }
+    const ratio = measured.cluster.sustainedPerSecond / measured.bare.sustainedPerSecond;
+    await save({ workload: load.workload, ratio, ...measured });
     print(`${load.workload}: ${Math.round(100 * ratio)} % of the bare servers`);
-    for (const [name, it] of Object.entries(pair)) {
+    for (const [name, it] of Object.entries(measured)) {
       const cpu = Object.entries(it.cpuUsPerTransaction).map(([of, us]) => `${of} ${us}`);
       print(
         `  ${name}: ${it.sustainedPerSecond}/s, applied ${it.drainMs} ms after the load; ` +
@@ -138,10 +153,8 @@ async function throughput(product: Product, cleanUps: CleanUps): Promise<void> {
 
 async function benchmark(cleanUps: CleanUps): Promise<void> {
   print('Starting the servers and loading the tables');
-  const product = await startProduct(flowControl, cleanUps);
-  await prepare((await product.servers())[0], tableSize);
-  await waitUntilApplied(await product.servers());
-  await (kind === 'failover' ? failovers(product) : throughput(product, cleanUps));
+  if (kind === 'throughput') await throughput(cleanUps);
+  else await failovers(await withTables(await startProduct(changes, cleanUps)));
   print(`Saved in ${file}`);
 }
 

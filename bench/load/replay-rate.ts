@@ -45,7 +45,7 @@ const COUNT = `SELECT ${[1, 2, 3, 4].map((it) => `(SELECT COUNT(*) FROM sbtest.s
 /** Takes a backup, runs the load, and suspends the cluster once everything is archived. */
 async function write(cleanUps: CleanUps) {
   process.env['RADONDB_LOCAL_BACKUPS'] = 'manual';
-  const product = await startProduct(true, cleanUps);
+  const product = await startProduct({}, cleanUps);
   await prepare((await product.servers())[0], load.tableSize);
   const [dataFolder] = (await product.status()).members[0].local.dataDir.split('/clusters/');
   const PATH = `${dirname(process.execPath)}:${process.env['PATH']}`;

@@ -8,10 +8,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlClusterStatus } from '@radondb/api';
 import { boxLayout, connectBox } from '@radondb/box';
 import mysql from 'mysql2/promise';
-import { parseDocument } from 'yaml';
+import { Document, parse } from 'yaml';
 import { LocalCluster, radondbProgram } from '../../test/chaos/local-cluster.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';
 import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
+import { Profile } from '../../test/support/profile.ts';
 import type { Login } from './sysbench.ts';
 
 export const REPOSITORY = resolve(import.meta.dirname, '../..');
@@ -69,14 +70,14 @@ export async function waitUntilApplied([primary, ...replicas]: readonly Login[])
   if (answers.some(([{ late }]) => Number(late) !== 0)) throw new Error('a replica is stuck');
 }
 
-/** The sample cluster, as `npm start` runs it. */
-export async function startProduct(flowControl: boolean, cleanUps: CleanUps): Promise<Product> {
+/** The sample cluster with the environment's profile. `changes` are dotted paths below `spec`. */
+export async function startProduct(changes: Record<string, unknown>, cleanUps: CleanUps): Promise<Product> {
   const folder = await mkdtemp(join(tmpdir(), 'radondb-load-'));
   cleanUps.push(async () => await rm(folder, { recursive: true, force: true }));
   const [dataFolder, manifestFile] = [join(folder, 'data'), join(folder, 'cluster.yaml')];
   const sample = join(REPOSITORY, 'manifests/samples/cluster.yaml');
-  const manifest = parseDocument(await readFile(sample, 'utf8'));
-  if (!flowControl) manifest.setIn(['spec', 'ha', 'flowControl', 'enabled'], false);
+  const manifest = new Document(new Profile().over(parse(await readFile(sample, 'utf8'))));
+  for (const [path, value] of Object.entries(changes)) manifest.setIn(['spec', ...path.split('.')], value);
   await writeFile(manifestFile, manifest.toString());
   const cluster = new LocalCluster({
     program: radondbProgram(REPOSITORY),
@@ -138,14 +139,21 @@ const MYSQL_DEFAULTS = [
   'max-connections=151',
 ];
 
-/** A semi-sync primary that waits for one of its two replicas, as durable as the cluster. */
+/** The memory and the workers of the production sample. The dependency history keeps its default. */
+const TUNED = ['innodb-buffer-pool-size=2G', 'innodb-redo-log-capacity=1G', 'replica-parallel-workers=32'];
+
+/** A semi-sync primary that waits for one of its two replicas, as with `durability: standard`. */
 export async function startBare(settings: readonly string[], cleanUps: CleanUps): Promise<Subject> {
   const found = await findRealMysqld();
   if ('reason' in found) throw new Error(found.reason);
-  const myCnf = [...MYSQL_DEFAULTS, ...settings];
+  const profile = new Profile();
+  const isTuned = profile.settings === 'production';
+  const myCnf = [...MYSQL_DEFAULTS, ...(isTuned ? TUNED : []), ...settings];
   const sandbox = await openMysqldSandbox(found.installation, { myCnf });
   cleanUps.push(async () => await sandbox.close());
-  const members = await sandbox.cluster(['a', 'b', 'c']);
+  const { env } = process;
+  process.env = (await profile.up([], env, sandbox.directory)).env;
+  const members = await sandbox.cluster(['a', 'b', 'c']).finally(() => (process.env = env));
   const [primary, ...replicas] = members;
   const account = { user: 'bench', password: randomBytes(12).toString('hex'), database: DATABASE };
   await primary.server.sql.setWaitCount(1);
@@ -155,9 +163,13 @@ export async function startBare(settings: readonly string[], cleanUps: CleanUps)
     const wait = { deadlineMs: READY_MS, signal: AbortSignal.timeout(READY_MS) };
     await server.sql.waitExecuted(executed, wait);
     await server.sql.letReadersIn();
+    if (!isTuned) continue;
+    await server.sql.execute('stop', 'STOP REPLICA');
+    await server.sql.execute('tune', 'CHANGE REPLICATION SOURCE TO REQUIRE_ROW_FORMAT=1, GTID_ONLY=1');
+    await server.sql.follow(primary.source, { acknowledge: true });
   }
   return {
-    servers: async () => members.map(({ config }) => ({ ...account, ...config.listen.mysql })),
+    servers: async () => members.map(({ config }) => ({ ...account, ...config.listen.mysql, ...profile.client })),
     cpuMs: async () => ({
       primary: cpuMsOf([primary.server.pid]),
       replicas: cpuMsOf(replicas.map(({ server }) => server.pid)),

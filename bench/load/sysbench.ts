@@ -1,9 +1,10 @@
 /** Runs sysbench against one server. */
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import mysql from 'mysql2/promise';
 
 export interface Login {
   readonly host: string;
@@ -11,6 +12,7 @@ export interface Login {
   readonly user: string;
   readonly password: string;
   readonly database: string;
+  readonly ssl?: object;
 }
 
 /** The number of client threads that saturates each workload. */
@@ -57,15 +59,26 @@ async function sysbench(login: Login, args: string[], signal?: AbortSignal): Pro
     `--mysql-port=${login.port}`,
     `--mysql-user=${login.user}`,
     `--mysql-db=${login.database}`,
+    `--mysql-ssl=${login.ssl === undefined ? 'off' : 'on'}`,
     '--tables=4',
   ];
   try {
     await writeFile(file, `mysql-password=${login.password}\n`);
-    return (await promisify(execFile)('sysbench', [...common, ...args], { signal })).stdout;
+    if (login.ssl !== undefined) await linkCertificates(login, folder);
+    return (await promisify(execFile)('sysbench', [...common, ...args], { signal, cwd: folder })).stdout;
   } catch (error) {
     if (error.code === 'ENOENT') throw new Error('sysbench is not installed', { cause: error });
     throw new Error(`sysbench failed: ${error.stdout?.slice(-500)}${error.stderr}`);
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
+}
+
+/** For TLS, sysbench needs a client certificate under fixed names. It gets that of the local server. */
+async function linkCertificates(login: Login, folder: string): Promise<void> {
+  const connection = await mysql.createConnection(login);
+  const [[files]] = await connection
+    .query('SELECT @@ssl_ca AS cacert, @@ssl_cert AS `client-cert`, @@ssl_key AS `client-key`')
+    .finally(() => connection.destroy());
+  for (const [name, path] of Object.entries(files)) await symlink(path, join(folder, `${name}.pem`));
 }
