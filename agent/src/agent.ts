@@ -31,6 +31,7 @@ import { peersOf } from './http/peers-of.ts';
 import { keepBacklogAnnotated } from './kube/pod-backlog.ts';
 import { keepPodRoles } from './kube/pod-roles.ts';
 import { keepSilentPodsOut } from './kube/silent-pods.ts';
+import { WriteService } from './kube/write-service.ts';
 import { Link } from './links/link.ts';
 import { LoginCheck } from './logins/login-check.ts';
 import { backlogField, sampleBacklog } from './member/backlog-sampler.ts';
@@ -314,7 +315,7 @@ export class Agent {
   }
 
   #podTasks(): readonly Task[] {
-    const { config, cluster, log, identity } = this.#parts;
+    const { config, cluster, clock, file, log, identity } = this.#parts;
     if (!identity) return [];
     const { lease, memory } = this.#context;
     const routing = { cluster, routes: this.#routes, member: config.member, identity, log };
@@ -326,6 +327,10 @@ export class Agent {
       return names.filter((name) => cluster.state.config.voters.includes(name));
     };
     const deposed = (): string | null => (isServing() ? this.#peerWatch.deposed() : null);
+    const service = !identity.isLocal && {
+      writeService: new WriteService(file, clock),
+      isInWriteService: (name: string): boolean => (name === config.member ? file.record : this.#health.of(name)?.health)?.inWriteService === true,
+    };
     const drainMs = (): number => {
       const { backlog } = backlogField(this.#context);
       return backlog === undefined ? 0 : drainTimeMs(backlog);
@@ -333,7 +338,7 @@ export class Agent {
     return agentTasks(false, {
       'pod-backlog': (signal) => keepBacklogAnnotated({ ...routing, drainMs, signal }),
       'pod-roles': (signal) =>
-        keepPodRoles({ ...routing, holdsLease: () => lease.valid, deposed, signal }),
+        keepPodRoles({ ...routing, ...service, holdsLease: () => lease.valid, deposed, signal }),
       'silent-pods': (signal) => keepSilentPodsOut({ silent, identity, log, signal }),
     });
   }

@@ -23,6 +23,7 @@ import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { BINLOG_SCENARIOS } from './scenarios/binlog.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
+import { DRIVER_SCENARIOS } from './scenarios/drivers.ts';
 import { HOST_SCENARIOS } from './scenarios/hosts.ts';
 import { LIMIT_SCENARIOS } from './scenarios/limits.ts';
 import { LOG_SCENARIOS } from './scenarios/logs.ts';
@@ -47,6 +48,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...BINLOG_SCENARIOS,
   // Before the faults, because a voter that has failed repeatedly waits longer for a switch back.
   ...ROLE_SCENARIOS,
+  ...DRIVER_SCENARIOS,
   ...PROCESS_SCENARIOS,
   ...NODE_SCENARIOS,
   ...STORAGE_SCENARIOS,

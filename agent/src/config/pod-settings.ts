@@ -16,6 +16,8 @@ export interface PodIdentity {
   readonly apiServer: { readonly host: string; readonly port: number };
   /** Folder with `token` and `ca.crt` of the service account. */
   readonly serviceAccountFolder: string;
+  /** The clients of a local cluster connect through a proxy, and not through the Services. */
+  readonly isLocal?: true;
 }
 
 export interface PodSettings {
@@ -112,6 +114,7 @@ function podIdentity(env: NodeJS.ProcessEnv): PodIdentity | null {
     namespace,
     apiServer: { host, port },
     serviceAccountFolder: env['RADONDB_SERVICE_ACCOUNT_DIR'] ?? SERVICE_ACCOUNT_FOLDER,
+    ...(env['RADONDB_ADDRESSES'] !== undefined && { isLocal: true }),
   };
 }
 

@@ -54,6 +54,8 @@ export interface MemberRecord extends UnsoundFields {
   readonly site?: SiteIdentity | undefined;
   /** The relay log may hold unfiltered transactions of a migration's source (M3). Absent: no. */
   readonly followsSource?: boolean;
+  /** `NAME-primary` may lead to this member's pod. Absent: no. */
+  readonly inWriteService?: boolean;
 }
 
 /** The file is not this member's, or cannot be read. The agent does not start on it. */

@@ -11,24 +11,26 @@ import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-
 import type { RouteTable } from '../proxy/route-table.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 import { notReady } from './silent-pods.ts';
+import type { WriteService } from './write-service.ts';
 
 /** Somebody may have edited a label, or a pod may have been made anew. Milliseconds. */
 const REPEAT_MS = 30_000;
 const RETRY_MS = 2_000;
 const DOUBT_MS = 100;
 
-/** Services select by the first two. */
-export type PodRole = 'primary' | 'replica' | 'delayed';
+/** Services select by the first two. Null removes the label. */
+export type PodRole = 'primary' | 'replica' | 'delayed' | null;
 
 /**
- * The labels that this member writes: its own, and as primary everybody's, since a former primary may be unable to. Empty while no
- * primary is open and serves, as far as this member knows: then the last labels stay. So nobody writes who is cut off with an old epoch,
- * or reads the log of old days after its start.
+ * The labels that this member writes: its own, and as the primary those of all voters, because a
+ * former primary may be unable to. It writes none unless it knows of a serving primary, so a member
+ * with an outdated cluster log changes nothing.
  */
 export function rolesToWrite(
   state: ClusterState,
   member: string,
   route: Pick<Route, 'open' | 'epoch' | 'activeSite'>,
+  isInWriteService: (member: string) => boolean = () => false,
 ): ReadonlyMap<string, PodRole> {
   const primary = currentPrimaryship(state)?.primary;
   const serves = route.open && route.epoch === state.epoch;
@@ -38,6 +40,8 @@ export function rolesToWrite(
   const ordered = [...names].sort((a, b) => Number(b === member) - Number(a === member));
   const roleOf = (name: string): PodRole => {
     if (name === primary && route.activeSite === undefined) return 'primary';
+    // It still refuses clients, so it must not enter the read Service.
+    if (isInWriteService(name)) return null;
     return delayOf(state, name) > 0 ? 'delayed' : 'replica';
   };
   return new Map(ordered.map((name) => [name, roleOf(name)]));
@@ -63,14 +67,20 @@ export async function keepPodRoles(options: {
   readonly holdsLease: () => boolean;
   /** The former primary, if it was replaced for its silence and has not been heard since. */
   readonly deposed?: () => string | null;
+  readonly writeService?: WriteService;
+  readonly isInWriteService?: (member: string) => boolean;
   readonly identity: PodIdentity;
   readonly log: Logger;
   readonly signal: AbortSignal;
   readonly patch?: typeof patchPod;
 }): Promise<void> {
   const { cluster, routes, member, holdsLease, identity, log, signal } = options;
-  const { patch = patchPod, deposed = () => null } = options;
-  const wantedNow = () => rolesToWrite(cluster.state, member, routes.current());
+  const { patch = patchPod, deposed = () => null, writeService } = options;
+  const write = ([pod, role]: [string, PodRole]): Promise<void> => {
+ const send = () => patch(identity, rolePatch(pod, role, pod === deposed()), signal);
+ return pod === member && writeService ? writeService.label(role === 'primary', send) : send();
+};
+  const wantedNow = () => rolesToWrite(cluster.state, member, routes.current(), options.isInWriteService);
   const isPrimary = () => currentPrimaryship(cluster.state)?.primary === member;
   let wake = new AbortController();
   let shown = '';
@@ -87,11 +97,7 @@ export async function keepPodRoles(options: {
       // One that was frozen wakes with an old epoch in its mind, and would take the label from the next primary.
       const isInDoubt = isPrimary() && !holdsLease();
       const roles = isInDoubt ? new Map<string, PodRole>() : wantedNow();
-      const results = await Promise.allSettled(
-        [...roles].map(([pod, role]) =>
-          patch(identity, rolePatch(pod, role, pod === deposed()), signal),
-        ),
-      );
+      const results = await Promise.allSettled([...roles].map(write));
       const failed = results.find((result) => result.status === 'rejected');
       if (failed !== undefined && !signal.aborted)
         log[wasWritten ? 'warn' : 'debug'](
@@ -99,7 +105,8 @@ export async function keepPodRoles(options: {
           'cannot update the role label of a pod, so Services may have wrong endpoints; retrying',
         );
       wasWritten = failed === undefined;
-      const againMs = failed === undefined ? REPEAT_MS : RETRY_MS;
+      const dueMs = Math.max(DOUBT_MS, writeService?.remainingMs() ?? REPEAT_MS);
+      const againMs = failed === undefined ? dueMs : RETRY_MS;
       await pause(isInDoubt ? DOUBT_MS : againMs, undefined, {
         signal: AbortSignal.any([signal, wake.signal]),
       }).catch(() => {});

@@ -59,6 +59,7 @@ export function describeHealth(
     serving: memory.mysqld.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
     ...(isPaused(context) && { paused: true }),
+    ...(file.record.inWriteService === true && { inWriteService: true }),
     ...(memory.rebuild.isCloning ? { clones: true } : {}),
     ...(isDraining(context) && { draining: true }),
     ...(isHanging(context) ? { hangs: true } : {}),

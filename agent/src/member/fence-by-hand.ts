@@ -2,7 +2,6 @@
  * A person takes a replica out of service: clients are kept out and nobody elects it, until they let it go. It goes on following and
  * acknowledging, so no acknowledged write depends on it (I1 to I5 know nothing of it); what it costs is a candidate.
  */
-import type { MemberStep } from '../core/member-step.ts';
 import { isElected, type MemberContext } from './context.ts';
 import { shutOut } from './disconnect.ts';
 
@@ -36,10 +35,4 @@ export async function fenceByHand(context: MemberContext, fenced: boolean): Prom
 /** Whoever is elected all the same, having answered before it was fenced, serves: the cluster takes writes first of all. */
 export function isFencedByHand(context: MemberContext): boolean {
   return context.file.record.fencedByHand === true && !isElected(context);
-}
-
-/** Everything that a replica does but the last: clients are not let in. */
-export function keptOut(step: MemberStep, context: MemberContext): MemberStep {
-  if (step.do !== 'open-for-reads' || !isFencedByHand(context)) return step;
-  return { do: 'rest', state: 'fenced', why: FENCED_BY_HAND };
 }
