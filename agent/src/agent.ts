@@ -329,7 +329,9 @@ export class Agent {
     const deposed = (): string | null => (isServing() ? this.#peerWatch.deposed() : null);
     const service = !identity.isLocal && {
       writeService: new WriteService(file, clock),
-      isInWriteService: (name: string): boolean => (name === config.member ? file.record : this.#health.of(name)?.health)?.inWriteService === true,
+      isInWriteService: (name: string): boolean =>
+        (name === config.member ? file.record : this.#health.of(name)?.health)?.inWriteService ===
+        true,
     };
     const drainMs = (): number => {
       const { backlog } = backlogField(this.#context);

@@ -36,7 +36,10 @@ test('the estimated failover time spans the replicas and includes the failover d
   assert.deepEqual(statusWith(replicas).estimatedFailover, { fastestMs: 800, slowestMs: 12_300 });
   const delayed = statusWith(replicas, { ha: { failover: { delay: '5s' } } });
   assert.deepEqual(delayed.estimatedFailover, { fastestMs: 5_800, slowestMs: 17_300 });
-  const immediate = statusWith(replicas, { ha: { failover: { delay: '5s' } }, primary: { crashDelayMs: 0 } });
+  const immediate = statusWith(replicas, {
+    ha: { failover: { delay: '5s' } },
+    primary: { crashDelayMs: 0 },
+  });
   assert.deepEqual(immediate.estimatedFailover, { fastestMs: 800, slowestMs: 12_300 });
 });
 

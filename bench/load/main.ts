@@ -12,8 +12,8 @@ import {
   type Product,
   REPOSITORY,
   runAndCleanUp,
-  signalAll,
   type Subject,
+  signalAll,
   startBare,
   startProduct,
   waitUntilApplied,
@@ -62,7 +62,9 @@ const flowControl = !values['no-flow-control'];
 const changes = flowControl ? {} : { 'ha.flowControl.enabled': false };
 const profile = new Profile();
 const isProduction = profile.settings === 'production';
-const file = values.json ?? join(REPOSITORY, `bench/results/load/${kind}${isProduction ? '-production' : ''}.json`);
+const file =
+  values.json ??
+  join(REPOSITORY, `bench/results/load/${kind}${isProduction ? '-production' : ''}.json`);
 
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
 const results = {
@@ -125,7 +127,8 @@ async function withTables<T extends Subject>(subject: T): Promise<T> {
 }
 
 async function throughput(cleanUps: CleanUps): Promise<void> {
-  const start = async (durability: string) => await withTables(await startProduct({ ...changes, 'ha.durability': durability }, cleanUps));
+  const start = async (durability: string) =>
+    await withTables(await startProduct({ ...changes, 'ha.durability': durability }, cleanUps));
   const subjects = {
     bare: await withTables(await startBare(values['bare-setting'], cleanUps)),
     cluster: await start('standard'),

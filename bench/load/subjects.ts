@@ -71,13 +71,17 @@ export async function waitUntilApplied([primary, ...replicas]: readonly Login[])
 }
 
 /** The sample cluster with the environment's profile. `changes` are dotted paths below `spec`. */
-export async function startProduct(changes: Record<string, unknown>, cleanUps: CleanUps): Promise<Product> {
+export async function startProduct(
+  changes: Record<string, unknown>,
+  cleanUps: CleanUps,
+): Promise<Product> {
   const folder = await mkdtemp(join(tmpdir(), 'radondb-load-'));
   cleanUps.push(async () => await rm(folder, { recursive: true, force: true }));
   const [dataFolder, manifestFile] = [join(folder, 'data'), join(folder, 'cluster.yaml')];
   const sample = join(REPOSITORY, 'manifests/samples/cluster.yaml');
   const manifest = new Document(new Profile().over(parse(await readFile(sample, 'utf8'))));
-  for (const [path, value] of Object.entries(changes)) manifest.setIn(['spec', ...path.split('.')], value);
+  for (const [path, value] of Object.entries(changes))
+    manifest.setIn(['spec', ...path.split('.')], value);
   await writeFile(manifestFile, manifest.toString());
   const cluster = new LocalCluster({
     program: radondbProgram(REPOSITORY),
@@ -140,7 +144,11 @@ const MYSQL_DEFAULTS = [
 ];
 
 /** The memory and the workers of the production sample. The dependency history keeps its default. */
-const TUNED = ['innodb-buffer-pool-size=2G', 'innodb-redo-log-capacity=1G', 'replica-parallel-workers=32'];
+const TUNED = [
+  'innodb-buffer-pool-size=2G',
+  'innodb-redo-log-capacity=1G',
+  'replica-parallel-workers=32',
+];
 
 /** A semi-sync primary that waits for one of its two replicas, as with `durability: standard`. */
 export async function startBare(settings: readonly string[], cleanUps: CleanUps): Promise<Subject> {
@@ -165,11 +173,15 @@ export async function startBare(settings: readonly string[], cleanUps: CleanUps)
     await server.sql.letReadersIn();
     if (!isTuned) continue;
     await server.sql.execute('stop', 'STOP REPLICA');
-    await server.sql.execute('tune', 'CHANGE REPLICATION SOURCE TO REQUIRE_ROW_FORMAT=1, GTID_ONLY=1');
+    await server.sql.execute(
+      'tune',
+      'CHANGE REPLICATION SOURCE TO REQUIRE_ROW_FORMAT=1, GTID_ONLY=1',
+    );
     await server.sql.follow(primary.source, { acknowledge: true });
   }
   return {
-    servers: async () => members.map(({ config }) => ({ ...account, ...config.listen.mysql, ...profile.client })),
+    servers: async () =>
+      members.map(({ config }) => ({ ...account, ...config.listen.mysql, ...profile.client })),
     cpuMs: async () => ({
       primary: cpuMsOf([primary.server.pid]),
       replicas: cpuMsOf(replicas.map(({ server }) => server.pid)),

@@ -65,7 +65,8 @@ async function sysbench(login: Login, args: string[], signal?: AbortSignal): Pro
   try {
     await writeFile(file, `mysql-password=${login.password}\n`);
     if (login.ssl !== undefined) await linkCertificates(login, folder);
-    return (await promisify(execFile)('sysbench', [...common, ...args], { signal, cwd: folder })).stdout;
+    return (await promisify(execFile)('sysbench', [...common, ...args], { signal, cwd: folder }))
+      .stdout;
   } catch (error) {
     if (error.code === 'ENOENT') throw new Error('sysbench is not installed', { cause: error });
     throw new Error(`sysbench failed: ${error.stdout?.slice(-500)}${error.stderr}`);
@@ -80,5 +81,6 @@ async function linkCertificates(login: Login, folder: string): Promise<void> {
   const [[files]] = await connection
     .query('SELECT @@ssl_ca AS cacert, @@ssl_cert AS `client-cert`, @@ssl_key AS `client-key`')
     .finally(() => connection.destroy());
-  for (const [name, path] of Object.entries(files)) await symlink(path, join(folder, `${name}.pem`));
+  for (const [name, path] of Object.entries(files))
+    await symlink(path, join(folder, `${name}.pem`));
 }

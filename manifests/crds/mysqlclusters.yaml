@@ -605,6 +605,9 @@ spec:
                             - rule: "!self.matches('^([0-9]{1,6}(ms|s|m|h)){1,4}$') || duration(self) <= duration('1h')"
                               message: "must be at most 1h: to disable automatic failover, set spec.ha.failover.enabled to false"
                               reason: FieldValueInvalid
+                        immediateOnCrash:
+                          type: boolean
+                          description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed."
                     flowControl:
                       type: object
                       description: Limits the backlog of the replicas, and thereby the failover time.

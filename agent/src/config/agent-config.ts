@@ -1,11 +1,11 @@
 /** What an agent is told when it starts: one JSON file, written by the box locally and from a ConfigMap and the pod's own fields on Kubernetes. */
 
-import type { HaSettings } from '@radondb/api/agent-protocol';
 import type { BackupConfig } from '@radondb/api';
 import type {
   AutoscaleSettings,
   BinlogRetention,
   ElectionSettings,
+  HaSettings,
   SiteSettings,
   WantedMember,
 } from '@radondb/api/agent-protocol';

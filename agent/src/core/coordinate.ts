@@ -3,8 +3,8 @@
  * promises, hand leadership to the primary. Pure: the shell (agent/src/cluster/coordinator.ts) gathers the view and acts.
  */
 
-import type { HaSettings } from '@radondb/api/agent-protocol';
 import { type MemberHealth, seriesDiffer } from '@radondb/api';
+import type { HaSettings } from '@radondb/api/agent-protocol';
 import { drainTimeMs, type ElectionSettings } from '@radondb/api/agent-protocol';
 import { assertNever } from '@radondb/runtime';
 import { type Choice, choosePrimary, copierOf, type Promised } from './choose.ts';

@@ -77,10 +77,11 @@ export async function keepPodRoles(options: {
   const { cluster, routes, member, holdsLease, identity, log, signal } = options;
   const { patch = patchPod, deposed = () => null, writeService } = options;
   const write = ([pod, role]: [string, PodRole]): Promise<void> => {
- const send = () => patch(identity, rolePatch(pod, role, pod === deposed()), signal);
- return pod === member && writeService ? writeService.label(role === 'primary', send) : send();
-};
-  const wantedNow = () => rolesToWrite(cluster.state, member, routes.current(), options.isInWriteService);
+    const send = () => patch(identity, rolePatch(pod, role, pod === deposed()), signal);
+    return pod === member && writeService ? writeService.label(role === 'primary', send) : send();
+  };
+  const wantedNow = () =>
+    rolesToWrite(cluster.state, member, routes.current(), options.isInWriteService);
   const isPrimary = () => currentPrimaryship(cluster.state)?.primary === member;
   let wake = new AbortController();
   let shown = '';

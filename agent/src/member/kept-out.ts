@@ -11,6 +11,7 @@ export function keptOut(step: MemberStep, context: MemberContext): MemberStep {
   if (isFencedByHand(context)) return { do: 'rest', state: 'fenced', why: FENCED_BY_HAND };
   if (context.file.record.inWriteService !== true) return step;
   const state = context.cluster.phaseForMs < USUAL_WAIT_MS ? 'following' : 'fenced';
-  const why = 'refusing clients until its pod has left the write Service, which needs the Kubernetes API';
+  const why =
+    'refusing clients until its pod has left the write Service, which needs the Kubernetes API';
   return { do: 'rest', state, why };
 }

@@ -1,9 +1,9 @@
 /** What the agent reports about itself: the member report, the probes and the metrics. */
 
-import { crashDelayMs } from '../core/crash-delay.ts';
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
 import type { TaskStatus } from '@radondb/runtime';
+import { crashDelayMs } from '../core/crash-delay.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
 import { createSiteMetrics } from '../links/metrics.ts';
 import type { AgentMetrics } from '../metrics/agent-metrics.ts';

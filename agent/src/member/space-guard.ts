@@ -1,8 +1,8 @@
 /** Looks at the room on the member's disk, and stops a primary's writes before there is none: statements then end with an error instead of waiting for ever. */
 
-import { crashDelayMs } from '../core/crash-delay.ts';
 import type { DiskSpace } from '@radondb/runtime/files';
 import { wantedVoters } from '../core/cluster-log.ts';
+import { crashDelayMs } from '../core/crash-delay.ts';
 import { describeSpace, judgeSpace, type SpaceVerdict } from '../core/disk-space.ts';
 import {
   holdsNow,

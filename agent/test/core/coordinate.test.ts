@@ -156,12 +156,19 @@ suite('the leader of an open cluster', () => {
 
   test('immediateOnCrash skips the delay only for an exit that does not follow a failover', () => {
     const failover = { enabled: true, delayMs: 3_000, immediateOnCrash: true };
-    const decide = (sight, change = {}) => because(coordinate(whenA({ notServingMs: 10, ...sight }, { failover, ...change })));
+    const decide = (sight, change = {}) =>
+      because(coordinate(whenA({ notServingMs: 10, ...sight }, { failover, ...change })));
     const exited = { health: aHealth({ mysqld: 'exited' }) };
     assert.match(decide(exited, { phaseForMs: 1_000 }), /^revoke/);
-    for (const sight of [{ health: aHealth({ mysqld: 'hung' }) }, { silentMs: 2_000 }, { disconnectedMs: 500 }, { silentMs: 2_000, health: aHealth({ mysqld: 'exited', epoch: 0 }) }])
+    for (const sight of [
+      { health: aHealth({ mysqld: 'hung' }) },
+      { silentMs: 2_000 },
+      { disconnectedMs: 500 },
+      { silentMs: 2_000, health: aHealth({ mysqld: 'exited', epoch: 0 }) },
+    ])
       assert.equal(decide(sight), 'FailoverDelay');
-    const after = (kind, phaseForMs) => decide(exited, { state: { ...anOpenCluster(), failovers: [{ kind }] }, phaseForMs });
+    const after = (kind, phaseForMs) =>
+      decide(exited, { state: { ...anOpenCluster(), failovers: [{ kind }] }, phaseForMs });
     assert.equal(after('failover', 59_000), 'FailoverDelay');
     assert.match(after('failover', 61_000), /^revoke/);
     assert.match(after('switchover', 1_000), /^revoke/);

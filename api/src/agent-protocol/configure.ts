@@ -15,9 +15,11 @@ import {
 /** What agents decide by; the same for all of a cluster. */
 export interface HaSettings {
   readonly failover: {
-readonly enabled: boolean; readonly delayMs: number;
-/** Absent: the delay also applies when mysqld has exited. */
-readonly immediateOnCrash?: boolean };
+    readonly enabled: boolean;
+    readonly delayMs: number;
+    /** Absent: the delay also applies when mysqld has exited. */
+    readonly immediateOnCrash?: boolean;
+  };
   /** A replica that is further behind is not read from. */
   readonly maxLagMs: number;
   /** Absent: writes are never throttled. */
@@ -57,7 +59,11 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
     config: configSchema,
     ha: Type.Optional(
       Type.Object({
-        failover: Type.Object({ enabled: flag, delayMs: count, immediateOnCrash: Type.Optional(flag) }),
+        failover: Type.Object({
+          enabled: flag,
+          delayMs: count,
+          immediateOnCrash: Type.Optional(flag),
+        }),
         maxLagMs: count,
         requireTls: Type.Optional(flag),
         readOnly: Type.Optional(flag),

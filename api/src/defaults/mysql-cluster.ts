@@ -61,7 +61,11 @@ export interface CompleteMysqlClusterSpec {
   /** Its defaults depend on the cluster's age; see versions.ts. */
   readonly binlog?: BinlogSpec;
   readonly ha: {
-    readonly failover: { readonly enabled: boolean; readonly delay: string; readonly immediateOnCrash?: boolean };
+    readonly failover: {
+      readonly enabled: boolean;
+      readonly delay: string;
+      readonly immediateOnCrash?: boolean;
+    };
     readonly durability: 'standard' | 'strict';
     /** Its defaults depend on the cluster's age; see versions.ts. */
     readonly flowControl?: { readonly enabled?: boolean; readonly maxCatchUp?: string };

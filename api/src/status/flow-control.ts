@@ -56,7 +56,9 @@ export function estimatedFailover(
   );
   if (applying.length === 0) return undefined;
   const primary = view.members.get(log.primary ?? '');
-  const delayMs = primary?.crashDelayMs ?? (new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0);
+  const delayMs =
+    primary?.crashDelayMs ??
+    (new RegExp(DURATION_PATTERN).test(delay) ? parseDurationMs(delay) : 0);
   const outageMs = (ms: number): number => Math.round((delayMs + ELECTION_MS + ms) / 100) * 100;
   const drainsMs = applying.map(({ backlog }) => (backlog ? drainTimeMs(backlog) : 0));
   const startMs = primary?.startMs ?? Number.POSITIVE_INFINITY;

@@ -72,9 +72,12 @@ const failoverSchema = Type.Object(
       }),
     ),
     delay: Type.Optional(durationSchema),
-    immediateOnCrash: Type.Optional(Type.Boolean({
-      description: "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed.",
-    })),
+    immediateOnCrash: Type.Optional(
+      Type.Boolean({
+        description:
+          "Whether the delay is skipped when the primary's mysqld has exited, unless there was a failover in the last minute. Default: true, except for clusters created before this field existed.",
+      }),
+    ),
   },
   { ...closed, description: 'Automatic failover settings.' },
 );

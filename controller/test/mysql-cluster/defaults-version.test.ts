@@ -84,7 +84,10 @@ suite('versioned defaults', () => {
   });
 
   test('only a new cluster skips the delay after a crash, and changing that restarts nothing', async () => {
-    for (const [make, byDefault] of [[aRunningCluster, true], [anEarlierCluster, undefined]] as const) {
+    for (const [make, byDefault] of [
+      [aRunningCluster, true],
+      [anEarlierCluster, undefined],
+    ] as const) {
       const world = await make();
       assert.equal(configOf(world).failover.immediateOnCrash, byDefault);
       world.spec({ ha: { failover: { immediateOnCrash: !byDefault } } });

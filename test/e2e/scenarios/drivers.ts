@@ -30,13 +30,27 @@ export const DRIVER_SCENARIOS: readonly Scenario[] = [
       const stop = new AbortController();
       const written = NAMES.map(() => 0);
       const errors = new Set<string>();
-      const report = (id, outcome, text) => outcome === 'ok' ? (written[id] += 1) : errors.add(`${NAMES[id]}: ${text.replaceAll(/ at line \d+/g, '').slice(0, 160)}`);
-      const run = { caFile, trustStore: '', mysql: (await findRealMysqld()).installation.mysql, signal: stop.signal, report };
+      const report = (id, outcome, text) => {
+        if (outcome === 'ok') written[id] += 1;
+        else errors.add(`${NAMES[id]}: ${text.replaceAll(/ at line \d+/g, '').slice(0, 160)}`);
+      };
+      const run = {
+        caFile,
+        trustStore: '',
+        mysql: (await findRealMysqld()).installation.mysql,
+        signal: stop.signal,
+        report,
+      };
       const allWrite = async () => {
         const before = [...written];
-        await eventually('every driver writes', () => written.every((n, id) => n > before[id] + 5), { explain: () => [...errors] });
+        await eventually(
+          'every driver writes',
+          () => written.every((n, id) => n > before[id] + 5),
+          { explain: () => [...errors] },
+        );
       };
-      const status = async () => JSON.parse(await mysql.kubectl(['get', 'myc', mysql.name, '-o', 'json'])).status;
+      const status = async () =>
+        JSON.parse(await mysql.kubectl(['get', 'myc', mysql.name, '-o', 'json'])).status;
       try {
         for (const [id, name] of NAMES.entries())
           DRIVERS[name].start([{ id, settings: 'default', port: relay.port, ...login }], run);
@@ -47,16 +61,30 @@ export const DRIVER_SCENARIOS: readonly Scenario[] = [
           const { containerId } = pods.find(({ name }) => name === primary);
           const target = pods.find(({ name }) => name !== primary).name;
           if (event === 'crash') process.kill(processesOf(containerId).mysqld, 'SIGKILL');
-          else await mysql.kubectl(['annotate', '--overwrite', 'myc', mysql.name, `radondb.com/switchover=drivers-${epoch} to=${target}`]);
+          else
+            await mysql.kubectl([
+              'annotate',
+              '--overwrite',
+              'myc',
+              mysql.name,
+              `radondb.com/switchover=drivers-${epoch} to=${target}`,
+            ]);
           await eventually(event, async () => (await status()).epoch > epoch, { everyMs: 500 });
           await whole();
           await allWrite();
-          const readable = ['wait', `pod/${primary}`, '--for=jsonpath={.metadata.labels.radondb\\.com/role}'];
+          const readable = [
+            'wait',
+            `pod/${primary}`,
+            '--for=jsonpath={.metadata.labels.radondb\\.com/role}',
+          ];
           await mysql.kubectl(readable);
           say(`${NAMES.join(', ')} write after the ${event} of ${primary}`);
         }
         for (const error of errors) say(error);
-        assert.deepEqual([...errors].filter((it) => /read-only/.test(it)), []);
+        assert.deepEqual(
+          [...errors].filter((it) => /read-only/.test(it)),
+          [],
+        );
       } finally {
         stop.abort();
         relay.close();

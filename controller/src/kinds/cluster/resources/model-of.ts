@@ -96,7 +96,8 @@ export function modelOf(options: {
     failover: {
       enabled: spec.ha.failover.enabled,
       delayMs: parseDurationMs(spec.ha.failover.delay),
-      ...((spec.ha.failover.immediateOnCrash ?? versionedDefaults(kept.defaultsVersion).immediateOnCrash) && { immediateOnCrash: true }),
+      ...((spec.ha.failover.immediateOnCrash ??
+        versionedDefaults(kept.defaultsVersion).immediateOnCrash) && { immediateOnCrash: true }),
     },
     durability: spec.ha.durability,
     logs: logSettingsOf(config, spec.logs),

@@ -1,11 +1,11 @@
 /** Everything that the objects of a cluster are made from: the complete spec, what was decided once and is kept, and the operator's own settings. */
 
-import type { HaSettings } from '@radondb/api/agent-protocol';
 import type { ClusterConfigMember, ClusterRecovery, CompleteMysqlClusterSpec } from '@radondb/api';
 import type {
   AutoscaleSettings,
   BinlogRetention,
   ElectionSettings,
+  HaSettings,
 } from '@radondb/api/agent-protocol';
 import type { LogSettings } from '@radondb/api/logs';
 import type { ClusterBackupSpec, ExporterSpec, Sites } from '@radondb/api/v1';
