@@ -1,10 +1,10 @@
 /** How this process connects to a member. */
-import type { PeerCertificate } from 'node:tls';
+import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
 import { parseCommonName } from './caller.ts';
 import type { TlsMaterial } from './tls-files.ts';
 
-export interface TlsClientOptions extends TlsMaterial {
-  readonly minVersion: 'TLSv1.3';
+export interface TlsClientOptions {
+  readonly secureContext: SecureContext;
   readonly rejectUnauthorized: true;
   readonly servername: string;
   checkServerIdentity(host: string, certificate: PeerCertificate): Error | undefined;
@@ -16,8 +16,8 @@ export interface TlsClientOptions extends TlsMaterial {
  */
 export function tlsForPeer(material: TlsMaterial, member: string): TlsClientOptions {
   return {
-    ...material,
-    minVersion: 'TLSv1.3',
+    // With PEM options, Node parses them for each connection and hashes them for each request.
+    secureContext: createSecureContext({ ...material, minVersion: 'TLSv1.3' }),
     rejectUnauthorized: true,
     servername: member,
     checkServerIdentity(_host, certificate) {

@@ -42,8 +42,7 @@ export class Pulse {
   }
 
   async run(signal: AbortSignal): Promise<void> {
-    const looking = setInterval(() => this.#look(), LOOK_EVERY_MS);
-    void aborted(signal).then(() => clearInterval(looking));
+    this.#lookWhileElected(signal);
     const { clock } = this.#context;
     await Promise.all([
       this.#every(ANSWER_EVERY_MS, signal, async () => {
@@ -58,6 +57,18 @@ export class Pulse {
       }),
       this.#every(CLOSING_EVERY_MS, signal, async () => await this.#endClosing()),
     ]);
+  }
+
+  /** On a replica, this timer would cause a third of the agent's wake-ups. */
+  #lookWhileElected(signal: AbortSignal): void {
+    let timer: NodeJS.Timeout | undefined;
+    const adjust = (): void => {
+      clearInterval(timer);
+      if (isElected(this.#context) && !signal.aborted)
+        timer = setInterval(() => this.#look(), LOOK_EVERY_MS);
+    };
+    adjust();
+    void aborted(signal).then(this.#context.cluster.subscribe(adjust)).then(adjust);
   }
 
   /** Whoever is to elect another primary hears of it at once; this member's own promise waits until the process is gone. */

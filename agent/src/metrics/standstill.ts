@@ -2,9 +2,10 @@
  * Says when this agent stood still, and why: a lease that lapses, or a failover that no fault explains, may come from it. Its event loop worked, or was not
  * given a processor, or waited within a call, for a disk as a rule.
  */
-import { readFileSync } from 'node:fs';
 import type { Logger } from '@radondb/runtime';
+import { procFileReader } from '@radondb/runtime/files';
 
+const readProcFile = procFileReader();
 const LOOK_EVERY_MS = 50;
 const WORTH_TELLING_MS = 250;
 
@@ -58,12 +59,8 @@ export function processorMs(): number | null {
 
 /** Null where the kernel does not count (proc(5), `schedstat`: nanoseconds run, nanoseconds waited, turns). */
 function readThreadTimes(): ThreadTimes | null {
-  try {
-    const [ran, waited] = readFileSync('/proc/self/schedstat', 'latin1').split(' ').map(Number);
-    return ran === undefined || waited === undefined
-      ? null
-      : { ranMs: ran / 1e6, waitedMs: waited / 1e6 };
-  } catch {
-    return null;
-  }
+  const [ran, waited] = readProcFile('/proc/self/schedstat')?.split(' ').map(Number) ?? [];
+  return ran === undefined || waited === undefined
+    ? null
+    : { ranMs: ran / 1e6, waitedMs: waited / 1e6 };
 }

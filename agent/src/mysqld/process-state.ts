@@ -1,5 +1,7 @@
-import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { procFileReader } from '@radondb/runtime/files';
+
+const readProcFile = procFileReader();
 
 /** Whether the kernel says of a process that it is stopped or traced (proc(5), third field of `stat`). False when it is gone. */
 export async function isStoppedProcess(pid: number): Promise<boolean> {
@@ -17,15 +19,12 @@ const EXITING = 0x4;
 const KILL_PENDING = 1 << (9 - 1);
 
 /**
- * Whether a process was killed, also while its parent has not been told: the kernel frees its memory before that, and a mysqld's takes 70 to 90 ms.
- * Asked often: one small read, of its first thread alone. False when nothing is known of it.
+ * Whether a process was killed. Its parent is told only after the kernel has freed its memory, which
+ * takes 70 to 90 ms for mysqld. Returns false if the process is unknown.
  */
 export function isEndingProcess(pid: number): boolean {
-  try {
-    return isEnding(readFileSync(`/proc/${pid}/task/${pid}/stat`, 'latin1'));
-  } catch {
-    return false;
-  }
+  const stat = readProcFile(`/proc/${pid}/task/${pid}/stat`);
+  return stat !== null && isEnding(stat);
 }
 
 /**

@@ -3,7 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { RELAY_LOG_INDEX, readLogIndex } from '@radondb/mysql/binlog';
 import { isMissing } from '@radondb/runtime/files';
 
-const LOOK_MS = 250;
+const LOOK_MS = { growing: 250, idle: 1_000 };
 /** Less than that is on a disk in no time. */
 const MUCH_BYTES = 1_048_576;
 
@@ -16,6 +16,7 @@ export class RelayWriteback {
   readonly #write: (file: string) => Promise<void>;
   #file = '';
   #writtenBytes = 0;
+  #seenBytes = 0;
   #hasFailed = false;
 
   constructor(dataFolder: string, write = writeBack) {
@@ -33,6 +34,7 @@ export class RelayWriteback {
     const newest = await newestIn(this.#folder);
     if (newest === null) return;
     const { file, size } = newest;
+    this.#seenBytes = size;
     // A smaller one of that name is another one.
     const isKnown = file === this.#file && size >= this.#writtenBytes;
     if (size - (isKnown ? this.#writtenBytes : 0) < MUCH_BYTES) return;
@@ -48,8 +50,10 @@ export class RelayWriteback {
 
   async follow(signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
+      const before = this.#seenBytes;
       await this.look();
-      await delay(LOOK_MS, undefined, { signal, ref: false }).catch(() => undefined);
+      const waitMs = this.#seenBytes === before ? LOOK_MS.idle : LOOK_MS.growing;
+      await delay(waitMs, undefined, { signal, ref: false }).catch(() => undefined);
     }
   }
 }

@@ -1,3 +1,4 @@
 export * from './disk-space.ts';
 export * from './durable-files.ts';
 export * from './missing.ts';
+export * from './proc-file.ts';
