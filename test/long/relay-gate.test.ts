@@ -17,6 +17,7 @@ import {
   openMysqldSandbox,
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
+import { freePorts } from '../support/ports.ts';
 import { adminOf, answerOf } from '../support/statement.ts';
 
 const found = await findRealMysqld();
@@ -178,6 +179,17 @@ describe('a replica with durability: strict', { skip: found.reason ?? false }, (
     await rm(broken);
     await replica.server.kill();
     assert.equal(await startReportsLoss(), false);
+    await catchesUp();
+  });
+
+  it('names the source that refuses its connection', async () => {
+    const [port] = await freePorts(1);
+    await replica.server.sql.follow({ ...primary.source, port }, { acknowledge: true });
+    const error = await eventually(
+      'an error',
+      async () => (await replica.server.sql.observe()).receiverError,
+    );
+    assert.match(error, new RegExp(`@127.0.0.1:${port}'.*ECONNREFUSED`));
     await catchesUp();
   });
 

@@ -287,7 +287,9 @@ class MysqldServerAdapter implements MysqldServer {
     if (exit.code !== 0) return 'killed';
     // The server closes its relay logs without an fsync; after a clean stop a power loss must not be amnesia (I8).
     await syncTree(this.#layout.data);
-    return this.#writeback.hasFailed ? 'killed' : 'clean';
+    if (this.#writeback.hasFailed) return 'killed';
+    await this.#strict.markComplete();
+    return 'clean';
   }
 
   async keepLogSmall(mostBytes = MOST_LOG_BYTES): Promise<void> {

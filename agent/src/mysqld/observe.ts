@@ -83,6 +83,7 @@ export function observationOf(row: RowDataPacket, gate: RelayGate | null): Mysql
     `${host}:${dialed.port}`,
     `${source.host}:${source.port}`,
   );
+  const cause = behindGate !== null && gate?.connectionError ? ` (${gate.connectionError})` : '';
   const state = receiverState(text(receiver?.['state']));
   const replicaActive = isOn(status['Rpl_semi_sync_replica_status']);
   // The receiver of a migration connects directly, and never acknowledges (M1).
@@ -103,7 +104,7 @@ export function observationOf(row: RowDataPacket, gate: RelayGate | null): Mysql
     receiverError:
       Number(receiver?.['errno'] ?? 0) === 0
         ? null
-        : withoutData(`${receiver?.['errno']}: ${error}`),
+        : withoutData(`${receiver?.['errno']}: ${error}${cause}`),
     applierRunning: row['applier'] === 'ON',
     applierError: applierErrorOf(row),
     lagMs: lagOf(row, host !== ''),

@@ -6,16 +6,15 @@ import { join } from 'node:path';
 import { containsGtids, EMPTY_GTIDS, parseGtidSet, unionGtids } from '@radondb/api/gtid';
 import { BinlogCorruptError } from '@radondb/mysql/binlog';
 import { type Logger, messageOf } from '@radondb/runtime';
-import { removeDurably, writeJsonDurably } from '@radondb/runtime/files';
+import { removeDurably } from '@radondb/runtime/files';
 import type { RecoveryFindings } from '../ports.ts';
 import { RelayGate } from '../relay-gate/gate.ts';
-import { CHECKPOINT_FILE, type Checkpoint, type GateSettings } from '../relay-gate/protocol.ts';
-import { readCheckpoint, repairRelayLog } from '../relay-gate/recover.ts';
+import { CHECKPOINT_FILE, type GateSettings } from '../relay-gate/protocol.ts';
+import { markComplete, readCheckpoint, repairRelayLog } from '../relay-gate/recover.ts';
 import type { MysqldSqlAdapter } from './mysqld-sql.ts';
 
 export class StrictRelayLog {
   readonly #settings: GateSettings;
-  readonly #checkpointFile: string;
   readonly #log: Logger;
   readonly #killServer: () => void;
   #gate: RelayGate | null = null;
@@ -24,7 +23,6 @@ export class StrictRelayLog {
 
   constructor(settings: GateSettings, log: Logger, killServer: () => void) {
     this.#settings = settings;
-    this.#checkpointFile = join(settings.dataFolder, CHECKPOINT_FILE);
     this.#log = log;
     this.#killServer = killServer;
   }
@@ -37,9 +35,8 @@ export class StrictRelayLog {
   /** Call it before the files of a stopped server are read. @throws BinlogCorruptError */
   async repair(): Promise<void> {
     await this.#closed;
-    const { dataFolder } = this.#settings;
-    const checkpoint = await readCheckpoint(dataFolder);
-    const bytes = checkpoint === null ? 0 : await repairRelayLog(dataFolder, checkpoint);
+    const bytes = await repairRelayLog(this.#settings.dataFolder);
+    await this.markComplete();
     if (bytes > 0) this.#log.info({ bytes }, 'removed the unsynced tail of the relay log');
   }
 
@@ -53,12 +50,13 @@ export class StrictRelayLog {
     }
     if (this.#hasUnreportedFailure) await found.onLoss(EMPTY_GTIDS);
     this.#hasUnreportedFailure = false;
-    // mysqld removes an incomplete transaction at startup, which can go below the synced length.
-    const checkpoint = await readCheckpoint(this.#settings.dataFolder);
-    if (checkpoint?.synced !== undefined)
-      await writeJsonDurably(this.#checkpointFile, {
-        route: checkpoint.route,
-      } satisfies Checkpoint);
+    await this.markComplete();
+  }
+
+  /** Call it when mysqld is down and its files are synced. */
+  async markComplete(): Promise<void> {
+    await this.#closed;
+    await markComplete(this.#settings.dataFolder);
   }
 
   /** @param relayed the newest transactions in the relay log before the start, or null if unknown */
@@ -66,7 +64,7 @@ export class StrictRelayLog {
     const checkpoint = await readCheckpoint(this.#settings.dataFolder);
     if (checkpoint !== null) {
       if (relayed !== null) await resetIfApplied(sql, relayed);
-      await removeDurably(this.#checkpointFile);
+      await removeDurably(join(this.#settings.dataFolder, CHECKPOINT_FILE));
     }
     const [row] = await sql.rows('read sync_relay_log', 'SELECT @@GLOBAL.sync_relay_log AS events');
     if (Number(row?.['events']) !== 1) return;

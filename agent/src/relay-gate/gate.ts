@@ -5,7 +5,7 @@
 import { Worker } from 'node:worker_threads';
 import { MysqlUnreachableError } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
-import type { Address, GateCommand, GateRoute, GateSettings } from './protocol.ts';
+import type { Address, GateCommand, GateMessage, GateRoute, GateSettings } from './protocol.ts';
 
 /** In a bundle, this module is part of agent.mjs, and relay-gate.mjs lies beside it. */
 const THREAD = new URL(
@@ -23,12 +23,17 @@ export class RelayGate {
   readonly #waiting = new Map<number, (answer: number | Error) => void>();
   #lastId = 0;
   #ended: Error | null = null;
+  /** Why the source cannot be reached. mysqld sees only that the gate closed its connection. */
+  connectionError: string | null = null;
 
   /** @param onFailure is called if a sync fails or the thread crashes; the gate is then closed */
   constructor(settings: GateSettings, onFailure: (error: unknown) => void) {
     this.#host = settings.host;
     this.#thread = new Worker(THREAD, { workerData: settings, execArgv: [] })
-      .on('message', ({ id, port }: { id: number; port: number }) => this.#waiting.get(id)?.(port))
+      .on('message', (message: GateMessage) => {
+        if ('id' in message) this.#waiting.get(message.id)?.(message.port);
+        else this.connectionError = message.connectionError;
+      })
       .on('error', (error) => {
         this.#ended = new MysqlUnreachableError(`the relay log gate failed: ${messageOf(error)}`);
         onFailure(error);

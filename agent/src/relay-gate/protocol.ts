@@ -26,17 +26,32 @@ export type GateCommand =
   | { readonly do: 'admit'; readonly port: number | null }
   | { readonly do: 'sync' };
 
-/** In the data directory. While it exists, the newest relay log may have an unsynced tail. */
+export type GateMessage =
+  | { readonly id: number; readonly port: number }
+  /** Null: the source has accepted a connection. */
+  | { readonly connectionError: string | null };
+
+/** In the data directory. It exists from the start of a gate until the next start of mysqld. */
 export const CHECKPOINT_FILE = 'radondb-relay-gate.json';
 
 export interface Checkpoint {
   /** At least `bytes` of the relay log with this identity are on the disk. */
   readonly synced?: { readonly identity: string; readonly bytes: number } | undefined;
+  /** All relay logs are on the disk, after a clean shutdown or a repair. */
+  readonly isComplete?: true;
   /** With the same port after a restart, mysqld keeps the relay log of a stopped applier. */
   readonly route?: GateRoute | undefined;
 }
 
-/** mysqld reuses the names of relay logs, and file systems reuse inode numbers. */
-export function identityOf(name: string, file: { ino: bigint; birthtimeNs: bigint }): string {
-  return `${name} ${file.ino} ${file.birthtimeNs}`;
+/** A checkpoint fills one sector, so it is overwritten in place and needs no free space. */
+export function checkpointText(checkpoint: Checkpoint): string {
+  return JSON.stringify(checkpoint).padEnd(512);
+}
+
+/** The magic number of a relay log, and the time at which it was created. */
+export const HEAD_BYTES = 8;
+
+/** mysqld reuses the names of relay logs. Unlike an inode number, the head survives a copy. */
+export function identityOf(name: string, head: Buffer): string {
+  return `${name} ${head.toString('hex', 0, HEAD_BYTES)}`;
 }

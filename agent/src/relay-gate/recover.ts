@@ -1,5 +1,5 @@
 /** Repairs the relay log of a mysqld that ran behind the gate and is down. */
-import { type FileHandle, open } from 'node:fs/promises';
+import { type FileHandle, open, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import {
   BinlogCorruptError,
@@ -10,7 +10,13 @@ import {
   readLogIndex,
 } from '@radondb/mysql/binlog';
 import { nullIfMissing, readText, syncFolder } from '@radondb/runtime/files';
-import { CHECKPOINT_FILE, type Checkpoint, identityOf } from './protocol.ts';
+import {
+  CHECKPOINT_FILE,
+  type Checkpoint,
+  checkpointText,
+  HEAD_BYTES,
+  identityOf,
+} from './protocol.ts';
 
 /** Returns null if the last mysqld did not run behind the gate. */
 export async function readCheckpoint(dataFolder: string): Promise<Checkpoint | null> {
@@ -23,6 +29,20 @@ export async function readCheckpoint(dataFolder: string): Promise<Checkpoint | n
   }
 }
 
+async function writeCheckpoint(dataFolder: string, checkpoint: Checkpoint): Promise<void> {
+  await writeFile(join(dataFolder, CHECKPOINT_FILE), checkpointText(checkpoint), {
+    flag: 'r+',
+    flush: true,
+  });
+}
+
+/** Records that the relay log has no unsynced tail, so that later damage is reported and never cut. */
+export async function markComplete(dataFolder: string): Promise<void> {
+  const checkpoint = await readCheckpoint(dataFolder);
+  if (checkpoint !== null && !checkpoint.isComplete)
+    await writeCheckpoint(dataFolder, { route: checkpoint.route, isComplete: true });
+}
+
 /**
  * Cuts the newest relay log at its first invalid event and syncs the rest, so that its content can
  * be counted. After a power loss, its unsynced tail can have holes and several torn events, none of
@@ -31,23 +51,30 @@ export async function readCheckpoint(dataFolder: string): Promise<Checkpoint | n
  * @returns the number of bytes that were removed
  * @throws BinlogCorruptError if bytes are missing or invalid that were known to be synced (I8)
  */
-export async function repairRelayLog(dataFolder: string, { synced }: Checkpoint): Promise<number> {
+export async function repairRelayLog(dataFolder: string): Promise<number> {
+  const checkpoint = await readCheckpoint(dataFolder);
+  if (checkpoint === null || checkpoint.isComplete) return 0;
   const newest = (await readLogIndex(dataFolder, RELAY_LOG_INDEX)).at(-1);
   if (newest === undefined) return 0;
   await using handle = await open(newest, 'r+').catch(nullIfMissing);
   if (handle === null) return 0;
-  const file = await handle.stat({ bigint: true });
-  const syncedBytes = synced?.identity === identityOf(basename(newest), file) ? synced.bytes : 0;
+  const file = await handle.stat();
+  const { buffer: head } = await handle.read(Buffer.alloc(HEAD_BYTES), { position: 0 });
+  const identity = identityOf(basename(newest), head);
+  const syncedBytes = checkpoint.synced?.identity === identity ? checkpoint.synced.bytes : 0;
   const valid = await readValidPart(newest);
   if (file.size < syncedBytes || (await endOfNextEvent(handle, valid)) <= syncedBytes)
     throw new BinlogCorruptError(newest, valid.bytes, `${syncedBytes} bytes had been synced`);
   // A file without any valid event is left to the ordinary scan, which reports damage.
   if (valid.bytes === 0) return 0;
+  // If this repair is interrupted, the next one must not take the cut for a loss.
+  if (valid.bytes < syncedBytes)
+    await writeCheckpoint(dataFolder, { ...checkpoint, synced: { identity, bytes: valid.bytes } });
   if (valid.bytes < file.size) await handle.truncate(valid.bytes);
   await writeAgain(handle, syncedBytes);
   await handle.datasync();
   await syncFolder(dataFolder);
-  return Number(file.size) - valid.bytes;
+  return file.size - valid.bytes;
 }
 
 interface ValidPart {

@@ -1,7 +1,7 @@
 /** Syncs the relay log of a running mysqld. The calls block, so they belong on the gate's thread. */
 import fs from 'node:fs';
 import { basename, join } from 'node:path';
-import { type Checkpoint, identityOf } from './protocol.ts';
+import { type Checkpoint, HEAD_BYTES, identityOf } from './protocol.ts';
 
 const PREFIX = 'relay-log.';
 const INDEX = `${PREFIX}index`;
@@ -19,14 +19,17 @@ export class RelayLogSyncer {
   #index: (OpenFile & { readonly version: string }) | null = null;
   /** Kept open so that a write error is reported here even if mysqld has seen it first. */
   #newest: OpenFile | null = null;
-  #synced: Checkpoint['synced'];
+  #syncedBytes = 0;
 
   constructor(dataFolder: string) {
     this.#folder = dataFolder;
   }
 
   get synced(): Checkpoint['synced'] {
-    return this.#synced;
+    if (this.#newest === null) return undefined;
+    const head = Buffer.alloc(HEAD_BYTES);
+    fs.readSync(this.#newest.fd, head, { position: 0 });
+    return { identity: identityOf(this.#newest.name, head), bytes: this.#syncedBytes };
   }
 
   /** Makes everything durable that mysqld wrote before this call. After an error, do not retry. */
@@ -37,9 +40,7 @@ export class RelayLogSyncer {
   }
 
   #syncNewest(): void {
-    if (this.#newest === null) return;
-    const file = this.#syncFile(this.#newest);
-    this.#synced = { identity: identityOf(this.#newest.name, file), bytes: Number(file.size) };
+    if (this.#newest !== null) this.#syncedBytes = Number(this.#syncFile(this.#newest).size);
   }
 
   /** After a rotation, purge or reset. It lists the directory, because the index briefly disappears. */

@@ -13,16 +13,15 @@ import { parentPort, workerData } from 'node:worker_threads';
 import {
   type Address,
   CHECKPOINT_FILE,
-  type Checkpoint,
+  checkpointText,
   type GateCommand,
+  type GateMessage,
   type GateRoute,
   type GateSettings,
 } from './protocol.ts';
 import { RelayLogSyncer } from './syncer.ts';
 
 const CHECKPOINT_EVERY_MS = 1_000;
-/** One sector, which is overwritten in place and needs no free space. */
-const CHECKPOINT_BYTES = 512;
 const BUFFER_BYTES = 65_536;
 
 const { dataFolder, host, localAddress } = workerData as GateSettings;
@@ -33,6 +32,8 @@ const sockets = new Set<net.Socket>();
 let admittedPort: number | null = null;
 let lastRoute: GateRoute | undefined;
 let savedCheckpoint = '';
+
+const tell = (message: GateMessage): void => parentPort?.postMessage(message);
 
 function relay(receiver: net.Socket, address: Address): void {
   const buffer = Buffer.allocUnsafe(BUFFER_BYTES);
@@ -52,6 +53,8 @@ function relay(receiver: net.Socket, address: Address): void {
     syncer.sync();
     if (!source.write(bytes)) receiver.pause();
   });
+  source.on('connect', () => tell({ connectionError: null }));
+  source.on('error', (error) => tell({ connectionError: error.message }));
   source.on('drain', () => receiver.resume());
   source.on('close', () => receiver.destroySoon());
   receiver.on('close', () => source.destroy());
@@ -89,9 +92,9 @@ function admit(port: number | null): void {
 }
 
 function saveCheckpoint(): void {
-  const text = JSON.stringify({ synced: syncer.synced, route: lastRoute } satisfies Checkpoint);
+  const text = checkpointText({ synced: syncer.synced, route: lastRoute });
   if (text === savedCheckpoint) return;
-  fs.writeSync(checkpointFd, text.padEnd(CHECKPOINT_BYTES), 0);
+  fs.writeSync(checkpointFd, text, 0);
   fs.fdatasyncSync(checkpointFd);
   savedCheckpoint = text;
 }
@@ -106,7 +109,7 @@ setInterval(() => {
 }, CHECKPOINT_EVERY_MS);
 
 parentPort?.on('message', ({ id, ...command }: GateCommand & { readonly id: number }) => {
-  const answer = (port = 0): void => parentPort?.postMessage({ id, port });
+  const answer = (port = 0): void => tell({ id, port });
   if (command.do === 'listen') return void listen(command.source, command.port).then(answer);
   if (command.do === 'admit') admit(command.port);
   else syncer.sync();

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { it } from 'node:test';
 import { scanRelayLogs } from '@radondb/mysql/binlog';
 import fc from 'fast-check';
 import { LogBuilder, UUID } from '../../../mysql/test/binlog/log-builder.ts';
-import { identityOf } from '../../src/relay-gate/protocol.ts';
-import { repairRelayLog } from '../../src/relay-gate/recover.ts';
+import { CHECKPOINT_FILE, checkpointText, identityOf } from '../../src/relay-gate/protocol.ts';
+import { markComplete, repairRelayLog } from '../../src/relay-gate/recover.ts';
 import { aDataFolder } from './a-folder.ts';
 
 const log = new LogBuilder().format().previous([]);
@@ -22,9 +22,12 @@ function aRelayLog(t) {
   const { folder, path, index } = aDataFolder(t);
   index(1);
   const repair = (content, bytes, name = 'relay-log.1') => {
+    // A new file, as in a copy of the volume.
+    rmSync(path(1), { force: true });
     writeFileSync(path(1), content);
-    const identity = identityOf(name, statSync(path(1), { bigint: true }));
-    return repairRelayLog(folder, { synced: { identity, bytes } });
+    const synced = { identity: identityOf(name, log.bytes), bytes };
+    writeFileSync(`${folder}/${CHECKPOINT_FILE}`, checkpointText({ synced }));
+    return repairRelayLog(folder);
   };
   return { folder, file: path(1), repair };
 }
@@ -33,6 +36,7 @@ it('keeps exactly the transactions before any damage of the unsynced tail', asyn
   const { folder, repair } = aRelayLog(t);
   const holds = async (at, unsynced, damage) => {
     await repair(damage(at), at - unsynced);
+    assert.equal(await repairRelayLog(folder), 0, 'a second repair finds nothing');
     const count = ENDS.filter((end) => end <= at).length;
     const { content } = await scanRelayLogs(folder, 'relay-log.index');
     assert.equal(String(content), `${UUID}:1${count > 1 ? `-${count}` : ''}`);
@@ -52,4 +56,13 @@ it('reports damage of a synced transaction, and leaves the file unchanged', asyn
 
 it('ignores the synced length of another file', async (t) => {
   assert.equal(await aRelayLog(t).repair(log.bytes, 2 * log.size, 'relay-log.0'), 0);
+});
+
+it('cuts nothing after a clean shutdown', async (t) => {
+  const { folder, file, repair } = aRelayLog(t);
+  await repair(log.bytes, 0);
+  await markComplete(folder);
+  writeFileSync(file, log.bytes.fill(0, ENDS[2], ENDS[3]));
+  assert.equal(await repairRelayLog(folder), 0);
+  await assert.rejects(scanRelayLogs(folder, 'relay-log.index'), { code: 'BINLOG_CORRUPT' });
 });

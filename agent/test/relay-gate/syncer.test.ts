@@ -45,7 +45,7 @@ it('syncs a new file with the name and size of a deleted one', (t) => {
   const { append, index, path, sync, syncer } = aSyncer(t);
   const { identity } = syncer.synced;
   fs.rmSync(path(1));
-  append(1);
+  append(1, 'other');
   index(1);
   assert.equal(sync(), '1 folder index');
   assert.notEqual(syncer.synced.identity, identity);
