@@ -34,6 +34,7 @@ import {
 } from './context.ts';
 import { isFencedByHand } from './fence-by-hand.ts';
 import { forceApplyOf } from './force-apply.ts';
+import { writeServiceWait } from './kept-out.ts';
 import { isFreshEnough, lagOf } from './lag.ts';
 import type { Member } from './member.ts';
 import { migrationField, migrationFindings } from './migration/report.ts';
@@ -147,7 +148,10 @@ export function describeMember(
         : member.why,
     amnesiac: file.record.amnesiaSinceEpoch !== null && !isReader(state, config.member),
     disk: { hasData: memory.mysqld.hasData, lastPrimaryEpoch: file.record.lastPrimaryEpoch },
-    fenced: isFencedByHand(context) || (shouldServe && serving === null),
+    fenced:
+      isFencedByHand(context) ||
+      writeServiceWait(context) === 'overdue' ||
+      (shouldServe && serving === null),
     fencedByHand: isFencedByHand(context),
     promise: file.record.promise,
     raft: {

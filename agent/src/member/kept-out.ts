@@ -1,6 +1,6 @@
 /** Why a replica that could serve reads still refuses clients. It replicates and acknowledges. */
 import type { MemberStep } from '../core/member-step.ts';
-import type { MemberContext } from './context.ts';
+import { holdsNow, type MemberContext } from './context.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 
 /** A longer wait means that the role label cannot be removed, and the member counts as not ready. */
@@ -9,9 +9,16 @@ const USUAL_WAIT_MS = 30_000;
 export function keptOut(step: MemberStep, context: MemberContext): MemberStep {
   if (step.do !== 'open-for-reads') return step;
   if (isFencedByHand(context)) return { do: 'rest', state: 'fenced', why: FENCED_BY_HAND };
-  if (context.file.record.inWriteService !== true) return step;
-  const state = context.cluster.phaseForMs < USUAL_WAIT_MS ? 'following' : 'fenced';
+  if (writeServiceWait(context) === null) return step;
   const why =
     'refusing clients until its pod has left the write Service, which needs the Kubernetes API';
-  return { do: 'rest', state, why };
+  return { do: 'rest', state: 'following', why };
+}
+
+/** Whether this former primary waits to leave `NAME-primary`. It can be promoted in either case. */
+export function writeServiceWait(context: MemberContext): 'usual' | 'overdue' | null {
+  const { file, memory, cluster } = context;
+  const follows = holdsNow(memory.replica.following, context) !== null;
+  if (file.record.inWriteService !== true || !follows) return null;
+  return cluster.phaseForMs < USUAL_WAIT_MS ? 'usual' : 'overdue';
 }

@@ -18,6 +18,7 @@ import type { TaskReport } from '../tasks/task.ts';
 import { isPaused, type MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
 import { excessLagOf } from './lag.ts';
+import { writeServiceWait } from './kept-out.ts';
 import type { Member } from './member.ts';
 
 export interface MonitorParts {
@@ -99,7 +100,10 @@ export class Monitor implements MetricsAppDeps {
   health(): ReturnType<MetricsAppDeps['health']> {
     const { context, member } = this.#parts;
     const { memory, server, cluster } = context;
-    const ready = (memory.primary.serving !== null && canAnswer(context)) || isReadable(context);
+    // A former primary has no role label while it waits, so only its proxy gets clients. If its pod
+    // became unready, a switchover back to it would leave NAME-primary without an endpoint.
+    const isUsed = memory.primary.serving !== null || writeServiceWait(context) === 'usual';
+    const ready = (isUsed && canAnswer(context)) || isReadable(context);
     return {
       live: true,
       ready: ready && !isDraining(context) && server.state === 'up' && cluster.caughtUp,

@@ -72,14 +72,14 @@ export const DRIVER_SCENARIOS: readonly Scenario[] = [
           await eventually(event, async () => (await status()).epoch > epoch, { everyMs: 500 });
           await whole();
           await allWrite();
-          const readable = [
-            'wait',
-            `pod/${primary}`,
-            '--for=jsonpath={.metadata.labels.radondb\\.com/role}',
-          ];
-          await mysql.kubectl(readable);
           say(`${NAMES.join(', ')} write after the ${event} of ${primary}`);
         }
+        const labels = `radondb.com/cluster=${mysql.name},radondb.com/role=replica`;
+        const replicas = async () =>
+          (await mysql.kubectl(['get', 'pods', '-l', labels, '-o', 'name'])).trim().split('\n');
+        await eventually('both replicas serve reads', async () => (await replicas()).length === 2, {
+          everyMs: 500,
+        });
         for (const error of errors) say(error);
         assert.deepEqual(
           [...errors].filter((it) => /read-only/.test(it)),
