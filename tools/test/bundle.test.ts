@@ -76,6 +76,13 @@ describe('the cache of bundles', () => {
     assert.match((await write()).code, /new a/);
   });
 
+  it('notices that npm has changed the installed packages', async (t) => {
+    const { save, write } = aCheckout(t);
+    await write();
+    save('node_modules/.package-lock.json', '{}');
+    assert.equal((await write()).isBuilt, true);
+  });
+
   it('replaces a damaged entry', async (t) => {
     const { write, entries } = aCheckout(t);
     const { code } = await write();

@@ -61,9 +61,9 @@ export async function writeBundles(
   return built;
 }
 
-/** A package.json above an input decides how its imports are resolved. */
+/** These decide how imports are resolved: each package.json above an input, and what npm installed. */
 function withManifests(inputs: readonly string[]): readonly string[] {
-  const all = new Set([...inputs, 'package.json']);
+  const all = new Set([...inputs, 'package.json', 'node_modules/.package-lock.json']);
   for (const input of inputs)
     for (let folder = dirname(input); folder !== dirname(folder); folder = dirname(folder))
       all.add(join(folder, 'package.json'));
