@@ -6,6 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { prepare, run } from '../../bench/load/sysbench.ts';
 import { startNodeCluster, untilTrue } from '../nodes/cluster.ts';
+import { memoryUse } from '../nodes/control-groups.ts';
 import { applyTo } from '../nodes/control-plane.ts';
 import { prepareImages } from '../nodes/images.ts';
 import { installOperator, ok } from '../nodes/operator.ts';
@@ -35,15 +36,12 @@ const limited = (memory) => ({
   mysql: { resources: { requests: { memory }, limits: { memory } } },
 });
 
-/** The limit of the container and the memory that the kernel cannot reclaim, from its cgroup (v1). */
+/** The limit of the container and the memory that the kernel cannot reclaim, from its cgroup. */
 function memoryOf(containerId: string) {
   const groups = readFileSync(`/proc/${processesOf(containerId).agent}/cgroup`, 'utf8');
-  const path = /^\d+:memory:(.*)$/m.exec(groups)?.[1];
-  const stat = readFileSync(`/sys/fs/cgroup/memory${path}/memory.stat`, 'utf8');
-  const mib = (name) => Number(new RegExp(`^${name} (\\d+)`, 'm').exec(stat)[1]) / 2 ** 20;
-  const control = readFileSync(`/sys/fs/cgroup/memory${path}/memory.oom_control`, 'utf8');
-  assert.match(control, /^oom_kill 0$/m);
-  return { limit: mib('hierarchical_memory_limit'), used: mib('rss') + mib('shmem') };
+  const { limit, used, kills } = memoryUse(groups);
+  assert.equal(kills, 0, 'the kernel killed a process for lack of memory');
+  return { limit: limit / 2 ** 20, used: used / 2 ** 20 };
 }
 
 async function backUp(name) {

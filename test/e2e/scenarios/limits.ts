@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { cpuThrottling } from '../../nodes/control-groups.ts';
 import { processesOf } from '../pod-processes.ts';
 import type { Scenario } from '../scenario.ts';
 import { IMAGES, VERSION } from './operator.ts';
@@ -20,13 +21,10 @@ const SIDECAR = {
   resources: { limits: { cpu: '200m', memory: '128Mi' } },
 };
 
-/** The kernel's counters for the CPU cgroup (v1) of a container. */
+/** The kernel's counters for the CPU cgroup of a container. */
 function throttling(containerId: string) {
   const groups = readFileSync(`/proc/${processesOf(containerId).agent}/cgroup`, 'utf8');
-  const path = /^\d+:cpu(?:,cpuacct)?:(.*)$/m.exec(groups)?.[1];
-  const stat = readFileSync(`/sys/fs/cgroup/cpu${path}/cpu.stat`, 'utf8');
-  const [periods, throttled] = stat.match(/\d+/g).map(Number);
-  return { periods, throttled };
+  return cpuThrottling(groups);
 }
 
 export const LIMIT_SCENARIOS: readonly Scenario[] = [

@@ -15,7 +15,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { LOCAL_STORE } from '@radondb/api';
 import { findKubeParts } from '@radondb/tools';
 import { boxLayout } from '../../../box/src/data-folder/layout.ts';
-import { releasedRoot } from '../../compatibility/released.ts';
+import { LAST_RELEASE, releasedRoot } from '../../compatibility/released.ts';
 import { Installation, ROOT } from '../../support/installed-package.ts';
 
 const readJson = (...path) => JSON.parse(readFileSync(join(...path), 'utf8'));
@@ -107,7 +107,7 @@ describe('a release', () => {
   });
 
   it('opens the data folder of the last release, and restores from its backup store', async () => {
-    const main = join(await releasedRoot(), 'cli/src/main.ts');
+    const main = join(await releasedRoot(LAST_RELEASE), 'cli/src/main.ts');
     const earlier = (...args) =>
       user.run(['env', 'RADONDB_LOCAL_BACKUPS=manual', ...SOURCE, main, ...args]);
     const current = (...args) => user.run(['radondb', ...args]);
