@@ -7,7 +7,7 @@ on:
   workflow_dispatch:
     inputs:
       seed:
-        description: The seed of the tests, or "random"
+        description: The seed of the tests, a positive integer
         default: "1"
   workflow_call:
 

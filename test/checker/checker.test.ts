@@ -6,7 +6,7 @@ import { seededRandom } from './random.ts';
 import { INITIAL_BALANCE, simulateRun } from './simulated-run.ts';
 import { judge, violations } from './verdict.ts';
 
-const SEED = Number(process.env['CHECKER_SEED'] ?? Math.floor(Math.random() * 1e9));
+const SEED = Number(process.env['CHECKER_SEED'] ?? process.env['RADONDB_TEST_SEED'] ?? 1);
 const TRIALS = 40;
 
 describe(`the checker of histories (CHECKER_SEED=${SEED})`, () => {

@@ -10,13 +10,13 @@ import { json } from 'node:stream/consumers';
 import { after, before, describe, it } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { MEMBER_PORTS } from '@radondb/api';
-import mysql from 'mysql2/promise';
 import { pino } from 'pino';
 import { parse, parseAllDocuments } from 'yaml';
 import { takeFreePort } from '../../box/src/ports/free-port.ts';
 import { type Programs, preparePrograms } from '../../box/src/programs.ts';
 import { apiCall } from '../integration/controller/api-call.ts';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { connectMysql } from '../support/profile.ts';
 import { DemoCluster } from '../support/radondb-command.ts';
 import { type Login, type SteadyWriter, steadyWriter } from '../support/steady-writer.ts';
 import { CURRENT_ROOT, FIRST_RELEASE, releasedRoot } from './released.ts';
@@ -78,7 +78,7 @@ function upgradeCluster(commit) {
 
   async function query(as, ...statements) {
     const { host, port, user, password, database } = { ...login, ...as };
-    const connection = await mysql.createConnection({ host, port, user, password, database });
+    const connection = await connectMysql({ host, port, user, password, database });
     try {
       let rows = [];
       for (const statement of statements) [rows] = await connection.query(statement);

@@ -11,10 +11,9 @@ export function randomFrom(seed: number): () => number {
   };
 }
 
-/** From SEED, or a new one; printed, so that a failure can be replayed with SEED=… */
+/** Returns and prints SEED, or else the seed of the run. */
 export function seedOf(name: string): number {
-  const given = process.env['SEED'];
-  const seed = given === undefined ? Math.floor(Math.random() * 2 ** 32) : Number(given);
+  const seed = Number(process.env['SEED'] ?? process.env['RADONDB_TEST_SEED'] ?? 1);
   process.stdout.write(`# ${name}: SEED=${seed}\n`);
   return seed;
 }

@@ -1,6 +1,7 @@
 /** Each run has a folder with a unique name, so results of several machines are merged by copying. */
-import { appendFile, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
+import { existsSync } from 'node:fs';
+import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { type Attempt, OUTCOMES } from './verdict.ts';
 
 const INDEX = 'results.jsonl';
@@ -15,12 +16,14 @@ export async function saveAttempt(run: string, attempt: Attempt, output: string)
 /** Reads the runs at any depth. @throws Error for a damaged line, which may have been a failure */
 export async function readAttempts(folder: string): Promise<Attempt[]> {
   const attempts: Attempt[] = [];
-  for await (const name of glob(`**/${INDEX}`, { cwd: folder })) {
+  const names = existsSync(folder) ? await readdir(folder, { recursive: true }) : [];
+  for (const name of names.filter((it) => basename(it) === INDEX)) {
     const file = join(folder, name);
-    // A kill can leave a last line without its end.
-    const lines = (await readFile(file, 'utf8')).split('\n').slice(0, -1);
+    const lines = (await readFile(file, 'utf8')).split('\n');
     for (const [index, line] of lines.entries()) {
       const attempt = parseAttempt(line);
+      // A kill can leave an incomplete last line.
+      if (attempt === null && index === lines.length - 1) continue;
       if (attempt === null)
         throw new Error(`Line ${index + 1} of ${file} is not a test result. Repair or delete it.`);
       attempts.push({ ...attempt, log: join(dirname(file), attempt.log) });

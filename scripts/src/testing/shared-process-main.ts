@@ -9,6 +9,7 @@ import { spec } from 'node:test/reporters';
 import { setImmediate } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import reportEvents from './event-reporter.ts';
+import './seed-properties.ts';
 
 export type SharedProcessRequest = { readonly file: string; readonly records: string };
 

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, it } from 'node:test';
+import '../../../scripts/src/testing/seed-properties.ts';
 import { fileURLToPath } from 'node:url';
 import { SECRET_KEYS } from '@radondb/kube/webhook-certificates';
 import { hasMoreValues } from '../../src/http/body-bounds.ts';

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import '../../../scripts/src/testing/seed-properties.ts';
 import { aCluster, aReview } from '../builders.ts';
 import { fc } from '../fast-check.ts';
 import {

@@ -21,7 +21,7 @@ type Turn =
   | { readonly expected: Expected };
 
 const FOLDER = new URL('./recordings/', import.meta.url);
-const SEED = Number(process.env['FC_SEED'] ?? Date.now() % 1_000_000);
+const SEED = Number(process.env['FC_SEED'] ?? process.env['RADONDB_TEST_SEED'] ?? 1);
 
 function load(name: string): { readonly password: string; readonly turns: readonly Turn[] } {
   const { password, recorded } = JSON.parse(readFileSync(new URL(name, FOLDER), 'utf8')) as {
