@@ -9,6 +9,8 @@ import { type MemberContext, servingEpoch } from './context.ts';
 import { killServer } from './disconnect.ts';
 
 const BLOCKED_MS = 2_000;
+/** A connected replica that has acknowledged nothing for this long may have a full disk. */
+const STUCK_MS = 10_000;
 const ASK_MS = 1_000;
 const WAITING_LOGIN = `SELECT 1 FROM performance_schema.processlist
   WHERE STATE = 'Waiting for acl cache lock' AND TIME > 1 LIMIT 1`;
@@ -19,10 +21,10 @@ const WAITING_LOGIN = `SELECT 1 FROM performance_schema.processlist
  *
  * @param others the reports of the other voters; null for one that does not answer
  */
-export function commitsNeedLogin(others: readonly (MemberReport | null)[], w: number): boolean {
+export function commitsNeedLogin(others: readonly (MemberReport | null)[], w: number, blockedMs: number): boolean {
   const running = others.filter((it) => it?.mysql || it?.state === 'cloning');
   const connected = others.filter((it) => it?.mysql?.ioRunning && it.mysql.semiSyncReplica);
-  return connected.length < w && running.length >= w;
+  return connected.length < (blockedMs < STUCK_MS ? w : running.length) && running.length >= w;
 }
 
 /** Kills the primary's mysqld if its commits and the logins of its replicas wait for each other. */
@@ -41,7 +43,7 @@ export async function endLoginDeadlock(context: MemberContext): Promise<void> {
       .map((name) => peers.status(name, { timeoutMs: ASK_MS }).catch(() => null)),
   );
   if (memory.primary.blockedSinceMs !== blockedSinceMs || servingEpoch(context) !== epoch) return;
-  if (!commitsNeedLogin(others, memory.primary.waitsFor)) return;
+  if (!commitsNeedLogin(others, memory.primary.waitsFor, clock.monotonicMs() - blockedSinceMs)) return;
   log.warn(
     { epoch },
     'an account statement blocks the logins of the replicas that must acknowledge it; killing mysqld to fail over',

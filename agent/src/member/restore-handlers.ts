@@ -83,13 +83,13 @@ export async function denyForCutover(
   { server, memory: { primary } }: MemberContext,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const { serving } = primary;
+  const { serving, drained: earlier } = primary;
   let isDenied = false;
   primary.drained = serving;
   try {
     isDenied = await server.sql.denyWrites(DENY_MS, signal);
     return isDenied;
   } finally {
-    primary.drained = isDenied ? serving : null;
+    primary.drained = isDenied ? serving : earlier;
   }
 }

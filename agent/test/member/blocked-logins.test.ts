@@ -18,7 +18,12 @@ test('commits need a login when enough voters run and too few are connected', ()
     [[down, null], 1, false],
     [[connecting, down, down, null], 2, false],
   ])
-    assert.equal(commitsNeedLogin(others, w), expected, JSON.stringify(others));
+    assert.equal(commitsNeedLogin(others, w, 3_000), expected, JSON.stringify(others));
+});
+
+test('a connected replica stops counting when it has acknowledged nothing for a long time', () => {
+  assert.equal(commitsNeedLogin([connected, connecting], 1, 11_000), true);
+  assert.equal(commitsNeedLogin([connected, down], 1, 11_000), false);
 });
 
 test('the primary is killed only while both its commits and its logins are blocked', async (t) => {
