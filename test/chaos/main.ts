@@ -153,7 +153,10 @@ async function run(): Promise<number> {
     giveUp.abort();
   });
   try {
-    const options = parseOptions(process.argv.slice(2), () => Number(process.env['RADONDB_TEST_SEED']) || randomInt(1, 2 ** 31));
+    const options = parseOptions(
+      process.argv.slice(2),
+      () => Number(process.env['RADONDB_TEST_SEED']) || randomInt(1, 2 ** 31),
+    );
     if (options === null) {
       print(USAGE);
       return 0;

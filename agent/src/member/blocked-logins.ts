@@ -21,7 +21,11 @@ const WAITING_LOGIN = `SELECT 1 FROM performance_schema.processlist
  *
  * @param others the reports of the other voters; null for one that does not answer
  */
-export function commitsNeedLogin(others: readonly (MemberReport | null)[], w: number, blockedMs: number): boolean {
+export function commitsNeedLogin(
+  others: readonly (MemberReport | null)[],
+  w: number,
+  blockedMs: number,
+): boolean {
   const running = others.filter((it) => it?.mysql || it?.state === 'cloning');
   const connected = others.filter((it) => it?.mysql?.ioRunning && it.mysql.semiSyncReplica);
   return connected.length < (blockedMs < STUCK_MS ? w : running.length) && running.length >= w;
@@ -43,7 +47,8 @@ export async function endLoginDeadlock(context: MemberContext): Promise<void> {
       .map((name) => peers.status(name, { timeoutMs: ASK_MS }).catch(() => null)),
   );
   if (memory.primary.blockedSinceMs !== blockedSinceMs || servingEpoch(context) !== epoch) return;
-  if (!commitsNeedLogin(others, memory.primary.waitsFor, clock.monotonicMs() - blockedSinceMs)) return;
+  if (!commitsNeedLogin(others, memory.primary.waitsFor, clock.monotonicMs() - blockedSinceMs))
+    return;
   log.warn(
     { epoch },
     'an account statement blocks the logins of the replicas that must acknowledge it; killing mysqld to fail over',

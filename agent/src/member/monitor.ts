@@ -17,8 +17,8 @@ import type { Settings } from '../settings/settings.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import { isPaused, type MemberContext } from './context.ts';
 import { describeMember, isDraining, isReadable } from './describe.ts';
-import { excessLagOf } from './lag.ts';
 import { writeServiceWait } from './kept-out.ts';
+import { excessLagOf } from './lag.ts';
 import type { Member } from './member.ts';
 
 export interface MonitorParts {

@@ -110,7 +110,11 @@ suite('super_read_only on an open primary', () => {
     ['is reverted after a cutover has abandoned it', failedCutover, [false, false]],
     ['becomes read_only under spec.readOnly', (it) => (it.config.readOnly = true), [false, true]],
     ['stays on a full disk', (it) => (it.memory.mysqld.space = 'none'), [true, true]],
-    ['stays if a repeated cutover fails', (it) => denyForCutover(it, signal).then(() => failedCutover(it)), [true, true]],
+    [
+      'stays if a repeated cutover fails',
+      (it) => denyForCutover(it, signal).then(() => failedCutover(it)),
+      [true, true],
+    ],
     ['stays for the cutover of a restore', (it) => denyForCutover(it, signal), [true, true]],
   ])
     test(when, async (t) => {

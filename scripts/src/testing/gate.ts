@@ -49,11 +49,14 @@ export async function openGate(root: string, options: GateOptions, from?: RunSta
   const run = join(folder, `${time}-${randomUUID().slice(0, 8)}`);
   const own = { commits: [commit], seed, variables };
   const scope = since === undefined ? own : { ...own, commits: await commitsSince(root, since) };
-  const attempts = commit === NO_COMMIT ? [] : await readAttempts(folder).catch((error: unknown): Attempt[] => {
-if (resumes) throw error;
-process.stderr.write(`Earlier results are ignored. ${String(error)}\n`);
-return [];
-});
+  const attempts =
+    commit === NO_COMMIT
+      ? []
+      : await readAttempts(folder).catch((error: unknown): Attempt[] => {
+          if (resumes) throw error;
+          process.stderr.write(`Earlier results are ignored. ${String(error)}\n`);
+          return [];
+        });
   const verdict = (name: string): Verdict => verdictOf(name, attempts, scope);
   const warning = scope.commits.includes(commit)
     ? ''
@@ -68,9 +71,11 @@ return [];
     async record({ name, outcome, durationMs, output }) {
       // Processes and images keep the code that they started with, so an edit affects all the rest.
       if (!isEdited && commit !== (await currentCommit(root).catch(() => NO_COMMIT))) {
- isEdited = true;
- process.stderr.write('The tree has changed (see git status). Later results will not count.\n');
-}
+        isEdited = true;
+        process.stderr.write(
+          'The tree has changed (see git status). Later results will not count.\n',
+        );
+      }
       count += 1;
       const attempt: Attempt = {
         ...{ name, outcome, seed, variables },

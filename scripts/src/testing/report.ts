@@ -39,7 +39,8 @@ async function main(): Promise<number> {
   );
   const verdicts = names.flat().map((name) => gate.verdict(name));
   if (verdicts.length === 0) throw new Error('No test file or scenario matches the arguments.');
-  if (!gate.scope.commits.includes(gate.start.commit)) process.stderr.write('The tree has uncommitted changes, which these results do not cover.\n');
+  if (!gate.scope.commits.includes(gate.start.commit))
+    process.stderr.write('The tree has uncommitted changes, which these results do not cover.\n');
   process.stdout.write(formatReport(verdicts, gate.scope));
   const count = (state: string): number => verdicts.filter((it) => it.state === state).length;
   return exitCodeOf(count('failed'), count('not run'));
