@@ -244,7 +244,8 @@ describe('replication', { skip }, () => {
       'SET GLOBAL clone_max_data_bandwidth=1, GLOBAL clone_autotune_concurrency=OFF, GLOBAL clone_max_concurrency=1',
     );
     const watcher = await adminOf(sandbox, recipient);
-    const ended = assert.rejects(clone(), { errno: 1317 });
+    // KILL also shuts down the connection to the donor, which fails a read in progress with 1158.
+    const ended = assert.rejects(clone(), ({ errno }) => errno === 1317 || errno === 1158);
     await eventually(
       'the data is dropped',
       async () =>
