@@ -297,6 +297,7 @@ export class Agent {
       } finally {
         await this.#member.guardReadOnly();
       }
+      await this.#member.commitNoOps();
     };
     const observer = new Observer(context, changed, guardWrites);
     const membership = new Membership(context, raft, this.#member);

@@ -2,6 +2,7 @@
 export {
   containsGtids,
   countGtids,
+  eachGtid,
   equalGtids,
   gapsOfUuid,
   gtidsOfUuid,

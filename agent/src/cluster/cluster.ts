@@ -76,6 +76,14 @@ export class Cluster {
     return membersLacking(capability, this.#recipients(), (name) => this.#health?.of(name)?.health);
   }
 
+  /** The members that prevent a kind of entry. Once its format is in use, no lost member is awaited. */
+  unableToRead(kind: ClusterEntry['kind']): readonly string[] {
+    const { readOnly, site, lineage } = this.#state;
+    const inUse =
+      kind === 'no-ops' ? lineage.at(-1)?.noOps : kind === 'read-only' ? readOnly : site;
+    return inUse ? [] : this.lacking(ENTRY_CAPABILITIES[kind]);
+  }
+
   *#recipients(): Iterable<string> {
     const { config, settings } = this.#state;
     yield* config.voters;
@@ -141,11 +149,9 @@ export class Cluster {
     options: { readonly timeoutMs: number; readonly signal?: AbortSignal },
   ): Promise<EntryResult> {
     if (this.#raft === null) throw new Error('the raft node is not open yet');
-    const capability = ENTRY_CAPABILITIES[entry.kind];
-    // A promotion, or the end of read-only, must not wait for a lost member.
-    const isFormatInUse = this.#state[entry.kind === 'read-only' ? 'readOnly' : 'site'];
-    const lacking = isFormatInUse ? [] : this.lacking(capability);
-    if (lacking.length > 0) throw new CapabilityMissingError(capability, lacking);
+    const lacking = this.unableToRead(entry.kind);
+    if (lacking.length > 0)
+      throw new CapabilityMissingError(ENTRY_CAPABILITIES[entry.kind], lacking);
     const { result } = await this.#raft.propose(encodeEntry(entry), options);
     return result as EntryResult;
   }
@@ -218,6 +224,8 @@ function describe(entry: ClusterEntry): [fields: object, message: string] {
       return [{ version: entry.version, voters: entry.voters, w: entry.w }, 'voters changed'];
     case 'read-only':
       return [{ readOnly: entry.readOnly }, 'spec.readOnly recorded'];
+    case 'no-ops':
+      return [{ gtids: entry.gtids }, 'transactions of a replica changed no data and are accepted'];
     case 'settings': {
       const wanted = entry.members.map((m) => m.name);
       const readers = (entry.readers ?? []).map((m) => m.name);

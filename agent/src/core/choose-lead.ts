@@ -9,6 +9,7 @@ import {
   type GtidSet,
   isEmptyGtids,
   parseGtidSet,
+  subtractGtids,
 } from '@radondb/api';
 import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
@@ -28,6 +29,7 @@ export function chooseLead(
   site: SiteState,
   candidates: readonly Promised[],
   failures: (member: string) => number,
+  noOps: GtidSet = EMPTY_GTIDS,
 ): Lead | null {
   const { writer, offered } = site;
   const hasSource =
@@ -36,14 +38,15 @@ export function chooseLead(
       : isEmptyGtids(lackedBy(offered, site, EMPTY_GTIDS));
   // Without a source, the floor exists only here, and the others may clone the lead.
   const floor = hasSource ? EMPTY_GTIDS : parseGtidSet(site.floor);
+  const changes = ({ content }: Promised): GtidSet => subtractGtids(content, noOps);
   const [longest] = candidates
     .filter(({ content }) => !isEmptyGtids(content) && containsGtids(content, floor))
-    .filter(({ content }) => writer !== null && isEmptyGtids(outsideOf(writer, content)))
+    .filter((it) => writer !== null && isEmptyGtids(outsideOf(writer, changes(it))))
     // An offered writer is judged by the lead's content, which must then be the longest (D6).
     .toSorted(
       (a, b) =>
         (offered === null ? failures(a.member) - failures(b.member) : 0) ||
-        countGtids(b.content) - countGtids(a.content),
+        countGtids(changes(b)) - countGtids(changes(a)),
     );
   if (longest !== undefined) return { promised: longest, base: longest.content };
   const [first] = candidates;

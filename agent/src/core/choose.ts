@@ -15,8 +15,14 @@ import {
 } from '@radondb/api';
 import { type ElectionSettings, rankOf } from '@radondb/api/agent-protocol';
 import { chooseLead } from './choose-lead.ts';
-import { type ClusterState, lastOpened, type Primaryship, quorumOf } from './cluster-log.ts';
-import { skippedIn } from './content.ts';
+import {
+  type ClusterState,
+  lastOpened,
+  noOpsOf,
+  type Primaryship,
+  quorumOf,
+} from './cluster-log.ts';
+import { beyond, skippedIn } from './content.ts';
 import { outsideOf } from './history.ts';
 import type { Promised } from './promised.ts';
 import { isAvoided } from './roles.ts';
@@ -80,7 +86,7 @@ function holdsSomethingOf(p: Primaryship, content: GtidSet): boolean {
 
 /** What of `content` never happened, given the primaryship whose history counts (docs/design/failover.md, "void"). */
 export function voidContent(content: GtidSet, history: Primaryship | null): GtidSet {
-  return history === null ? content : outsideOf(history.writer ?? history, content);
+  return history === null ? content : beyond(content, history);
 }
 
 /**
@@ -135,7 +141,12 @@ function chooseOnStandby(
   const ordered = order(able, voters, { state, preferences });
   const isCopier = (p: Promised): number => Number(p.member === copierOf(state));
   const candidates = ordered.toSorted((a, b) => isCopier(b) - isCopier(a));
-  const lead = chooseLead(site, candidates, (member) => electedInVain(state, member));
+  const lead = chooseLead(
+    site,
+    candidates,
+    (member) => electedInVain(state, member),
+    noOpsOf(state),
+  );
   if (lead === null) {
     const message = `no available member has this site's data, and ${peerOf(state)} cannot provide it`;
     return { kind: 'wait', reason: 'NoCandidate', message };
@@ -197,13 +208,18 @@ function judgeBy(
 } {
   const void_ = new Map(voters.map((p) => [p.member, voidContent(p.content, history)]));
   const clean = (p: Promised): boolean => isEmptyGtids(void_.get(p.member) ?? EMPTY_GTIDS);
+  // No-ops are neither void nor required.
+  const validOf = ({ content }: Promised): GtidSet =>
+    history === null
+      ? EMPTY_GTIDS
+      : subtractGtids(content, outsideOf(history.writer ?? history, content));
   if (floor !== null) {
     // Beyond the floor no client has had an answer from this site, so a gap is only reported.
     const usable = voters.filter((p) => clean(p) && !isEmptyGtids(p.content));
-    const all = unionGtids(floor, ...usable.map((p) => p.content));
+    const all = unionGtids(floor, ...usable.map(validOf));
     return { void_, complete: usable.filter((p) => containsGtids(p.content, all)) };
   }
-  const valid = voters.map((p) => subtractGtids(p.content, void_.get(p.member) ?? EMPTY_GTIDS));
+  const valid = voters.map(validOf);
   // Somebody may have had an answer for what a voter was never sent: it has acknowledged something later.
   const skipped = history === null ? [] : valid.map((content) => skippedIn(content, history));
   const required = unionGtids(...valid, ...skipped);

@@ -3,7 +3,13 @@
  * the same entries in the same order and checks each in the same way; a refused entry changes nothing (X11).
  */
 
-import { type FailoverRecord, newestSeries } from '@radondb/api';
+import {
+  type FailoverRecord,
+  type GtidSet,
+  newestSeries,
+  parseGtidSet,
+  unionGtids,
+} from '@radondb/api';
 import { assertNever } from '@radondb/runtime';
 import type { History } from './history.ts';
 import type { Migrated } from './migration.ts';
@@ -123,7 +129,14 @@ export interface ReadOnlyEntry {
   readonly readOnly: boolean;
 }
 
+/** Transactions of replicas that provably changed no data. They make no member diverged (I4). */
+export interface NoOpsEntry {
+  readonly kind: 'no-ops';
+  readonly gtids: string;
+}
+
 export type ClusterEntry =
+  | NoOpsEntry
   | FoundEntry
   | RevokeEntry
   | ElectEntry
@@ -142,6 +155,8 @@ export interface Primaryship {
   readonly barrier: string | null;
   /** Of a standby's lead, which writes nothing: the history that it passes on (D3). */
   readonly writer?: History;
+  /** The GTIDs of all `no-ops` entries so far. A member may have them or lack them. */
+  readonly noOps?: string;
 }
 
 export type Phase = 'none' | 'revoked' | 'elected' | 'open';
@@ -236,6 +251,10 @@ export function lastOpened(state: ClusterState): Primaryship | null {
   return state.lineage.findLast((p) => p.barrier !== null) ?? null;
 }
 
+export function noOpsOf(state: ClusterState): GtidSet {
+  return parseGtidSet(state.lineage.at(-1)?.noOps ?? '');
+}
+
 export function applyEntry(state: ClusterState, entry: ClusterEntry): ApplyResult {
   switch (entry.kind) {
     case 'found':
@@ -252,6 +271,11 @@ export function applyEntry(state: ClusterState, entry: ClusterEntry): ApplyResul
       return settings(state, entry);
     case 'site':
       return note(state, entry);
+    case 'no-ops': {
+      const noOps = String(unionGtids(noOpsOf(state), parseGtidSet(entry.gtids)));
+      const lineage = state.lineage.map((it) => ({ ...it, noOps }));
+      return { applied: true, state: { ...state, lineage } };
+    }
     case 'read-only': {
       const { readOnly: _before, ...writable } = state;
       return { applied: true, state: entry.readOnly ? { ...state, readOnly: true } : writable };
@@ -322,13 +346,15 @@ function elect(state: ClusterState, entry: ElectEntry): ApplyResult {
   if (!state.config.voters.includes(entry.primary))
     return refused(state, `${entry.primary} is not a voter`);
   const { primary, uuid, base, epoch } = entry;
-  const site = state.site && afterElect(state.site, base);
+  const site = state.site && afterElect(state.site, base, noOpsOf(state));
+  const noOps = state.lineage.at(-1)?.noOps;
+  const elected = { epoch, primary, uuid, base, barrier: null, ...(noOps && { noOps }) };
   return {
     applied: true,
     state: {
       ...state,
       phase: 'elected',
-      lineage: [...state.lineage, { epoch, primary, uuid, base, barrier: null, ...ledBy(site) }],
+      lineage: [...state.lineage, { ...elected, ...ledBy(site) }],
       ...(site && { site }),
       failovers: amendLast(state.failovers, { to: primary, electedAtMs: entry.atMs }),
     },

@@ -27,9 +27,10 @@ export type FollowPlan =
   /** Content that never happened is in the engine or the binlog. */
   | { readonly kind: 'reseed'; readonly void_: GtidSet };
 
-/** What of `content` the history of `primaryship` does not have. */
+/** What of `content` the history of `primaryship` does not have, apart from no-ops. */
 export function beyond(content: GtidSet, primaryship: Primaryship): GtidSet {
-  return outsideOf(primaryship.writer ?? primaryship, content);
+  const outside = outsideOf(primaryship.writer ?? primaryship, content);
+  return subtractGtids(outside, parseGtidSet(primaryship.noOps ?? ''));
 }
 
 /**

@@ -18,6 +18,7 @@ export const ENTRY_CAPABILITIES: Readonly<Record<ClusterEntry['kind'], Capabilit
   settings: 'cluster-log-v1',
   site: 'cluster-log-v2',
   'read-only': 'read-only-v1',
+  'no-ops': 'no-ops-v1',
 };
 
 /** The log holds something that this agent cannot read; it must not go on (an entry skipped is a decision missed). */

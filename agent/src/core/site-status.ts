@@ -30,6 +30,7 @@ export function statusOf(
   const { site, clusterId, phase } = state;
   const isStandby = site?.role === 'standby';
   const followed = phase === 'open' ? upstreamOf(state) : null;
+  const noOps = state.lineage.at(-1)?.noOps;
   return {
     name: site?.self ?? wanted.self,
     clusterId: clusterId ?? '',
@@ -43,5 +44,6 @@ export function statusOf(
     token: site?.token ?? null,
     lost: site?.lost ?? null,
     ...(state.series !== undefined && { series: state.series }),
+    ...(noOps && { noOps }),
   };
 }

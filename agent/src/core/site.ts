@@ -3,6 +3,7 @@
  * A function that returns a string has refused the change, and the string says why.
  */
 import {
+  EMPTY_GTIDS,
   formatGtidSet,
   type GtidSet,
   isEmptyGtids,
@@ -286,12 +287,12 @@ function withFinalHistory(
 }
 
 /** D6: an election shows what a majority holds, so this is where an offered writer is judged. */
-export function afterElect(site: SiteState, base: string): SiteState {
+export function afterElect(site: SiteState, base: string, noOps: GtidSet = EMPTY_GTIDS): SiteState {
   // A lead without data copies the source again, and that copy has not been compared (M4).
   if (isMigrating({ site }) && base === '')
     return { ...site, isSeeded: false, verified: undefined, compared: undefined };
   if (site.offered === null) return site;
-  const lacked = lackedBy(site.offered, site, parseGtidSet(base));
+  const lacked = lackedBy(site.offered, site, subtractGtids(parseGtidSet(base), noOps));
   const gtids = formatGtidSet(lacked);
   const wasActive = site.writer !== null && isFinal(site.writer);
   const judged = { ...site, lost: wasActive ? { term: site.term, gtids } : site.lost };

@@ -7,6 +7,8 @@ export type UnsoundKind =
   | 'clone'
   /** The applier has stopped at an error. */
   | 'applier'
+  /** The replica has executed writes of its own. */
+  | 'errant'
   /** The source has never sent some transactions. */
   | 'skipped';
 

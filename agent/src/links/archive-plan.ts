@@ -15,8 +15,11 @@ export interface CatchUp {
 /** D3: nothing of a writer is applied before the standby's cluster log names that writer. */
 export function planCatchUp(archive: Archive, executed: GtidSet, writer: SiteWriter): CatchUp {
   const known = unionGtids(executed, parseGtidSet(writer.base));
-  const spans = archive.spans.filter(({ gtids }) =>
-    containsGtids(unionGtids(known, gtidsOfUuid(gtids, writer.uuid)), gtids),
+  const spans = archive.spans.filter(
+    ({ gtids, writer: { uuid, epoch } }) =>
+      // The writer's own segments can contain no-ops under the GTIDs of replicas.
+      (uuid === writer.uuid && epoch === writer.epoch) ||
+      containsGtids(unionGtids(known, gtidsOfUuid(gtids, writer.uuid)), gtids),
   );
   const [newest = writer] = archive.spans
     .map((span) => ({ ...span.writer, clusterId: writer.clusterId }))

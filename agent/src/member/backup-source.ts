@@ -7,11 +7,18 @@ import {
   type BackupDonorRequest,
   DONOR_WAIT_MS,
 } from '@radondb/api/agent-protocol';
-import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
+import {
+  EMPTY_GTIDS,
+  formatGtidSet,
+  intersectGtids,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+} from '@radondb/api/gtid';
 import { BackupError } from '@radondb/backup';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
 import { chooseDonor, settlement } from '../core/backup-source.ts';
-import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
+import { currentPrimaryship, noOpsOf, type Primaryship } from '../core/cluster-log.ts';
 import { ensureBackupAccount } from '../mysqld/backup-account.ts';
 import { type MemberContext, servingEpoch } from './context.ts';
 import { readWatermark } from './watermark.ts';
@@ -38,7 +45,10 @@ export async function offerDonor(
     const cause = 'some members have not reported that they can read format 2';
     context.log.warn({ members }, `the backup uses format 1 and cannot resume, because ${cause}`);
   }
-  const replica = chooseDonor(healthOf(context, voters), cluster.state.series);
+  const replica = chooseDonor(
+    withoutNoOps(context, healthOf(context, voters)),
+    cluster.state.series,
+  );
   if (replica !== null) {
     const executed = formatGtidSet((await server.sql.content()).executed);
     try {
@@ -79,6 +89,16 @@ function requirePrimary(context: MemberContext, clusterId: string): Primaryship 
   throw new NotPrimaryError(
     primaryship?.primary === config.member ? null : (primaryship?.primary ?? null),
   );
+}
+
+/** A backup is published only when the primary has all of its transactions (B1). */
+function withoutNoOps(
+  { cluster, memory }: MemberContext,
+  replicas: readonly MemberHealth[],
+): readonly MemberHealth[] {
+  const executed = memory.mysqld.observation?.executed ?? EMPTY_GTIDS;
+  const lacked = subtractGtids(noOpsOf(cluster.state), executed);
+  return replicas.filter((it) => isEmptyGtids(intersectGtids(parseGtidSet(it.executed), lacked)));
 }
 
 /** Members always clone the primary. */

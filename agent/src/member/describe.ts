@@ -18,7 +18,7 @@ import {
   readersOf,
 } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
-import { unsoundKindOf } from '../disk/unsound.ts';
+import { type UnsoundKind, unsoundKindOf } from '../disk/unsound.ts';
 import type { MysqlObservation, RaftStatus } from '../ports.ts';
 import { backlogField } from './backlog-sampler.ts';
 import { isHandingOver } from './clients-leave.ts';
@@ -224,6 +224,14 @@ function isHanging({ memory, clock }: MemberContext): boolean {
   return blockedSinceMs !== null && clock.monotonicMs() - blockedSinceMs > HANGS_MS;
 }
 
+const UNSOUND_REASONS: Readonly<Record<UnsoundKind, string>> = {
+  recovery: 'XaRolledBack',
+  clone: 'XaRolledBack',
+  applier: 'ApplierStands',
+  errant: 'ErrantTransactions',
+  skipped: 'TransactionsSkipped',
+};
+
 function unsoundness({ file, config, cluster }: MemberContext): readonly Finding[] {
   const kind = unsoundKindOf(file.record);
   if (kind === null) return [];
@@ -240,13 +248,7 @@ function unsoundness({ file, config, cluster }: MemberContext): readonly Finding
       ? 'It will be cloned again: commit or roll back the prepared XA transactions on the primary (XA RECOVER)'
       : `${rebuild}, unless the primary has lost rows too`;
   const message = `${config.member}: ${file.record.unsound}. ${advice}`;
-  const reason =
-    kind === 'recovery' || kind === 'clone'
-      ? 'XaRolledBack'
-      : kind === 'applier'
-        ? 'ApplierStands'
-        : 'TransactionsSkipped';
-  return [{ type: 'DataSound', status: 'False', reason, message }];
+  return [{ type: 'DataSound', status: 'False', reason: UNSOUND_REASONS[kind], message }];
 }
 
 function logReport(state: ClusterState): MemberReport['log'] {

@@ -22,6 +22,7 @@ import {
   sourceOf,
   startServer,
 } from './context.ts';
+import { tolerate } from './errant.ts';
 import { ownSince } from './own-account.ts';
 import { whyNotSound } from './rebuild.ts';
 import { mustBePrepared } from './reseed.ts';
@@ -45,6 +46,7 @@ export async function followPrimary(
   signal: AbortSignal,
 ): Promise<void> {
   const { server, file, memory } = context;
+  memory.rebuild.errant = null;
   if (server.state === 'down' && !(await comesUp(context, primaryship, signal))) return;
   let { plan, superReadOnly } = await planNow(context, primaryship);
   if (plan.kind === 'trim') {
@@ -54,7 +56,6 @@ export async function followPrimary(
     ({ plan, superReadOnly } = await planNow(context, primaryship));
   }
   if (plan.kind === 'reseed') return noteErrant(context, plan.void_);
-  memory.rebuild.errant = null;
   if (plan.kind === 'trim') {
     const after = await trimRelayLog(context, { plan, primaryship }, signal);
     if (after.kind === 'reseed') return noteErrant(context, after.void_);
@@ -117,7 +118,8 @@ async function comesUp(
   if (damage !== null) return damaged(context, damage);
   try {
     const disk = await server.scan();
-    const plan = planFollow({ kept: disk.binlog, relayed: disk.relayLog }, primaryship);
+    const tolerant = await tolerate(context, primaryship, { ...disk, executed: disk.binlog });
+    const plan = planFollow({ kept: disk.binlog, relayed: disk.relayLog }, tolerant);
     if (plan.kind === 'reseed') {
       noteErrant(context, plan.void_);
       // Only a primary's tail can be rolled back, and only before any start: what a replica has applied is committed.
@@ -149,8 +151,10 @@ async function planNow(
   context: MemberContext,
   primaryship: Primaryship,
 ): Promise<{ readonly plan: FollowPlan; readonly superReadOnly: boolean }> {
-  const { executed, retrieved, superReadOnly } = await context.server.sql.content();
-  return { plan: planFollow({ kept: executed, relayed: retrieved }, primaryship), superReadOnly };
+  const held = await context.server.sql.content();
+  const { executed: kept, retrieved: relayed, superReadOnly } = held;
+  const tolerant = await tolerate(context, primaryship, held);
+  return { plan: planFollow({ kept, relayed }, tolerant), superReadOnly };
 }
 
 /**
@@ -270,7 +274,8 @@ async function trimRelayLog(
   }
   signal.throwIfAborted();
   const after = await server.sql.content();
-  const applied = planFollow({ kept: after.executed, relayed: EMPTY_GTIDS }, primaryship);
+  const tolerant = await tolerate(context, primaryship, after);
+  const applied = planFollow({ kept: after.executed, relayed: EMPTY_GTIDS }, tolerant);
   if (applied.kind === 'reseed') return applied;
   const forgotten = subtractGtids(plan.mustHold, after.executed);
   if (!isEmptyGtids(forgotten)) {

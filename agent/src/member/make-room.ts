@@ -1,6 +1,7 @@
 /** A clone that does not fit beside the data that it is to replace: they go first, where they are of no use and nothing depends on them. */
 import { messageOf } from '@radondb/runtime';
 import type { Primaryship } from '../core/cluster-log.ts';
+import { unsoundKindOf } from '../disk/unsound.ts';
 import { type MemberContext, mustBeNewest, report, settle } from './context.ts';
 import { mustNotDependOnUs } from './rebuild.ts';
 
@@ -43,7 +44,9 @@ export async function makeRoom(
   const { server, cluster, config, memory, file, log } = context;
   const { rebuild } = memory;
   const isUsable =
-    rebuild.requestId !== null || rebuild.isTrial || (file.record.unsound ?? null) !== null;
+    rebuild.requestId !== null ||
+    rebuild.isTrial ||
+    (typeof file.record.unsound === 'string' && unsoundKindOf(file.record) !== 'errant');
   try {
     if (isUsable) throw new Error('the old data is still usable');
     if (!old.isSaved) throw new Error('the transactions that only it holds could not be saved');

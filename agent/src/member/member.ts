@@ -2,6 +2,7 @@
 
 import {
   formatGtidSet,
+  isEmptyGtids,
   type MemberState,
   type PromiseAnswer,
   type PromiseRequest,
@@ -21,6 +22,7 @@ import { aimAtTarget, becomeWhole, followPrimary, openForReads } from './follow.
 import { keptOut } from './kept-out.ts';
 import { endPause, pausePrimary } from './lost-lease.ts';
 import { judgedByLog, memberView } from './member-view.ts';
+import { commitNoOps, noOpsDue } from './no-ops.ts';
 import { answerPromise, makePromise } from './promise.ts';
 import { letClientsIn, prepareEpoch, proposeOpen } from './promote.ts';
 import {
@@ -191,6 +193,12 @@ export class Member {
     if (hasStrayReadOnly(context))
       await this.#guard((signal) => revertStrayReadOnly(context, signal));
     if (isReadOnlyDue(context)) await this.#guard((signal) => applyReadOnly(context, signal));
+  }
+
+  async commitNoOps(): Promise<void> {
+    const context = this.#context;
+    if (!isEmptyGtids(noOpsDue(context)))
+      await this.#guard((signal) => commitNoOps(context, signal));
   }
 
   /** One at a time. Running commits hold `work` up; the fence and a promise must not wait with them. */

@@ -23,6 +23,7 @@ import {
   servingEpoch,
   settle,
 } from './context.ts';
+import { tolerate } from './errant.ts';
 import { noteErrant } from './follow.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
@@ -50,6 +51,7 @@ export class Observer {
   readonly #onChange: () => void;
   readonly #guardWrites: () => Promise<void>;
   #guarding = false;
+  #errantCheck: Promise<void> | null = null;
   #rounds = 0;
   #receiverOffRounds = 0;
   #silencedRounds = 0;
@@ -85,7 +87,7 @@ export class Observer {
       .catch((error: unknown) =>
         this.#context.log.debug(
           { error: String(error) },
-          'cannot apply the disk limit or spec.readOnly',
+          'cannot apply the disk limit or spec.readOnly, or commit no-ops',
         ),
       )
       .finally(() => {
@@ -266,7 +268,11 @@ export class Observer {
       this.#onChange();
       return;
     }
-    this.#lookForErrant(current);
+    this.#errantCheck ??= this.#lookForErrant(current)
+      .catch((error: unknown) =>
+        this.#context.log.warn({ error: String(error) }, 'cannot check errant transactions'),
+      )
+      .finally(() => (this.#errantCheck = null));
     this.#lookForSkipped(current);
     this.#applier.repairWhenDue();
     this.#replaceUnsound();
@@ -319,16 +325,19 @@ export class Observer {
       hangs && stands ? (memory.primary.blockedSinceMs ?? clock.monotonicMs()) : null;
   }
 
-  /** Somebody wrote here past super_read_only: the history of this epoch does not have it, and never will (I4). */
-  #lookForErrant(current: Primaryship): void {
-    const { memory, cluster } = this.#context;
+  /** Handles transactions that were written on this replica (I4). */
+  async #lookForErrant(current: Primaryship): Promise<void> {
+    const { memory, cluster, server } = this.#context;
     const seen = memory.mysqld.observation;
-    const isOfThisEpoch = holdsNow(memory.replica.following, this.#context) === current.epoch;
-    if (seen === null || !isOfThisEpoch || cluster.state.epoch !== current.epoch) return;
-    if (memory.rebuild.reason !== null) return;
-    const never = beyond(seen.executed, current);
-    if (isEmptyGtids(never)) return;
-    noteErrant(this.#context, never);
+    const { generation } = server;
+    const follows = (): boolean =>
+      holdsNow(memory.replica.following, this.#context) === current.epoch &&
+      cluster.state.epoch === current.epoch &&
+      server.generation === generation &&
+      memory.rebuild.reason === null;
+    if (seen === null || !follows() || isEmptyGtids(beyond(seen.executed, current))) return;
+    const errant = beyond(seen.executed, await tolerate(this.#context, current, seen));
+    if (follows() && !isEmptyGtids(errant)) noteErrant(this.#context, errant);
     this.#onChange();
   }
 

@@ -4,16 +4,19 @@ import {
   EMPTY_GTIDS,
   formatGtidSet,
   type GtidSet,
+  gtidsOfUuid,
   type PromiseAnswer,
   type PromiseRequest,
   unionGtids,
 } from '@radondb/api';
 import { lastOpened } from '../core/cluster-log.ts';
+import { beyond } from '../core/content.ts';
 import { isStandby } from '../core/site.ts';
 import { holdsNow, type MemberContext, refusesLogins, report, settle } from './context.ts';
 import { killServer, shutOut } from './disconnect.ts';
 import { FENCED_BY_HAND, isFencedByHand } from './fence-by-hand.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
+import { recordNoOps } from './no-ops.ts';
 import { ownSince } from './own-account.ts';
 import { seriesField } from './series.ts';
 import { whyCannotApply } from './stopped-applier.ts';
@@ -98,6 +101,7 @@ export async function answerPromise(
     throw error;
   });
   settle(context, 'Redundant');
+  await recordOwnNoOps(context, held);
   const unable = whyNoCandidate(context);
   const own = config.peers.find((p) => p.name === config.member);
   const neverOpened = lastOpened(context.cluster.state) === null;
@@ -125,6 +129,15 @@ export async function answerPromise(
     memberSince,
     ...seriesField(context),
   };
+}
+
+/** The observer may not have seen them yet. If this fails, the leader asks for the promise again. */
+async function recordOwnNoOps(context: MemberContext, held: HeldContent): Promise<void> {
+  const last = lastOpened(context.cluster.state);
+  if (last === null || context.file.record.inService !== null) return;
+  await recordNoOps(context, beyond(gtidsOfUuid(held.executed, held.uuid), last)).catch(
+    (error: unknown) => context.log.warn({ error: String(error) }, 'cannot record no-ops'),
+  );
 }
 
 /** As primary it would take no writes, lack some, or end at once: not out of the question, others may have less. */
@@ -175,6 +188,7 @@ export function whyNoCandidate(context: MemberContext): string | null {
   if (!isStandby(cluster.state) || !(cluster.state.site?.writer ?? cluster.state.site?.offered)) {
     if (!memory.mysqld.hasData) return 'no data on this disk';
     if (memory.rebuild.reason !== null) return memory.rebuild.reason;
+    if (memory.rebuild.errant !== null) return `has errant transactions ${memory.rebuild.errant}`;
   }
   const unstartable = context.series?.whyUnreadable ?? memory.mysqld.startFailure;
   if (unstartable !== null) return unstartable;

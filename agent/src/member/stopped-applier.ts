@@ -88,5 +88,7 @@ export function whyCannotApply(context: MemberContext): string | null {
  * from a primary that kept the mark.
  */
 export async function cancelRepair({ file }: MemberContext): Promise<void> {
-  if (unsoundKindOf(file.record) === 'applier') await file.update({ unsound: null });
+  const kind = unsoundKindOf(file.record);
+  // A recovery from this member has made its errant transactions part of the history.
+  if (kind === 'applier' || kind === 'errant') await file.update({ unsound: null });
 }

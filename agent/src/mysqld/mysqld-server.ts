@@ -35,6 +35,7 @@ import { loadData } from './load.ts';
 import { withLocalAccounts } from './local-accounts.ts';
 import { logArgs, repairLogTables } from './log-tables.ts';
 import { MysqldSqlAdapter } from './mysqld-sql.ts';
+import { NoOpFinder } from './no-op-finder.ts';
 import { isEndingProcess, isStoppedProcess } from './process-state.ts';
 import { RelayWriteback } from './relay-writeback.ts';
 import {
@@ -54,7 +55,7 @@ import { StartMarker } from './start-marker.ts';
 import { StrictRelayLog } from './strict-relay-log.ts';
 import { prepareTimeZones } from './time-zones.ts';
 
-/** Crash recovery of a large redo log takes minutes. The caller's signal ends a start earlier. */
+/** How long a start may go without progress. The caller's signal ends it earlier. */
 const START_MS = 600_000;
 const ENDS_APART_MS = 3_600_000;
 /** What leaves the files of a server that is down as they are. */
@@ -105,6 +106,7 @@ class MysqldServerAdapter implements MysqldServer {
   #failedLogFrom: number | null = null;
   /** Of a server that has been down since, with the same files: a leader asks again and again, and gigabytes take longer than it waits for an answer. */
   #scanned: DiskContent | null = null;
+  #noOps: NoOpFinder | null = null;
   /** When one that was up ended by itself. */
   #endedUpAtMs: number | null = null;
   /** An initialise, start, scan, clone … in progress: the files have one user at a time, the others wait. */
@@ -395,6 +397,11 @@ class MysqldServerAdapter implements MysqldServer {
     return await saveEvidence(this.#layout, { ...request, only: 'binlog' }, request.signal);
   }
 
+  async areNoOps(gtids: GtidSet): Promise<boolean> {
+    this.#noOps ??= new NoOpFinder(this.#layout.data);
+    return await this.#noOps.areNoOps(gtids);
+  }
+
   async renewServerUuid(): Promise<void> {
     await this.#whileDown(
       'renew server_uuid',
@@ -478,6 +485,7 @@ class MysqldServerAdapter implements MysqldServer {
     const before = this.#turn ?? Promise.resolve();
     const turn = before.then(async () => {
       if (!READ_ONLY.has(what)) this.#scanned = null;
+      this.#noOps = null;
       if (this.#child !== null)
         throw new MysqldStateError(`cannot ${what} while mysqld is running`);
       await takeOverFolders(this.#layout, this.#log);

@@ -147,12 +147,24 @@ suite('the observer', () => {
     await eventually('clones', () => harness.server.said('clone') > 0);
   });
 
-  test('a replica that somebody wrote to past super_read_only takes a clone, without waiting for the next epoch', async (t) => {
+  test('a replica that somebody wrote to past super_read_only acknowledges until no commit depends on it, and then takes a clone', async (t) => {
     const harness = await aMember(t);
     await harness.rests('following');
     harness.server.donor = gtids('1:1-9');
-    observe(t, harness);
+    let aheadMs = 0;
+    observe(t, harness, () => (aheadMs += 10_000));
     harness.server.executed = gtids('1:1-9 2:1');
+    await harness.rests('catching-up');
+    assert.deepEqual([harness.health().candidate, harness.health().synced], [false, false]);
+    harness.server.exit('SIGKILL');
+    await eventually('acknowledges after a restart', () => harness.server.receiver?.acknowledge);
+    assert.equal(harness.server.said('clone'), 0);
+    const mysql = {
+      gtidExecuted: String(gtids('1:1-9')),
+      gtidRetrieved: '',
+      semiSyncReplica: true,
+    };
+    for (const name of 'AC') harness.reports.set(name, { state: 'following', findings: [], mysql });
     await eventually('clones', () => harness.server.said('clone') > 0);
     assert.equal(harness.server.said(`saveEvidence ${gtids('2:1').toString()}`), 1);
   });

@@ -202,7 +202,7 @@ suite('a member that turns to a new primary', () => {
     await rests('following');
     server.donor = gtids('1:1-9 3:1');
     server.executed = gtids('1:1-12');
-    raft.reachable = false;
+    server.make('clone', () => (raft.reachable = false));
     raft.commit(...UNDER_C);
     await eventually('tried twice', () => server.said('clone') > 1);
     assert.equal(server.said('swap'), 0);

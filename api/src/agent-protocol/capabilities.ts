@@ -26,6 +26,7 @@ export const CAPABILITIES = [
   'migration-verify-load-v1',
   'binlog-endpoint-v1',
   'read-only-v1',
+  'no-ops-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

@@ -53,6 +53,8 @@ export interface SiteStatus {
   readonly lost: SiteLoss | null;
   /** The newest MySQL series that its primary or lead has run. Absent: unknown. */
   readonly series?: string;
+  /** The transactions that its cluster log has recorded as changing no data. */
+  readonly noOps?: string;
 }
 
 /** The control request of the link. Any member of the other site can answer it. */
@@ -112,6 +114,7 @@ const statusSchema = Type.Object({
   token: orNull(siteTokenSchema),
   lost: orNull(Type.Object({ term: count, gtids: text })),
   series: Type.Optional(text),
+  noOps: Type.Optional(text),
 });
 
 export const siteReportSchema = Type.Object({

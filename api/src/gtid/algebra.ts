@@ -90,3 +90,11 @@ function mapSources(set: GtidSet, change: (tsid: Tsid, list: Intervals) => Inter
   }
   return makeGtidSet(result);
 }
+
+/** Yields each transaction as text, such as for `gtid_next`. */
+export function* eachGtid(set: GtidSet): Generator<string, undefined> {
+  for (const [tsid, list] of intervalsOf(set))
+    for (let i = 0; i < list.length; i += 2)
+      for (let number = list[i] ?? 0; number <= (list[i + 1] ?? 0); number += 1)
+        yield `${tsid}:${number}`;
+}

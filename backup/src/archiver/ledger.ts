@@ -2,6 +2,7 @@
 import {
   EMPTY_GTIDS,
   type GtidSet,
+  gtidsOfUuid,
   intersectGtids,
   parseGtidSet,
   subtractGtids,
@@ -74,7 +75,9 @@ export class Ledger {
  * `gtid_executed`, because a copy can hand out the same GTIDs again for other transactions.
  */
 export function foreignGtids(archive: Archive, own: ArchiveWriter, settled: GtidSet): GtidSet {
-  const base = parseGtidSet(own.base);
+  // A no-op that the previous primary archived can be committed again after the election.
+  const others = subtractGtids(settled, gtidsOfUuid(settled, own.uuid));
+  const base = unionGtids(parseGtidSet(own.base), others);
   const isOwn = ({ epoch, uuid }: ArchiveWriter): boolean =>
     epoch === own.epoch && uuid === own.uuid;
   return [...archive.spans, ...(archive.marker === null ? [] : [archive.marker])].reduce(

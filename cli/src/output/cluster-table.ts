@@ -19,6 +19,12 @@ const NOTICES = [
   'BinlogEndpointReady',
 ];
 
+/** The reasons for which no primary is elected, or no commit is acknowledged (I10). */
+const BLOCKED = [
+  ...['NoCandidate', 'Incomparable', 'NoQuorum', 'NoFenceQuorum', 'NoDataQuorum', 'CannotPromise'],
+  ...['FailoverDisabled', 'FailoverDelay', 'WaitingForOtherSite', CONDITION_REASONS.commitsHang],
+];
+
 /** A cluster as lines of text: its members, and what is not well with it. */
 export function clusterLines(
   view: ClusterView,
@@ -123,7 +129,7 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
       (['DiskSpace', 'Archiving', 'BinlogRetention'].includes(type) && status === 'False') ||
       (type === 'ReplicationHealthy' && reason === CONDITION_REASONS.replicationError) ||
       (type === 'Upgrading' && reason !== 'Blocked' && reason !== 'Failed') ||
-      (type === 'Available' && reason === 'NoCandidate'),
+      (type === 'Available' && BLOCKED.includes(reason)),
   );
   const notices = (view.cluster.status?.conditions ?? [])
     .filter((it) => NOTICES.includes(it.type) && needsAttention(it))
@@ -132,7 +138,11 @@ function notes(view: ClusterView, terminal: Terminal): readonly string[] {
   // The line of the migration, or of a failed member, has the message already.
   const more = telling
     .filter((it) => it.message !== view.cluster.status?.migration?.message)
-    .filter((it) => !members.some(({ why }) => why !== '' && it.message.includes(why)))
+    .filter(
+      (it) =>
+        it.type === 'Available' ||
+        !members.some(({ why }) => why !== '' && it.message.includes(why)),
+    )
     .map((it) => terminal.paint('red', it.message));
   const source = cutOverWarnings(view.cluster).map((it) => terminal.paint('red', it));
   // What mysqld's log said comes in several lines.

@@ -18,6 +18,7 @@ import {
   settle,
 } from '../context.ts';
 import type { Member } from '../member.ts';
+import { recordPeerNoOps } from '../no-ops.ts';
 import { pause } from '../pause.ts';
 import { proposeChange } from './change.ts';
 import { handSiteOver, type SiteHandOver, whyNotNow } from './hand-over.ts';
@@ -112,6 +113,9 @@ export class SiteKeeper implements SiteHost {
         );
         this.#hasAsked = true;
         this.#look.ring();
+        await recordPeerNoOps(this.#context).catch((error: unknown) =>
+          log.debug({ error: String(error) }, 'cannot record the no-ops of the other site'),
+        );
       }
       await this.#poll.wait(POLL_MS, signal);
     }

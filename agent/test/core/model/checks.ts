@@ -142,7 +142,7 @@ function checkFollower(world: World, node: Node): void {
     return;
   checkRows(node, primary);
   for (const tx of node.mysql.committed) {
-    if (!primary.mysql.holds(tx))
+    if (!tx.isNoOp && !primary.mysql.holds(tx))
       throw new Violation(
         `${node.name} follows ${primary.name} in epoch ${epoch} and has executed ${nameOf(tx)}, which never happened`,
       );

@@ -5,6 +5,7 @@ import { type ClusterEntry, currentPrimaryship } from '../../../src/core/cluster
 import { isStandby } from '../../../src/core/site.ts';
 import { checkWhole, Violation } from './checks.ts';
 import { syncBeforeCounting } from './gate.ts';
+import { awaitsNoOps } from './no-ops.ts';
 import type { Node } from './node.ts';
 import { promise } from './promise.ts';
 import { checkSeries } from './upgrade.ts';
@@ -94,9 +95,9 @@ export function chooseAndPropose(world: World, leader: Node): string {
   const prefer = state.revoke?.planned?.to ?? null;
   const election = world.rules.election?.(state.epoch, leader.name);
   const choice = world.rules.choosePrimary(state, promises, { prefer, only: null, election });
-  if (choice.kind === 'stop')
+  if (choice.kind === 'stop' && !awaitsNoOps(world, leader))
     throw new Violation(`stop in epoch ${state.epoch}: ${choice.message}`);
-  if (choice.kind === 'wait') return choice.reason;
+  if (choice.kind !== 'elect') return choice.reason;
   checkSeries(world, { state, promises }, choice.member);
   const entry: ClusterEntry = {
     kind: 'elect',

@@ -13,6 +13,8 @@ export interface Tx {
   readonly epoch: number;
   /** A client waits for it; the others are barriers and marks. */
   readonly client: boolean;
+  /** A FLUSH on a replica, or the empty transaction with its GTID. */
+  readonly isNoOp?: boolean;
   /** Every applier stops at it: only a clone gets a replica past it. */
   readonly stopsAppliers?: boolean;
   /** The applier of an older series stops at it. */

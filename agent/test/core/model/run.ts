@@ -1,6 +1,7 @@
 /** One run: faults for a while, then peace, in which the cluster must serve again. The seed decides everything. */
 import { checkOpened, Violation } from './checks.ts';
 import { canLead, chooseAndPropose, collect, primaryIsLost, proposeRevoke } from './leader.ts';
+import { flushes as flush } from './no-ops.ts';
 import type { Node } from './node.ts';
 import { type Rules, SOUND } from './rules.ts';
 import { act } from './steps.ts';
@@ -22,6 +23,8 @@ export interface RunOptions {
   readonly stopsAppliers?: boolean;
   /** Members are restarted with a newer or an older MySQL series. */
   readonly upgrades?: boolean;
+  /** Clients run FLUSH on replicas. */
+  readonly flushes?: boolean;
   readonly traced?: boolean;
 }
 
@@ -115,6 +118,7 @@ export function eventsOf({
   changes,
   stopsAppliers,
   upgrades,
+  flushes,
 }: Omit<RunOptions, 'seed'>): readonly Event[] {
   const events: Event[] = [
     [36, to(runs, acts)],
@@ -153,6 +157,7 @@ export function eventsOf({
   ];
   if (destroys === true) events.push([0.4, to(() => true, destroysData)]);
   if (stopsAppliers === true) events.push([1, (w) => clientWrites(w, true)]);
+  if (flushes === true) events.push([2, to(isUp, flush)]);
   if (upgrades === true) events.push([0.6, changesImage], [1, restartsForSeries]);
   if (changes === true) {
     const hasChange: Able = (n) => runs(n) && (n.change !== null || n.memory.serving !== null);

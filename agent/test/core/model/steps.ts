@@ -4,6 +4,7 @@ import { currentPrimaryship, lastOpened } from '../../../src/core/cluster-log.ts
 import type { MemberStep } from '../../../src/core/member-step.ts';
 import { becomeWhole, follow } from './follow.ts';
 import { kill, start } from './mysqld-control.ts';
+import { commitsNoOps, recordsNoOps } from './no-ops.ts';
 import type { Job, Node } from './node.ts';
 import { continuePause, pause } from './pause.ts';
 import { promise } from './promise.ts';
@@ -45,7 +46,9 @@ export function act(world: World, node: Node): boolean {
   }
   observe(node);
   repair(world, node);
+  commitsNoOps(world, node);
   const step = world.rules.nextMemberStep(node.view(world.now, world.rules, world.msPerStep));
+  if (recordsNoOps(world, node) && step.do === 'follow') return false;
   perform(world, node, step);
   return step.do !== 'rest';
 }

@@ -52,6 +52,7 @@ export class World {
   readonly acknowledged = new Set<Tx>();
   readonly seen = new Set<Tx>();
   readonly named = new Map<string, Tx>();
+  readonly noOps: Tx[] = [];
   readonly trace: string[] = [];
   now = 0;
   /** Data folders that were destroyed: a run with one may have to wait for ever. */
@@ -228,7 +229,7 @@ export class World {
   look(node: Node): void {
     const { mysql } = node;
     if (!mysql.up || mysql.offline || mysql.readOnly) return;
-    for (const tx of mysql.committed) this.seen.add(tx);
+    for (const tx of mysql.committed) if (!tx.isNoOp) this.seen.add(tx);
   }
 
   /** The next transaction of the stream reaches this replica's relay log. */

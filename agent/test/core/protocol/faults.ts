@@ -1,5 +1,6 @@
 /** What goes wrong, and how often. Each fault ends by itself after a while, or at the end of the run. */
 import { wantedVoters } from '../../../src/core/cluster-log.ts';
+import { flushes } from '../model/no-ops.ts';
 import type { Node } from '../model/node.ts';
 import { clientWrites, switchesOver } from '../model/run.ts';
 import { wants } from './membership.ts';
@@ -45,6 +46,7 @@ export const FAULTS = {
   switchover: { weight: 4, happen: switchesNow },
   'burst of writes': { weight: 3, happen: writesMuch },
   'leadership moves': { weight: 1, happen: movesLeadership },
+  'FLUSH on a replica': { weight: 0, happen: flushes },
   'other voters': { weight: 0, happen: wantsOthers },
   'data destroyed': { weight: 0, happen: destroysData },
 } satisfies Readonly<Record<string, Fault>>;

@@ -10,6 +10,7 @@ import {
 } from '../../../src/core/coordinate.ts';
 import { Violation } from '../model/checks.ts';
 import { promiseOf } from '../model/leader.ts';
+import { awaitsNoOps } from '../model/no-ops.ts';
 import type { Node } from '../model/node.ts';
 import { SOUND } from '../model/rules.ts';
 import { checkSeries } from '../model/upgrade.ts';
@@ -177,7 +178,8 @@ function decides(world: ProtocolWorld, node: Node): void {
   world.obstacle = decision.do === 'wait' ? `${decision.reason}: ${decision.message}` : decision.do;
   switch (decision.do) {
     case 'wait':
-      if (decision.reason === 'Incomparable') throw new Violation(`stop: ${decision.message}`);
+      if (decision.reason === 'Incomparable' && !awaitsNoOps(world, node))
+        throw new Violation(`stop: ${decision.message}`);
       return;
     case 'found':
       proposes(world, node, { kind: 'found', clusterId: 'model', voters: world.founders });

@@ -84,7 +84,9 @@ class Run {
     this.#electedFails = random.pick([0.05, 0.1, 0.2]);
     this.#faults = (Object.keys(FAULTS) as FaultName[]).map((name) => {
       const weight = options.faults?.[name] ?? FAULTS[name].weight;
-      return [name, FAULTS[name].happen, ordinary ? weight : weight * random.pick(HABITS)];
+      // This fault draws no habit, so that pinned seeds keep their schedules.
+      const isFixed = ordinary || name === 'FLUSH on a replica';
+      return [name, FAULTS[name].happen, isFixed ? weight : weight * random.pick(HABITS)];
     });
   }
 

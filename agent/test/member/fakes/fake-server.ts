@@ -268,6 +268,12 @@ export class FakeServer implements MysqldServer {
     return '/evidence/1';
   }
 
+  noOps: GtidSet = EMPTY_GTIDS;
+
+  async areNoOps(gtids: GtidSet): Promise<boolean> {
+    return isEmptyGtids(subtractGtids(gtids, this.noOps));
+  }
+
   async renewServerUuid(): Promise<void> {
     this.journal.push('renewServerUuid');
   }

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { CAPABILITIES } from '@radondb/api/agent-protocol';
+import { noOpsOf } from '../../src/core/cluster-log.ts';
+import { noOpsDue } from '../../src/member/no-ops.ts';
+import { isNoOp } from '../../src/mysqld/no-op-finder.ts';
+import { elect, gtids, open, revoke } from '../core/builders.ts';
+import { aMember, OPEN_UNDER_A } from './fakes/a-member.ts';
+
+async function promisesWith(t, own, capabilities = CAPABILITIES) {
+  const harness = await aMember(t);
+  const { cluster, raft, server } = harness;
+  cluster.attach(raft, { of: () => ({ health: { capabilities } }) });
+  await harness.rests('following');
+  Object.assign(server, { executed: gtids(`1:1-9 ${own}`), noOps: gtids('2:1') });
+  raft.commit(revoke(2));
+  await harness.ask(2);
+  return harness;
+}
+
+test('a FLUSH just before an election is recorded with the promise, and causes no clone', async (t) => {
+  const { cluster, raft, rests, server } = await promisesWith(t, '2:1');
+  assert.deepEqual(noOpsOf(cluster.state), gtids('2:1'));
+  raft.commit(elect(2, 'C', '1:1-9'), open(2, '3:1'));
+  await rests('following');
+  assert.deepEqual([server.said('clone'), noOpsOf(cluster.state)], [0, gtids('2:1')]);
+});
+
+test('nothing is recorded beside a real write, or with an older agent', async (t) => {
+  assert.deepEqual((await promisesWith(t, '2:1-2')).raft.proposed, []);
+  assert.deepEqual((await promisesWith(t, '2:1', [])).raft.proposed, []);
+});
+
+test('the primary commits the no-ops of others, once a standby has recorded them', async (t) => {
+  const { raft, rests, context, server } = await aMember(t, { log: [...OPEN_UNDER_A, revoke(2)] });
+  raft.commit({ kind: 'no-ops', gtids: String(gtids('1:9 2:7 3:1-2')) }, elect(2, 'B', '1:1-9'));
+  await rests('primary');
+  context.memory.mysqld.observation = server.observation();
+  assert.deepEqual(noOpsDue(context), gtids('3:1-2'));
+  const site = { ...context, config: { ...context.config, sites: {} } };
+  assert.equal(String(noOpsDue(site)), '');
+  context.memory.site.heard = { status: { noOps: String(gtids('3:1')) } };
+  assert.deepEqual(noOpsDue(site), gtids('3:1'));
+});
+
+test('only the first keyword makes a statement a no-op', () => {
+  for (const prefix of ['', ' \n', '/* flush */', '-- flush\n', '# flush\n', '/*!40101 ']) {
+    for (const sql of ['flush tables', 'ANALYZE TABLE t']) assert.ok(isNoOp(prefix + sql));
+    for (const sql of ['', 'BEGIN', 'DROP TABLE flush', '`flush`', 'flushes', "XA COMMIT 'a'"])
+      assert.ok(!isNoOp(prefix + sql));
+  }
+});
