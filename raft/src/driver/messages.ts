@@ -42,6 +42,11 @@ export class Messages {
   /** Messages that the core refused: of nodes that are no members. */
   refused = 0;
   readonly #told = new Set<string>();
+  /**
+   * An acknowledgement that the transport could not take. It is sent again after the next heartbeat,
+   * because a leader that has sent a snapshot sends nothing more until `snapshotTimeoutMs` is over.
+   */
+  #unsent: Message | null = null;
 
   constructor(port: MessagesPort) {
     this.#port = port;
@@ -113,12 +118,15 @@ export class Messages {
     const { node, transport, reads, run, onVoteGranted } = this.#port;
     const { type, reject, to } = outgoing;
     if ((type === 'pre-vote-response' || type === 'vote-response') && !reject) onVoteGranted();
+    if (type === 'heartbeat-response' && this.#unsent?.to === to && transport.send(this.#unsent))
+      this.#unsent = null;
     const out = this.#forWitness(outgoing);
     if ((type === 'snapshot' && this.#port.sender.take(out)) || transport.send(out)) return;
     // The message is lost at once: whoever waits for it hears of that now and not at a timeout.
     if (type === 'propose') this.#refuseAll(outgoing, new NotLeaderError(null));
     else if (type === 'read-index') reads.refuse(outgoing.readId, new NotLeaderError(null));
     else if (type === 'append') run(() => node.reportUnreachable(to));
+    else if (type === 'append-response' && !reject) this.#unsent = outgoing;
     else if (type === 'snapshot') run(() => node.reportSnapshot(to, false));
   }
 }

@@ -166,6 +166,21 @@ describe('three nodes over TCP', () => {
     assert.deepEqual(cluster.node(4).journal.entries, ['after']);
   });
 
+  it('catch up a new member that was not connected when it acknowledged its snapshot', async (t) => {
+    const cluster = await TestCluster.start(t);
+    const { raft } = cluster.node(await cluster.leader());
+    const transport = await cluster.listen(4);
+    const send = transport.send.bind(transport);
+    let acknowledgements = 0;
+    transport.send = (it) =>
+      (it.type !== 'append-response' || it.reject || ++acknowledgements > 1) && send(it);
+    await cluster.open(4, { transport, join: true });
+    await raft.changeMembership([{ op: 'add-learner', id: 4, address: transport.address }]);
+    await until('the acknowledgement is lost', () => acknowledgements > 0);
+    await cluster.write(4, 'after');
+    assert.deepEqual(cluster.node(4).journal.entries, ['after']);
+  });
+
   it('refuse a change that makes no sense', async (t) => {
     const cluster = await TestCluster.start(t);
     const { raft } = cluster.node(await cluster.follower());
