@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setImmediate } from 'node:timers/promises';
 import { test } from 'node:test';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
@@ -12,7 +13,11 @@ import { FOLDER, TIMELINE } from './an-archive.ts';
 setFlagsFromString('--expose-gc');
 const collect = runInNewContext('gc');
 
-function heapBytes() {
+async function heapBytes() {
+  // Finished zstd streams are released only in a later turn of the event loop.
+  await setImmediate();
+  collect();
+  await setImmediate();
   collect();
   return process.memoryUsage().heapUsed;
 }
@@ -24,10 +29,10 @@ test('the plan of a long period needs little memory for each segment', async () 
   await new ArchiveIndex(store, FOLDER, { saves: true }).read();
   const read = () => readPlan(store, TIMELINE, restorePointOf({}));
   const first = await read();
-  const before = heapBytes();
+  const before = await heapBytes();
   const plan = await read();
   const inherited = plan.spans.flatMap((span) => cutAt(upTo(count + 1), span));
-  const bytesEach = (heapBytes() - before) / count;
+  const bytesEach = ((await heapBytes()) - before) / count;
   assert.ok(bytesEach < 200, `${bytesEach} bytes`);
   for (const it of [first, plan, { ...plan, spans: inherited }])
     assert.equal(summarizePlan(it).segments, count);
