@@ -11,7 +11,7 @@ export interface EventLoopMonitor {
 }
 
 export function monitorEventLoop(now: () => number = () => performance.now()): EventLoopMonitor {
-  const resolution = 20;
+  const resolution = 100;
   const histogram = monitorEventLoopDelay({ resolution });
   histogram.enable();
   let previous = { p99Ms: 0, endedAtMs: now() };

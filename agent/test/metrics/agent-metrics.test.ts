@@ -170,7 +170,7 @@ test('a blocked event loop shows in the 99th percentile', async () => {
     while (monitor.p99Ms() < 20) {
       assert.ok(Date.now() < deadline, 'the monitor never saw a blocked loop');
       await turn();
-      const end = performance.now() + 60;
+      const end = performance.now() + 150;
       while (performance.now() < end);
     }
   } finally {
