@@ -176,7 +176,7 @@ export interface MysqldServer {
   /** The same for binlogs alone. The server may be up, if nothing is written to it. */
   saveBinlogs(evidence: Parameters<MysqldServer['saveEvidence']>[0]): Promise<string>;
   /** Whether the binlog proves that none of these transactions changed data. The server may be up. */
-  areNoOps(gtids: GtidSet): Promise<boolean>;
+  areNoOps(gtids: GtidSet, options?: { readonly acceptsEmpty: boolean }): Promise<boolean>;
   /** The next start has a server_uuid that it never had (I11). Only while down. */
   renewServerUuid(): Promise<void>;
   /**

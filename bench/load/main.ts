@@ -29,6 +29,7 @@ const { values, positionals } = parseArgs({
     runs: { type: 'string' },
     'old-primary': { type: 'string', default: 'alternate' },
     'table-size': { type: 'string', default: '100000' },
+    threads: { type: 'string' },
     rate: { type: 'string', default: '0' },
     'no-flow-control': { type: 'boolean', default: false },
     'bare-setting': { type: 'string', multiple: true, default: [] },
@@ -58,6 +59,7 @@ const seconds = whole('seconds', values.seconds ?? (kind === 'failover' ? '90' :
 const runs = whole('runs', values.runs ?? (kind === 'failover' ? '5' : '2'));
 const tableSize = whole('table-size', values['table-size']);
 const rate = whole('rate', values.rate, 0);
+const threads = values.threads === undefined ? undefined : whole('threads', values.threads);
 const flowControl = !values['no-flow-control'];
 const changes = flowControl ? {} : { 'ha.flowControl.enabled': false };
 const profile = new Profile();
@@ -71,7 +73,7 @@ const results = {
   startedAt: new Date().toISOString(),
   machine: { cores: availableParallelism(), cpu: cpus()[0]?.model, loadBefore: loadavg()[0] },
   profile: String(profile),
-  options: { seconds, tableSize, rate, flowControl, bareSettings: values['bare-setting'] },
+  options: { seconds, tableSize, threads, rate, flowControl, bareSettings: values['bare-setting'] },
   runs: [],
 };
 
@@ -84,7 +86,8 @@ async function save(result: object): Promise<void> {
 /** The workloads take turns, so that a benchmark that is cut short has results for each. */
 function* loads(): Generator<[Load, number]> {
   for (let round = 0; round < runs; round += 1)
-    for (const workload of workloads) yield [{ workload, seconds, tableSize, rate }, round];
+    for (const workload of workloads)
+      yield [{ workload, seconds, tableSize, threads, rate }, round];
 }
 
 async function failovers(product: Product): Promise<void> {
@@ -92,6 +95,8 @@ async function failovers(product: Product): Promise<void> {
   await writer.createTable();
   for (const [load, round] of loads()) {
     const returns = oldPrimary === 'alternate' ? round % 2 === 1 : oldPrimary === 'returns';
+    // A crash within a minute of a failover would wait for `failover.delay`.
+    if (isProduction && results.runs.length > 0) await product.switchover();
     const { samples, ...it } = await measureFailover(product, writer, { load, returns });
     const throttledShare = samples.filter(({ throttled }) => throttled).length / samples.length;
     const estimatesMs = samples.map(({ fastestMs, slowestMs }) => `${fastestMs}-${slowestMs}`);

@@ -9,6 +9,7 @@ import type { MysqlClusterStatus } from '@radondb/api';
 import { boxLayout, connectBox } from '@radondb/box';
 import mysql from 'mysql2/promise';
 import { Document, parse } from 'yaml';
+import { runCli } from '../../cli/test/run-cli.ts';
 import { LocalCluster, radondbProgram } from '../../test/chaos/local-cluster.ts';
 import { processesOf } from '../../test/chaos/process-check.ts';
 import { findRealMysqld, openMysqldSandbox } from '../../test/support/mysqld-sandbox.ts';
@@ -31,6 +32,7 @@ export interface Product extends Subject {
   readonly endpoint: Login;
   status(): Promise<MysqlClusterStatus>;
   pids(): readonly number[];
+  switchover(): Promise<void>;
 }
 
 /** What has to be ended when the benchmark ends, in reverse order. */
@@ -118,6 +120,12 @@ export async function startProduct(
     endpoint,
     status,
     pids,
+    switchover: async () => {
+      const { code, err } = await runCli(['switchover', 'demo', '--data', dataFolder], process.env);
+      if (code !== 0) throw new Error(err);
+      // The status follows the members with a delay.
+      await sleep(2_000);
+    },
     servers,
     cpuMs: async () => {
       const { members, primary } = await status();

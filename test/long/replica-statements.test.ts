@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isEmptyGtids, subtractGtids } from '@radondb/api';
+import { isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api';
 import { GLOBAL_PRIVILEGES, KILL_SESSION } from '../../api/src/v1/privileges.ts';
 import { serverOfSeries } from '../support/mysql-series.ts';
 import { eventually, openMysqldSandbox } from '../support/mysqld-sandbox.ts';
@@ -91,6 +91,10 @@ for (const series of ['8.4', '9.7']) {
       assert.deepEqual(outcomes, ['waits', 'waits']);
       await primary.server.sql.nudge(1, 30_000);
       await Promise.all([write.end(), empty.end()]);
+      const gtid = parseGtidSet(`${(await server.sql.content()).serverUuid}:1`);
+      assert.equal(await primary.server.areNoOps(gtid), false);
+      assert.equal(await primary.server.areNoOps(gtid, { acceptsEmpty: true }), true);
+      assert.equal(await primary.server.areNoOps(executed, { acceptsEmpty: true }), false);
     });
   });
 }

@@ -79,9 +79,11 @@ export class Cluster {
   /** The members that prevent a kind of entry. Once its format is in use, no lost member is awaited. */
   unableToRead(kind: ClusterEntry['kind']): readonly string[] {
     const { readOnly, site, lineage } = this.#state;
-    const inUse =
-      kind === 'no-ops' ? lineage.at(-1)?.noOps : kind === 'read-only' ? readOnly : site;
-    return inUse ? [] : this.lacking(ENTRY_CAPABILITIES[kind]);
+    const lacking = this.lacking(ENTRY_CAPABILITIES[kind]);
+    if (kind !== 'no-ops') return (kind === 'read-only' ? readOnly : site) ? [] : lacking;
+    // If all members could read it once, only one that reports an earlier version prevents it.
+    const wasReadable = lineage.at(-1)?.noOps !== undefined;
+    return wasReadable ? lacking.filter((name) => this.#health?.of(name)) : lacking;
   }
 
   *#recipients(): Iterable<string> {

@@ -35,7 +35,7 @@ export function chooseLead(
   const hasSource =
     offered === null
       ? upstreamOf({ site }) !== null
-      : isEmptyGtids(lackedBy(offered, site, EMPTY_GTIDS));
+      : containsGtids(noOps, lackedBy(offered, site, EMPTY_GTIDS));
   // Without a source, the floor exists only here, and the others may clone the lead.
   const floor = hasSource ? EMPTY_GTIDS : parseGtidSet(site.floor);
   const changes = ({ content }: Promised): GtidSet => subtractGtids(content, noOps);

@@ -60,6 +60,8 @@ export interface OpenEntry {
   readonly steps: readonly { readonly name: string; readonly atMs: number }[];
   /** The MySQL series of its mysqld. It only orders candidates, so an older agent may ignore it. */
   readonly series?: string;
+  /** All members have reported `no-ops-v1`. */
+  readonly readsNoOps?: true;
 }
 
 /** What a cluster had when it was recovered from one disk: everything else is void (I4). */
@@ -155,7 +157,7 @@ export interface Primaryship {
   readonly barrier: string | null;
   /** Of a standby's lead, which writes nothing: the history that it passes on (D3). */
   readonly writer?: History;
-  /** The GTIDs of all `no-ops` entries so far. A member may have them or lack them. */
+  /** The GTIDs of all `no-ops` entries so far. A member may have them or lack them. Absent: a member may be unable to read one. */
   readonly noOps?: string;
 }
 
@@ -314,7 +316,13 @@ function revoke(state: ClusterState, entry: RevokeEntry): ApplyResult {
   }
   const from = lastOpened(state)?.primary ?? null;
   const { epoch, atMs } = entry;
-  const at = { clusterId: state.clusterId, epoch, atMs, hasOpened: from !== null };
+  const at = {
+    clusterId: state.clusterId,
+    epoch,
+    atMs,
+    hasOpened: from !== null,
+    noOps: noOpsOf(state),
+  };
   const site = entry.site && (state.site ? changeSite(state.site, entry.site, at) : NO_SITE);
   if (typeof site === 'string') return refused(state, site);
   const record: FailoverRecord = {
@@ -348,7 +356,14 @@ function elect(state: ClusterState, entry: ElectEntry): ApplyResult {
   const { primary, uuid, base, epoch } = entry;
   const site = state.site && afterElect(state.site, base, noOpsOf(state));
   const noOps = state.lineage.at(-1)?.noOps;
-  const elected = { epoch, primary, uuid, base, barrier: null, ...(noOps && { noOps }) };
+  const elected = {
+    epoch,
+    primary,
+    uuid,
+    base,
+    barrier: null,
+    ...(noOps !== undefined && { noOps }),
+  };
   return {
     applied: true,
     state: {
@@ -377,7 +392,14 @@ function open(state: ClusterState, entry: OpenEntry): ApplyResult {
     state: afterMigration({
       ...state,
       phase: 'open',
-      lineage: [{ ...current, barrier: entry.barrier, ...ledBy(site) }],
+      lineage: [
+        {
+          ...(entry.readsNoOps && { noOps: '' }),
+          ...current,
+          barrier: entry.barrier,
+          ...ledBy(site),
+        },
+      ],
       ...(site && { site }),
       ...(series !== undefined && { series }),
       failovers: amendLast(state.failovers, { openedAtMs: entry.atMs, steps }),

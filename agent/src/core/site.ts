@@ -194,6 +194,7 @@ interface Moment {
   readonly atMs: number;
   /** A primary or a lead has opened before. */
   readonly hasOpened: boolean;
+  readonly noOps?: GtidSet;
 }
 
 export function changeSite(site: SiteState, change: SiteChange, at: Moment): SiteState | string {
@@ -206,7 +207,7 @@ export function changeSite(site: SiteState, change: SiteChange, at: Moment): Sit
       if (site.writer === null && at.hasOpened) return 'its final GTID set is not recorded yet';
       if (!isNewerWriter(change.writer, site))
         return 'that primary is not newer than the recorded one';
-      return offer(site, change.writer);
+      return offer(site, change.writer, at);
     case 'discard':
       return discard(site, change.term, at);
     case 'hand-over': {
@@ -247,9 +248,9 @@ export function mayDiscard(site: SiteState, term: number | undefined): boolean {
 }
 
 /** What the log alone shows is recorded at once, because no member may be fit to lead. */
-function offer(site: SiteState, writer: SiteWriter): SiteState {
+function offer(site: SiteState, writer: SiteWriter, { noOps }: Moment): SiteState {
   const offered = { ...site, offered: writer, term: writer.term, token: null };
-  const judged = afterElect(offered, '');
+  const judged = afterElect(offered, '', noOps);
   return judged.diverged === null ? offered : judged;
 }
 
@@ -292,7 +293,7 @@ export function afterElect(site: SiteState, base: string, noOps: GtidSet = EMPTY
   if (isMigrating({ site }) && base === '')
     return { ...site, isSeeded: false, verified: undefined, compared: undefined };
   if (site.offered === null) return site;
-  const lacked = lackedBy(site.offered, site, subtractGtids(parseGtidSet(base), noOps));
+  const lacked = subtractGtids(lackedBy(site.offered, site, parseGtidSet(base)), noOps);
   const gtids = formatGtidSet(lacked);
   const wasActive = site.writer !== null && isFinal(site.writer);
   const judged = { ...site, lost: wasActive ? { term: site.term, gtids } : site.lost };

@@ -14,6 +14,7 @@ import {
   isEmptyGtids,
   parseGtidSet,
   subtractGtids,
+  unionGtids,
 } from '@radondb/api/gtid';
 import { BackupError } from '@radondb/backup';
 import { NotPrimaryError } from '@radondb/mysql/accounts';
@@ -21,6 +22,7 @@ import { chooseDonor, settlement } from '../core/backup-source.ts';
 import { currentPrimaryship, noOpsOf, type Primaryship } from '../core/cluster-log.ts';
 import { ensureBackupAccount } from '../mysqld/backup-account.ts';
 import { type MemberContext, servingEpoch } from './context.ts';
+import { noOpsDue } from './no-ops.ts';
 import { readWatermark } from './watermark.ts';
 
 const FRESH_MS = 2_000;
@@ -93,11 +95,14 @@ function requirePrimary(context: MemberContext, clusterId: string): Primaryship 
 
 /** A backup is published only when the primary has all of its transactions (B1). */
 function withoutNoOps(
-  { cluster, memory }: MemberContext,
+  context: MemberContext,
   replicas: readonly MemberHealth[],
 ): readonly MemberHealth[] {
-  const executed = memory.mysqld.observation?.executed ?? EMPTY_GTIDS;
-  const lacked = subtractGtids(noOpsOf(cluster.state), executed);
+  const executed = context.memory.mysqld.observation?.executed ?? EMPTY_GTIDS;
+  const lacked = subtractGtids(
+    noOpsOf(context.cluster.state),
+    unionGtids(executed, noOpsDue(context)),
+  );
   return replicas.filter((it) => isEmptyGtids(intersectGtids(parseGtidSet(it.executed), lacked)));
 }
 

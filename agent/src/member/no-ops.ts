@@ -14,7 +14,9 @@ import {
 } from '@radondb/api';
 import { eachGtid } from '@radondb/api/gtid';
 import { noOpsOf } from '../core/cluster-log.ts';
+import type { ServerContent } from '../ports.ts';
 import { type MemberContext, servingEpoch } from './context.ts';
+import { isLinkUp } from './site/peer.ts';
 
 const PROPOSE_MS = 2_000;
 /** The primary commits at most this many in each round of the observer. */
@@ -27,8 +29,20 @@ const BATCH_MS = 1_000;
  */
 export async function recordNoOps(context: MemberContext, gtids: GtidSet): Promise<void> {
   const { server, cluster } = context;
-  if (isEmptyGtids(gtids) || !canRecord(context) || !(await server.areNoOps(gtids))) return;
+  if (isEmptyGtids(gtids) || !canRecord(context)) return;
+  // While the link is down, the active site's empty transactions arrive through its archive.
+  if (!(await server.areNoOps(gtids, { acceptsEmpty: Boolean(cluster.state.site?.writer) })))
+    return;
   await cluster.propose({ kind: 'no-ops', gtids: String(gtids) }, { timeoutMs: PROPOSE_MS });
+}
+
+/** The history of a migration admits every server, so a member looks for its own UUID instead. */
+export async function recordOwnNoOps(
+  context: MemberContext,
+  { executed, serverUuid }: Pick<ServerContent, 'executed' | 'serverUuid'>,
+): Promise<void> {
+  const own = gtidsOfUuid(executed, serverUuid);
+  await recordNoOps(context, subtractGtids(own, noOpsOf(context.cluster.state)));
 }
 
 /** Both sites record the same no-ops, because each can become the source of the other. */
@@ -49,15 +63,15 @@ function peerNoOps({ memory }: MemberContext): GtidSet {
 
 /** Returns the no-ops that this member, as the writable primary, has to commit now. */
 export function noOpsDue(context: MemberContext): GtidSet {
-  const { cluster, config, memory } = context;
+  const { cluster, memory } = context;
   const seen = memory.mysqld.observation;
   if (seen === null || seen.superReadOnly || memory.primary.blockedSinceMs !== null)
     return EMPTY_GTIDS;
   if (servingEpoch(context) !== cluster.state.epoch) return EMPTY_GTIDS;
   const lacked = subtractGtids(noOpsOf(cluster.state), seen.executed);
   const due = subtractGtids(lacked, gtidsOfUuid(lacked, seen.serverUuid));
-  // A standby treats a transaction as errant until it has recorded it.
-  return config.sites === undefined ? due : intersectGtids(due, peerNoOps(context));
+  // A standby with earlier agents records nothing, and would treat the transaction as errant.
+  return isLinkUp(context) ? intersectGtids(due, peerNoOps(context)) : due;
 }
 
 /** Call it in the member's turn, because `super_read_only` does not stop an empty transaction. */

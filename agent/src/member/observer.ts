@@ -27,6 +27,7 @@ import { tolerate } from './errant.ts';
 import { noteErrant } from './follow.ts';
 import { noteReplicating } from './lag.ts';
 import { lacksRoom } from './make-room.ts';
+import { recordOwnNoOps } from './no-ops.ts';
 import { pause } from './pause.ts';
 import { replaceUnsound } from './rebuild.ts';
 import { isLinkUp } from './site/peer.ts';
@@ -335,7 +336,9 @@ export class Observer {
       cluster.state.epoch === current.epoch &&
       server.generation === generation &&
       memory.rebuild.reason === null;
-    if (seen === null || !follows() || isEmptyGtids(beyond(seen.executed, current))) return;
+    if (seen === null || !follows()) return;
+    if (isMigrating(cluster.state)) await recordOwnNoOps(this.#context, seen);
+    if (isEmptyGtids(beyond(seen.executed, current))) return;
     const errant = beyond(seen.executed, await tolerate(this.#context, current, seen));
     if (follows() && !isEmptyGtids(errant)) noteErrant(this.#context, errant);
     this.#onChange();

@@ -101,7 +101,7 @@ export async function answerPromise(
     throw error;
   });
   settle(context, 'Redundant');
-  await recordOwnNoOps(context, held);
+  await recordLateNoOps(context, held);
   const unable = whyNoCandidate(context);
   const own = config.peers.find((p) => p.name === config.member);
   const neverOpened = lastOpened(context.cluster.state) === null;
@@ -132,11 +132,13 @@ export async function answerPromise(
 }
 
 /** The observer may not have seen them yet. If this fails, the leader asks for the promise again. */
-async function recordOwnNoOps(context: MemberContext, held: HeldContent): Promise<void> {
+async function recordLateNoOps(context: MemberContext, held: HeldContent): Promise<void> {
   const last = lastOpened(context.cluster.state);
   if (last === null || context.file.record.inService !== null) return;
-  await recordNoOps(context, beyond(gtidsOfUuid(held.executed, held.uuid), last)).catch(
-    (error: unknown) => context.log.warn({ error: String(error) }, 'cannot record no-ops'),
+  // At a standby, those of the lead and of the active site are replicated.
+  const suspect = last.writer ? held.executed : gtidsOfUuid(held.executed, held.uuid);
+  await recordNoOps(context, beyond(suspect, last)).catch((error: unknown) =>
+    context.log.warn({ error: String(error) }, 'cannot record no-ops'),
   );
 }
 

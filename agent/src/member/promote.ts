@@ -224,6 +224,7 @@ export async function proposeOpen(context: MemberContext, signal: AbortSignal): 
     barrier: prepared.barrier,
     atMs: clock.unixMs(),
     steps: prepared.steps,
+    ...(cluster.lacking('no-ops-v1').length === 0 && { readsNoOps: true as const }),
     ...seriesField(context),
   };
   await cluster.propose(entry, { timeoutMs: 1_000, signal });

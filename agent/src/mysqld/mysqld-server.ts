@@ -397,9 +397,9 @@ class MysqldServerAdapter implements MysqldServer {
     return await saveEvidence(this.#layout, { ...request, only: 'binlog' }, request.signal);
   }
 
-  async areNoOps(gtids: GtidSet): Promise<boolean> {
+  async areNoOps(gtids: GtidSet, { acceptsEmpty } = { acceptsEmpty: false }): Promise<boolean> {
     this.#noOps ??= new NoOpFinder(this.#layout.data);
-    return await this.#noOps.areNoOps(gtids);
+    return await this.#noOps.areNoOps(gtids, acceptsEmpty);
   }
 
   async renewServerUuid(): Promise<void> {

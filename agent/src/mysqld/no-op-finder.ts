@@ -8,6 +8,7 @@ import {
   intersectGtids,
   isEmptyGtids,
   subtractGtids,
+  unionGtids,
 } from '@radondb/api/gtid';
 import {
   BINLOG_INDEX,
@@ -40,13 +41,13 @@ export class NoOpFinder {
   }
 
   /** Returns false if any transaction is not a no-op, or is not in the binlog. */
-  async areNoOps(gtids: GtidSet): Promise<boolean> {
+  async areNoOps(gtids: GtidSet, acceptsEmpty: boolean): Promise<boolean> {
     return await this.#turn.take(async () => {
       let rest = gtids;
       for (const file of (await readLogIndex(this.#folder, BINLOG_INDEX)).toReversed()) {
         const earlier = intersectGtids(rest, (await readPreviousGtids(file)) ?? rest);
         const here = subtractGtids(rest, earlier);
-        const found = isEmptyGtids(here) ? EMPTY_GTIDS : await this.#read(file);
+        const found = isEmptyGtids(here) ? EMPTY_GTIDS : await this.#read(file, acceptsEmpty);
         if (!isEmptyGtids(subtractGtids(here, found))) return false;
         if (isEmptyGtids(earlier)) return true;
         rest = earlier;
@@ -55,22 +56,23 @@ export class NoOpFinder {
     });
   }
 
-  async #read(file: string): Promise<GtidSet> {
+  async #read(file: string, acceptsEmpty: boolean): Promise<GtidSet> {
     const scan = this.#last?.file === file ? this.#last : new FileScan(file);
     this.#last = null;
-    const found = await scan.readOn();
+    await scan.readOn();
     this.#last = scan;
-    return found;
+    return unionGtids(scan.statements.build(), acceptsEmpty ? scan.empty.build() : EMPTY_GTIDS);
   }
 }
 
 class FileScan {
   readonly file: string;
   readonly #reader: BinlogEventReader;
-  readonly #found = new GtidSetBuilder();
+  readonly statements = new GtidSetBuilder();
+  readonly empty = new GtidSetBuilder();
   #start = 0;
-  /** Set if the previous event was a GTID event. */
-  #begun: Gtid | null = null;
+  /** The current transaction, while it has had no event but a BEGIN. */
+  #open: { readonly gtid: Gtid; readonly hasBegin: boolean } | null = null;
 
   constructor(file: string) {
     this.file = file;
@@ -78,17 +80,21 @@ class FileScan {
   }
 
   /** The chunks are small, so that the event loop is never held for long. */
-  async readOn(): Promise<GtidSet> {
+  async readOn(): Promise<void> {
     for await (const chunk of createReadStream(this.file, { start: this.#start })) {
       this.#start += chunk.length;
-      for (const { type, body } of this.#reader.push(chunk)) {
-        // A statement that follows its GTID event without a BEGIN is the whole transaction.
-        if (this.#begun !== null && type === EVENT_TYPE.QUERY)
-          if (isNoOp(body.toString('latin1', queryLayout(body).statementStart)))
-            this.#found.add(this.#begun);
-        this.#begun = type === EVENT_TYPE.GTID ? decodeGtid(body) : null;
-      }
+      for (const { type, body } of this.#reader.push(chunk)) this.#accept(type, body);
     }
-    return this.#found.build();
+  }
+
+  #accept(type: number, body: Buffer): void {
+    const open = this.#open;
+    this.#open = type === EVENT_TYPE.GTID ? { gtid: decodeGtid(body), hasBegin: false } : null;
+    if (open === null || type !== EVENT_TYPE.QUERY) return;
+    const statement = body.toString('latin1', queryLayout(body).statementStart);
+    if (statement === 'BEGIN') this.#open = { ...open, hasBegin: true };
+    else if (statement === 'COMMIT') this.empty.add(open.gtid);
+    // Without a BEGIN, the statement is the whole transaction.
+    else if (!open.hasBegin && isNoOp(statement)) this.statements.add(open.gtid);
   }
 }

@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { noOpsOf } from '../../src/core/cluster-log.ts';
+import { changeSite } from '../../src/core/site.ts';
 import { noOpsDue } from '../../src/member/no-ops.ts';
 import { isNoOp } from '../../src/mysqld/no-op-finder.ts';
-import { elect, gtids, open, revoke } from '../core/builders.ts';
+import { elect, gtids, open, revoke, uuid } from '../core/builders.ts';
 import { aMember, OPEN_UNDER_A } from './fakes/a-member.ts';
 
 async function promisesWith(t, own, capabilities = CAPABILITIES) {
@@ -31,16 +32,17 @@ test('nothing is recorded beside a real write, or with an older agent', async (t
   assert.deepEqual((await promisesWith(t, '2:1', [])).raft.proposed, []);
 });
 
-test('the primary commits the no-ops of others, once a standby has recorded them', async (t) => {
+test('the primary commits the no-ops of others, once a reachable standby has recorded them', async (t) => {
   const { raft, rests, context, server } = await aMember(t, { log: [...OPEN_UNDER_A, revoke(2)] });
   raft.commit({ kind: 'no-ops', gtids: String(gtids('1:9 2:7 3:1-2')) }, elect(2, 'B', '1:1-9'));
   await rests('primary');
   context.memory.mysqld.observation = server.observation();
   assert.deepEqual(noOpsDue(context), gtids('3:1-2'));
-  const site = { ...context, config: { ...context.config, sites: {} } };
-  assert.equal(String(noOpsDue(site)), '');
-  context.memory.site.heard = { status: { noOps: String(gtids('3:1')) } };
-  assert.deepEqual(noOpsDue(site), gtids('3:1'));
+  const monotonicMs = context.clock.monotonicMs();
+  context.memory.site.heard = { status: { noOps: String(gtids('3:1')) }, monotonicMs };
+  assert.deepEqual(noOpsDue(context), gtids('3:1'));
+  context.memory.site.heard.monotonicMs -= 60_000;
+  assert.deepEqual(noOpsDue(context), gtids('3:1-2'));
 });
 
 test('only the first keyword makes a statement a no-op', () => {
@@ -49,4 +51,25 @@ test('only the first keyword makes a statement a no-op', () => {
     for (const sql of ['', 'BEGIN', 'DROP TABLE flush', '`flush`', 'flushes', "XA COMMIT 'a'"])
       assert.ok(!isNoOp(prefix + sql));
   }
+});
+
+test('a silent member prevents the entry only until all members have been able to read it', async (t) => {
+  const { cluster, raft } = await aMember(t);
+  assert.equal(cluster.unableToRead('no-ops').length, 3);
+  raft.commit(revoke(2), elect(2, 'C', '1:1-9'), { ...open(2, '3:1'), readsNoOps: true });
+  raft.commit(revoke(3), elect(3, 'C', '1:1-9 3:1'), open(3, '3:2'));
+  assert.deepEqual(cluster.unableToRead('no-ops'), []);
+  cluster.attach(raft, { of: (name) => (name === 'A' ? { health: {} } : null) });
+  assert.deepEqual(cluster.unableToRead('no-ops'), ['A']);
+});
+
+test('a no-op in the final history of a site does not make it diverged', () => {
+  const writer = { term: 1, uuid: '', base: String(gtids('1:1-9 2:1')) };
+  const site = { role: 'standby', term: 1, writer, offered: null, diverged: null };
+  const follow = {
+    kind: 'follow',
+    writer: { term: 2, uuid: uuid(4), base: String(gtids('1:1-9')) },
+  };
+  assert.equal(changeSite(site, follow, {}).diverged, String(gtids('2:1')));
+  assert.equal(changeSite(site, follow, { noOps: gtids('2:1') }).diverged, null);
 });

@@ -65,6 +65,9 @@ it('migrates a running server and loses no write', { skip }, async (t) => {
     /ClusterIsMigrating/,
   );
 
+  // This gets a GTID that the source lacks.
+  await demo.sql('ANALYZE TABLE shop.absent', '--replica');
+
   // These do not replicate. The cutover imports them, without the privilege that passes the fence.
   await source.sql(`CREATE USER late IDENTIFIED BY 'late-password'; GRANT SELECT, SUPER ON *.* TO late;
     CREATE USER reports IDENTIFIED BY 'old-password'`);

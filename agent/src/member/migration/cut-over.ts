@@ -3,6 +3,7 @@ import { EMPTY_GTIDS, formatGtidSet, type GtidSet, subtractGtids, unionGtids } f
 import type { MigrationSettings } from '@radondb/api/agent-protocol';
 import { cutOverStatements, readImported } from '@radondb/migration/accounts';
 import { messageOf } from '@radondb/runtime';
+import { noOpsOf } from '../../core/cluster-log.ts';
 import { type SourceFacts, whyNotFinal, whyStillChanging } from '../../core/migration.ts';
 import { SourceBinlog } from '../../migration/source-binlog.ts';
 import type { SourceReader } from '../../migration/source-reader.ts';
@@ -60,7 +61,8 @@ export async function cutOver(
     // It can have received heartbeats meanwhile. They become part of the cluster's history.
     if (!(await isRedundant(context, held, signal))) return NOT_APPLIED;
     if (await request.isOutdated()) return 'the rows must be compared again';
-    const why = await whyNotNow(request, held, signal);
+    const replicated = subtractGtids(held, noOpsOf(context.cluster.state));
+    const why = await whyNotNow(request, replicated, signal);
     if (why !== null) return why;
     if (memory.migration.settings?.cutOver !== true) return 'the request was withdrawn';
     const accountStatements = cutOverStatements(imported, accounts, settings.namespace);

@@ -1,9 +1,10 @@
 /** What the lead of a migrating cluster does during one epoch: it follows, verifies and cuts over. */
 import { isDeepStrictEqual } from 'node:util';
-import { unionGtids } from '@radondb/api';
+import { subtractGtids, unionGtids } from '@radondb/api';
 import type { MigrationProblem, MigrationSettings } from '@radondb/api/agent-protocol';
 import type { ServerLogin } from '@radondb/mysql/client';
 import { Bell, messageOf } from '@radondb/runtime';
+import { noOpsOf } from '../../core/cluster-log.ts';
 import type { SourceFacts } from '../../core/migration.ts';
 import { isMigrating } from '../../core/site.ts';
 import { readAppliedStatements } from '../../migration/applied-statements.ts';
@@ -13,6 +14,7 @@ import { SourceLag } from '../../migration/source-lag.ts';
 import { readerOf, type SourceReader } from '../../migration/source-reader.ts';
 import { isLeading, type MemberContext } from '../context.ts';
 import type { Member } from '../member.ts';
+import { recordOwnNoOps } from '../no-ops.ts';
 import { SupersededError } from '../superseded-error.ts';
 import { cutOver } from './cut-over.ts';
 import { SourceReview } from './review.ts';
@@ -121,7 +123,8 @@ class Lead {
     const reader = this.#reader;
     const hasStatements = await this.#hasAppliedStatements(signal);
     await this.#hasCrossed(settings, signal);
-    const { executed, retrieved } = await server.sql.content();
+    const { executed, retrieved, serverUuid } = await server.sql.content();
+    await recordOwnNoOps(this.#context, { executed, serverUuid });
     const atMs = clock.monotonicMs();
     const source = await reader.facts(signal).catch((error: unknown) => {
       const message = `Cannot read the source at ${addressOf(settings.source)}: ${messageOf(error)}`;
@@ -133,7 +136,10 @@ class Lead {
     activity.lagSeconds = lag?.seconds;
     activity.lagTransactions = lag?.transactions;
     if ('reason' in source) return source;
-    const held = unionGtids(executed, retrieved);
+    const held = subtractGtids(
+      unionGtids(executed, retrieved),
+      noOpsOf(this.#context.cluster.state),
+    );
     const broken = problemOfHistory(source, held, unionGtids(seen.executed, seen.retrieved));
     if (broken?.reason === 'SourceDiverged' && seen.receiver !== 'OFF')
       await this.#inTurn(() => server.sql.stopReceiver(STOP_MS));
