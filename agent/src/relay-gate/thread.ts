@@ -101,6 +101,8 @@ function saveCheckpoint(): void {
 
 saveCheckpoint();
 setInterval(() => {
+  // A sync cannot tell which relay log is the newest while mysqld replaces the index.
+  if (admittedPort !== null && syncer.synced === undefined) syncer.sync();
   try {
     saveCheckpoint();
   } catch {

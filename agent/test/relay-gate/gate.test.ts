@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { symlinkSync } from 'node:fs';
+import { rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import net from 'node:net';
 import { buffer, text } from 'node:stream/consumers';
 import { it } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../../../test/support/wait.ts';
 import { RelayGate } from '../../src/relay-gate/gate.ts';
+import { readCheckpoint } from '../../src/relay-gate/recover.ts';
 import { aDataFolder } from './a-folder.ts';
 
 const host = '127.0.0.1';
@@ -74,4 +76,15 @@ it('takes another port if the earlier one is in use', async (t) => {
   const other = await aSource(t, (socket) => socket.end('other'));
   const { gate } = await aGate(t, { source, port: other.port });
   assert.equal(await text(await connected(gate, source)), 'source');
+});
+
+it('stores the synced length although the index was being replaced at the last sync', async (t) => {
+  const { gate, folder, path, index } = await aGate(t);
+  await gate.admit(await gate.addressFor(await aSource(t, () => {})));
+  writeFileSync(path(1), 'events');
+  rmSync(`${folder}/relay-log.index`, { force: true });
+  await gate.sync(10_000);
+  index(1);
+  const isStored = async () => (await readCheckpoint(folder)).synced?.bytes === 6;
+  await eventually('the checkpoint', isStored, 10_000);
 });
