@@ -179,13 +179,6 @@ export async function startBare(settings: readonly string[], cleanUps: CleanUps)
     const wait = { deadlineMs: READY_MS, signal: AbortSignal.timeout(READY_MS) };
     await server.sql.waitExecuted(executed, wait);
     await server.sql.letReadersIn();
-    if (!isTuned) continue;
-    await server.sql.execute('stop', 'STOP REPLICA');
-    await server.sql.execute(
-      'tune',
-      'CHANGE REPLICATION SOURCE TO REQUIRE_ROW_FORMAT=1, GTID_ONLY=1',
-    );
-    await server.sql.follow(primary.source, { acknowledge: true });
   }
   return {
     servers: async () =>

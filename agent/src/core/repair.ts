@@ -58,6 +58,8 @@ const SCHEMA_CONFLICTS: ReadonlySet<number> = new Set([
 ]);
 /** ER_LOCK_WAIT_TIMEOUT and ER_LOCK_DEADLOCK: the locks of a client that reads here. */
 const LOCK_CONFLICTS: ReadonlySet<number> = new Set([1205, 1213]);
+/** The transaction was logged as a statement, which `REQUIRE_ROW_FORMAT` refuses. */
+const NOT_ROW_FORMAT = 3944;
 
 export type ApplierErrorKind = 'row' | 'schema' | 'lock' | 'other';
 
@@ -71,7 +73,8 @@ export function kindOfApplierError(error: string): ApplierErrorKind {
 
 /** Whether the same transaction fails again on the same data, however often it is retried. */
 export function isPermanent(error: string): boolean {
-  return ['row', 'schema'].includes(kindOfApplierError(error));
+  const isStatement = Number.parseInt(error, 10) === NOT_ROW_FORMAT;
+  return isStatement || ['row', 'schema'].includes(kindOfApplierError(error));
 }
 
 /** An applier that has not got past a transaction since it failed there. Times are monotonic. */

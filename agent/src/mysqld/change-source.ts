@@ -33,6 +33,9 @@ export function changeSource(source: DialedSource, before: ChannelState): string
     ...tls,
     // mysqld refuses this option while the applier runs, and keeps its value.
     ...(before.autoPosition ? [] : ['SOURCE_AUTO_POSITION=1']),
+    // Without these, each transaction also updates a row with the applier's position. Setting them
+    // on an existing channel would discard its relay log (I5).
+    ...(before.source === null ? ['REQUIRE_ROW_FORMAT=1', 'GTID_ONLY=1'] : []),
   ];
   return `CHANGE REPLICATION SOURCE TO ${options.join(', ')}`;
 }

@@ -7,6 +7,7 @@ import { MYSQL_DATABASES, MYSQL_USERS } from '@radondb/kube/resources';
 import { clusterOf, MigrationDemo } from '../../support/migration-demo.ts';
 import { MIGRATOR, query, SHOP_USER, SourceServer } from '../../support/migration-source.ts';
 import { serverOfSeries } from '../../support/mysql-series.ts';
+import { addressOf } from '../../support/site.ts';
 import { type SteadyWriter, steadyWriter } from '../../support/steady-writer.ts';
 
 const { installation, skip } = await serverOfSeries('9.7');
@@ -66,7 +67,8 @@ it('migrates a running server and loses no write', { skip }, async (t) => {
   );
 
   // This gets a GTID that the source lacks.
-  await demo.sql('ANALYZE TABLE shop.absent', '--replica');
+  const lead = addressOf((await demo.member('demo-0')).local.mysqlAddress);
+  await query({ ...lead, ...SHOP_USER }, 'ANALYZE TABLE absent');
 
   // These do not replicate. The cutover imports them, without the privilege that passes the fence.
   await source.sql(`CREATE USER late IDENTIFIED BY 'late-password'; GRANT SELECT, SUPER ON *.* TO late;
