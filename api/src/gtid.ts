@@ -2,8 +2,8 @@
 export {
   containsGtids,
   countGtids,
-  eachGtid,
   equalGtids,
+  firstGtids,
   gapsOfUuid,
   gtidsOfUuid,
   intersectGtids,

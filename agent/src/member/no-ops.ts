@@ -12,7 +12,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api';
-import { eachGtid } from '@radondb/api/gtid';
+import { firstGtids } from '@radondb/api/gtid';
 import { noOpsOf } from '../core/cluster-log.ts';
 import type { ServerContent } from '../ports.ts';
 import { type MemberContext, servingEpoch } from './context.ts';
@@ -76,7 +76,7 @@ export function noOpsDue(context: MemberContext): GtidSet {
 
 /** Call it in the member's turn, because `super_read_only` does not stop an empty transaction. */
 export async function commitNoOps(context: MemberContext, signal: AbortSignal): Promise<void> {
-  const batch = eachGtid(noOpsDue(context)).take(BATCH).toArray();
+  const batch = firstGtids(noOpsDue(context), BATCH);
   if (batch.length === 0) return;
   const use = { what: 'commit empty transactions', deadlineMs: BATCH_MS, signal };
   await context.server.sql.write(use, async (session) => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CAPABILITIES } from '@radondb/api/agent-protocol';
+import { firstGtids } from '@radondb/api/gtid';
 import { noOpsOf } from '../../src/core/cluster-log.ts';
 import { changeSite } from '../../src/core/site.ts';
 import { noOpsDue } from '../../src/member/no-ops.ts';
@@ -72,4 +73,9 @@ test('a no-op in the final history of a site does not make it diverged', () => {
   };
   assert.equal(changeSite(site, follow, {}).diverged, String(gtids('2:1')));
   assert.equal(changeSite(site, follow, { noOps: gtids('2:1') }).diverged, null);
+});
+
+test('a batch has the first GTIDs, however large the set is', () => {
+  const expected = ['1:1', '1:3', '1:4', '2:1'].map((it) => String(gtids(it)));
+  assert.deepEqual(firstGtids(gtids('1:1 1:3-4 2:1-9000000000 3:1'), 4), expected);
 });

@@ -91,10 +91,12 @@ function mapSources(set: GtidSet, change: (tsid: Tsid, list: Intervals) => Inter
   return makeGtidSet(result);
 }
 
-/** Yields each transaction as text, such as for `gtid_next`. */
-export function* eachGtid(set: GtidSet): Generator<string, undefined> {
+/** Returns up to `limit` transactions, each as the text that `gtid_next` takes. */
+export function firstGtids(set: GtidSet, limit: number): readonly string[] {
+  const found: string[] = [];
   for (const [tsid, list] of intervalsOf(set))
     for (let i = 0; i < list.length; i += 2)
-      for (let number = list[i] ?? 0; number <= (list[i + 1] ?? 0); number += 1)
-        yield `${tsid}:${number}`;
+      for (let n = list[i] ?? 0; n <= (list[i + 1] ?? 0) && found.length < limit; n += 1)
+        found.push(`${tsid}:${n}`);
+  return found;
 }
