@@ -23,9 +23,11 @@ const query = (sql) => anEvent(EVENT_TYPE.QUERY, Buffer.from(`${'\0'.repeat(14)}
 
 test('a stream that ends inside its last transaction is incomplete', async (t) => {
   const first = [gtid(1), query('BEGIN'), anEvent(EVENT_TYPE.XID)];
+  // A method that is mocked twice is not restored after the test.
+  const open = t.mock.method(ByteConnection, 'open');
   const isComplete = async (events) => {
     const source = { run() {}, close() {}, replies: () => events };
-    t.mock.method(ByteConnection, 'open', async () => source);
+    open.mock.mockImplementation(async () => source);
     const causes = [];
     const changes = { read() {}, giveUp: (cause) => causes.push(cause) };
     const to = parseGtidSet(`${UUID}:1-2`);

@@ -20,7 +20,9 @@ const aSource = (numbers: string, change = {}) => ({
 /** A single member that has the transactions 1-10. The source's binlog has these heartbeats. */
 function aMember(t, heartbeats: string) {
   const reading = { heartbeats: gtids(heartbeats), changes: EMPTY_GTIDS };
+  SourceBinlog.prototype.read.mock?.restore();
   t.mock.method(SourceBinlog.prototype, 'read', async () => reading);
+  SourceBinlog.prototype.find.mock?.restore();
   t.mock.method(SourceBinlog.prototype, 'find', async () => ({}));
   const migration = new MigrationMemory();
   migration.settings = { source: { host: 'db', port: 1 }, namespace: 'n', cutOver: true };
@@ -96,6 +98,7 @@ test('the primary reports a source that is in use, until it is told to forget it
   const watch = new SourceWatch(context);
   const reasons = async (source) => {
     const facts = () => (source instanceof Error ? Promise.reject(source) : source);
+    SourceReader.prototype.facts.mock?.restore();
     t.mock.method(SourceReader.prototype, 'facts', facts);
     await watch.look(t.signal);
     return [...findings.values()].map(({ reason }) => reason).join();

@@ -32,6 +32,7 @@ async function lookAt(t, source, rows = () => [], schemas?) {
     assert.ok((await cluster.propose(entry)).applied);
 
   const held = {
+    serverUuid: 'u',
     executed: gtids('1-9'),
     retrieved: EMPTY_GTIDS,
     receiver: 'OFF',
@@ -39,6 +40,7 @@ async function lookAt(t, source, rows = () => [], schemas?) {
     receiverError: null,
   };
   const facts = { executed: held.executed, purged: EMPTY_GTIDS, owned: EMPTY_GTIDS, ...source };
+  SourceReader.prototype.facts.mock?.restore();
   t.mock.method(SourceReader.prototype, 'facts', async () => facts);
   const done = new AbortController();
   const migration = new MigrationMemory();
