@@ -18,7 +18,7 @@ import {
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
 import { freePorts } from '../support/ports.ts';
-import { adminOf, answerOf } from '../support/statement.ts';
+import { adminOf, answerOf, followWithPositions } from '../support/statement.ts';
 
 const found = await findRealMysqld();
 
@@ -126,6 +126,8 @@ describe('a replica with durability: strict', { skip: found.reason ?? false }, (
     });
 
     it(`continues if its applier was beyond ${name}`, async () => {
+      await followWithPositions(replica, primary);
+      await catchesUp();
       const checkpoint = await currentCheckpoint();
       await insert(5);
       await catchesUp();

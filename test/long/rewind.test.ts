@@ -92,7 +92,11 @@ describe('a primary that is SIGKILLed with a tail that nobody acknowledged', { s
       'database',
     ],
     'accounts, views, routines, triggers': ['account', 'view, routine, trigger'],
-    'compressed and tagged transactions': ['compressed', 'tagged'],
+    'compressed and tagged transactions, statement format': [
+      'compressed',
+      'tagged',
+      'statement format',
+    ],
     'rows of 16 MB': ['row of 16 MB'],
   };
   for (const [what, kinds] of Object.entries(groups)) {

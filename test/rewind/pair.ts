@@ -13,6 +13,7 @@ import {
   NEVER,
   type SandboxMember,
 } from '../support/mysqld-sandbox.ts';
+import { followWithPositions } from '../support/statement.ts';
 import { differences, everythingOf } from './everything.ts';
 import { SCHEMA, writeUntilCut } from './writer.ts';
 
@@ -62,6 +63,8 @@ export class RewindPair {
       SandboxMember,
       SandboxMember,
     ];
+    // The trials write in statement format too, which GTID_ONLY refuses.
+    await followWithPositions(replica, primary);
     const pair = new RewindPair(sandbox, primary, replica);
     const admin = await pair.admin(primary);
     for (const statement of SCHEMA) await admin.query(statement);
@@ -181,7 +184,7 @@ export class RewindPair {
     next: SandboxMember,
     cloned: boolean,
   ): Promise<readonly string[]> {
-    await former.server.sql.follow(next.source, { acknowledge: true });
+    await followWithPositions(former, next);
     await next.server.sql.barrier(1, DEADLINE_MS);
     const [here, there] = [await this.admin(former), await this.admin(next)];
     try {

@@ -62,6 +62,14 @@ export const KINDS: Readonly<Record<string, readonly [number, Statements]>> = {
       'SET SESSION binlog_transaction_compression = OFF',
     ],
   ],
+  'statement format': [
+    4,
+    (m) => [
+      "SET SESSION binlog_format = 'STATEMENT'",
+      insert(m),
+      "SET SESSION binlog_format = 'ROW'",
+    ],
+  ],
   'create and drop table': [
     4,
     (m) => [
@@ -198,11 +206,12 @@ export async function writeUntilCut(
   }
 }
 
-/** Restores the session after an error, such as a deadlock. */
+/** After a deadlock, say. Left in statement format, the session would go on with DELETE … LIMIT, which is not the same on every member. */
 async function reset(connection: Connection): Promise<void> {
   for (const statement of [
     'ROLLBACK',
     "SET SESSION gtid_next = 'AUTOMATIC'",
+    "SET SESSION binlog_format = 'ROW'",
     'SET SESSION binlog_transaction_compression = OFF',
   ])
     await connection.query(statement).catch(() => undefined);

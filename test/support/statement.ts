@@ -54,3 +54,13 @@ export class Sent {
     await eventually('the statement has ended', async () => this.outcome !== 'waits');
   }
 }
+
+/** Replicates without GTID_ONLY, as a channel does that an earlier release has created. */
+export async function followWithPositions({ server }: SandboxMember, { source }: SandboxMember) {
+  await server.sql.resetReplica();
+  await server.sql.execute(
+    'create a channel',
+    "CHANGE REPLICATION SOURCE TO SOURCE_HOST='127.0.0.1'",
+  );
+  await server.sql.follow(source, { acknowledge: true });
+}
