@@ -2,8 +2,9 @@
  * The account that runs BINLOG statements. It has neither SUPER nor CONNECTION_ADMIN, so the fence
  * disconnects it, and read_only stops it, like any client.
  */
+
+import { derivedAccount } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
-import { derivedAccount } from './derived-account.ts';
 
 const USER = 'radondb_applier';
 

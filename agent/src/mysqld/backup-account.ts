@@ -1,8 +1,7 @@
 /** The account that backup Jobs clone with. It can neither replicate nor acknowledge. */
 import { createHash } from 'node:crypto';
-import { NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
+import { derivedAccount, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
-import { derivedAccount } from './derived-account.ts';
 
 const USER = 'radondb_backup';
 

@@ -1,6 +1,7 @@
 /** The account with which the binlog endpoint reads a member's binlog. The fence disconnects it. */
+
+import { derivedAccount } from '@radondb/mysql/accounts';
 import { quote, quoteAccount, type Session } from '@radondb/mysql/client';
-import { derivedAccount } from './derived-account.ts';
 import { waitFor } from './wait-for.ts';
 
 const USER = 'radondb_binlog';

@@ -4,6 +4,7 @@
  */
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { definerAccountStatements } from '@radondb/mysql/accounts';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { exporterAccountStatements } from '../config/exporter-account.ts';
 import { applierAccountStatements } from './applier-account.ts';
@@ -28,6 +29,7 @@ export async function withLocalAccounts(
   const statements = [
     'SET SESSION sql_log_bin=0, transaction_read_only=0',
     ...(exporter === undefined ? [] : exporterAccountStatements(exporter)),
+    ...definerAccountStatements(agent.password),
     ...verifyAccountStatements(agent.password),
     ...probeAccountStatements(agent.password),
     ...binlogAccountStatements(agent.password),

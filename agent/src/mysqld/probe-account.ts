@@ -2,8 +2,9 @@
  * The account with which the agent checks that clients can log in. It has no privileges, because
  * mysqld skips init_connect and several limits for administrators.
  */
+
+import { derivedAccount } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
-import { derivedAccount } from './derived-account.ts';
 
 const USER = 'radondb_probe';
 

@@ -2,8 +2,9 @@
  * The account that compares rows. It is an ordinary client to the rest of the agent: the fence
  * disconnects it, and so does a promotion whose applier waits for one of its locks.
  */
+
+import { derivedAccount } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
-import { derivedAccount } from './derived-account.ts';
 
 const USER = 'radondb_verify';
 /** A standby reads the active site as this user. Its password is derived from the link's. */

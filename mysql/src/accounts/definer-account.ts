@@ -1,0 +1,28 @@
+/**
+ * The account with which a table restore creates views and stored programs for their own definers.
+ * It has neither SUPER nor CONNECTION_ADMIN, so the fence and read_only stop it like any client.
+ */
+
+import { quote, quoteAccount } from '../client/quote.ts';
+import { derivedAccount } from './derived-account.ts';
+
+const USER = 'radondb_restore';
+const PRIVILEGES =
+  'SELECT, INSERT, UPDATE, DELETE, CREATE, DROP, REFERENCES, ALTER, LOCK TABLES, EXECUTE, CREATE VIEW, SHOW VIEW, CREATE ROUTINE, ALTER ROUTINE, EVENT, TRIGGER';
+/** SYSTEM_USER is for root, which is the definer of many migrated objects. */
+const DEFINER_PRIVILEGES = 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER, SYSTEM_USER';
+
+export function definerAccount(agentPassword: string): { user: string; password: string } {
+  return derivedAccount(agentPassword, USER);
+}
+
+export function definerAccountStatements(agentPassword: string): readonly string[] {
+  const name = quoteAccount(USER, '%');
+  return [
+    `DROP USER IF EXISTS ${name}`,
+    `CREATE USER ${name} IDENTIFIED BY ${quote(definerAccount(agentPassword).password)} REQUIRE SSL PASSWORD EXPIRE NEVER`,
+    `GRANT ${PRIVILEGES}, ${DEFINER_PRIVILEGES} ON *.* TO ${name}`,
+    `REVOKE ${PRIVILEGES} ON mysql.* FROM ${name}`,
+    `REVOKE ${PRIVILEGES} ON radondb.* FROM ${name}`,
+  ];
+}
