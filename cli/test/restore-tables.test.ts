@@ -3,10 +3,12 @@ import { describe, it } from 'node:test';
 import { ACCEPTED_SQL, quoteName, readStatement, toBytes } from '@radondb/mysql/sql';
 import fc from 'fast-check';
 import { Catalog } from '../src/import/catalog.ts';
+import { zoneDependents } from '../src/import/time-zone.ts';
 import { planTables, requireFree, requireRoom, untouched } from '../src/restore/tables/plan.ts';
 import { programOf, stagedTable } from '../src/restore/tables/rewrite.ts';
-import { scratchName, scratchSpec } from '../src/restore/tables/scratch.ts';
-import { inLowerCase, isCopy, STAGING, wantedOf } from '../src/restore/tables/wanted.ts';
+import { isReusable, scratchName, scratchSpec } from '../src/restore/tables/scratch.ts';
+import { APART, STAGING } from '../src/restore/tables/staging.ts';
+import { inLowerCase, isCopy, wantedOf } from '../src/restore/tables/wanted.ts';
 
 const inShop = (name) => ({ schema: 'shop', name });
 const catalogOf = (...objects) =>
@@ -30,7 +32,8 @@ const plan = (options, { definitions = [], keys = [], attached = [], objects = [
     wantedOf(options),
     { tables: [{ ...inShop('t'), corrections: [] }], definitions },
     keys,
-    { catalog: catalogOf(...objects), attached, account: 'app@%' },
+    { catalog: catalogOf(...objects), attached },
+    APART,
   );
 
 describe('the options', () => {
@@ -55,6 +58,7 @@ describe('the options', () => {
       [{ table: ['a.b'], as: 'mysql.user' }, /reserved/],
       [{ table: ['a.b'], as: 'x'.repeat(65) }, /not a valid name/],
       [{ database: 'a', as: STAGING }, /reserved/],
+      [{ table: ['a.b'], as: 'radondb~old~b' }, /reserved/],
       [{ database: '' }, /not a valid name/],
       [{ overwrite: true }, /require --table or --database/],
     ])
@@ -97,10 +101,9 @@ describe('the plan', () => {
     assert.deepEqual([copy.triggers, copy.warnings.length], [[], 2]);
   });
 
-  it('reports a changed definer, a reference to the original, and later objects', () => {
+  it('reports a reference to the original, and later objects', () => {
     const definitions = [definition('PROCEDURE', 'p', '() DELETE FROM shop.t', '`bob`@`%`')];
     assert.deepEqual(plan({ database: 'shop', as: 'copy' }, { definitions }).warnings, [
-      'The definer of the procedure `p` changes from bob@% to app@%.',
       'The procedure `p` still refers to the database `shop`.',
     ]);
     const options = { database: 'shop', overwrite: true };
@@ -143,7 +146,7 @@ describe('a rewritten statement', () => {
     const trigger = definition('TRIGGER', 'trg', 'AFTER INSERT ON shop.t FOR EACH ROW DO 1');
     assert.match(
       programOf({ ...trigger, name: 'new' }).sql,
-      /^CREATE +TRIGGER `new` AFTER INSERT ON t FOR/,
+      /^CREATE DEFINER=`app`@`%` TRIGGER `new` AFTER INSERT ON t FOR/,
     );
   });
 });
@@ -156,4 +159,31 @@ it('gives the scratch cluster a valid name, no backups, no events and no lasting
     mysql: { config: { event_scheduler: 'DISABLED' } },
     storage: { size: '1Ti', reclaimPolicy: 'Delete' },
   });
+});
+
+it('uses a scratch cluster again only for the same data', () => {
+  const spec = (to, from = {}) => ({ bootstrap: { restore: { from, to } } });
+  const kept = (to, phase = 'Restored') => ({
+    metadata: {},
+    spec: spec(to),
+    status: {
+      conditions: [{ type: 'Ready', status: 'True' }],
+      restore: { phase, restored: { timeline: 'a', time: 'noon' } },
+    },
+  });
+  const [point, end] = [{ beforeGtid: 'g:5' }, { end: 'archive' }];
+  assert.ok(isReusable(kept(point), spec(point), 'a'));
+  assert.ok(isReusable(kept(end), spec({ time: 'noon' }), 'a'));
+  assert.ok(!isReusable(kept(end), spec(end), 'a'));
+  assert.ok(!isReusable(kept(point), spec({ afterGtid: 'g:5' }), 'a'));
+  assert.ok(!isReusable(kept(point), spec(point), 'b'));
+  assert.ok(!isReusable(kept(point), spec(point, { backup: 'other' }), 'a'));
+  assert.ok(!isReusable(kept(point, 'Failed'), spec(point), 'a'));
+});
+
+it('finds what a table computes in the time zone of the session', () => {
+  const create =
+    'CREATE TABLE t (`At` timestamp, `n` int, `a` date AS (date(`at`)), `b` int AS (`n`), `c` datetime AS (from_unixtime(`n`)), KEY `d` (`n`,(hour(`at`))), KEY `e` (`n`,`at`), CONSTRAINT `f` CHECK ((hour(`at`) > 8)))';
+  const found = zoneDependents(readStatement(create, ACCEPTED_SQL)).map(Object.values);
+  assert.equal(found.join(' '), 'column,a column,c index,d constraint,f');
 });

@@ -59,6 +59,32 @@ describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
     assert.deepEqual(await server.sql('SELECT @@collation_database'), [['utf8mb4_bin']]);
   });
 
+  it('keeps the types inside JSON, and warns of what does not load as it is', async () => {
+    await run(
+      'CREATE DATABASE fragile',
+      'CREATE TABLE fragile.t (at TIMESTAMP, day DATE AS (DATE(at)) STORED, b LONGBLOB, j JSON)',
+      "INSERT INTO fragile.t (at, b) VALUES ('2026-04-01 01:00', X'00ff')",
+      "UPDATE fragile.t SET j = JSON_ARRAY(at, b, NOW(), 19.99, X'00')",
+    );
+    const dumped = await ok(['dump', 'demo', 'fragile']);
+    const loaded = await load(dumped.bytes, '--database', 'fragile2');
+    const warning = /computes the column `day` of `t` in UTC.* run: (.*)/;
+    assert.match(loaded.out + loaded.err, warning);
+    await run('USE fragile2', warning.exec(dumped.err)[1]);
+    const types = [0, 1, 2, 3, 4].map((at) => `JSON_TYPE(j->'$[${at}]')`);
+    const read = (schema) => server.sql(`SELECT *, ${types} FROM ${schema}.t`);
+    assert.deepEqual(await read('fragile2'), await read('fragile'));
+    await run(
+      'ALTER TABLE t ADD c LONGBLOB',
+      "UPDATE t SET b = REPEAT('x', 34e6), c = CONCAT(b, 'x')",
+    );
+    assert.match(
+      (await ok(['dump', 'demo', 'fragile2'])).err,
+      /column `c`.* max_allowed_packet above 680/,
+    );
+    await run('DROP DATABASE fragile', 'DROP DATABASE fragile2');
+  });
+
   it('round-trips views, triggers, routines and events with their settings', async () => {
     const source = new URL('../support/dumps/source.sql', import.meta.url);
     await load(readFileSync(source));

@@ -100,10 +100,50 @@ const ADMINISTRATIVE = {
   ],
 };
 
+const ZONES = ['DEFAULT', "'+00:00'", "'Europe/Berlin'", "'Asia/Kathmandu'", "'-09:30'"];
+/** The last two are the same local time in Berlin. */
+const INSTANTS = ['2026-03-31 18:00:00', '2021-10-31 00:30:00', '2021-10-31 01:30:00'];
+const SCALARS = `at, d, b, tiny, fixed, bits, u, NOW(6), CURDATE(), TIME'-12:00:01.5', 19.99, 19.99e0, 7., 5000000000, X'00ff', TRUE, NULL, '2026-04-01'`;
+
+/** Values and definitions that change if they are copied as text. The views show what that would hide. */
+const FRAGILE = {
+  typedJson: (t, n) => [
+    `CREATE TABLE ${t} (id INT PRIMARY KEY, at TIMESTAMP(3) NULL, d DECIMAL(12, ${n(5)}), b ${['', 'MEDIUM', 'LONG'][n(3)]}BLOB, tiny TINYBLOB, fixed BINARY(${2 + n(9)}), bits BIT(64), u INT UNSIGNED, j JSON, top JSON)`,
+    `INSERT INTO ${t} VALUES (1, NOW(3), -${n(9999)}.25, RANDOM_BYTES(${1 + n(300)}), '', X'ff', ~${n(99)}, ${n(99)}, NULL, NULL), (2, NULL, 0, NULL, X'00', NULL, 0, 0, NULL, NULL)`,
+    `UPDATE ${t} SET j = JSON_OBJECT('', JSON_ARRAY(JSON_ARRAY(), at), 'all', JSON_ARRAY(${SCALARS}), 'é"', JSON_OBJECT('x', d)), top = JSON_EXTRACT(JSON_ARRAY(${SCALARS.split(', ')[n(15)]}), '$[0]')`,
+    `CREATE VIEW ${t}_v AS SELECT id, CAST(j AS BINARY) AS text, JSON_TYPE(top) AS top, ${SCALARS.split(', ').map((_, at) => `JSON_TYPE(j->'$.all[${at}]') AS t${at}`)} FROM ${t}`,
+  ],
+  zones: (t, n) => [
+    `CREATE TABLE ${t} (id SERIAL PRIMARY KEY, at TIMESTAMP NULL DEFAULT '2020-01-01', day DATE AS (DATE(at)) STORED, wall DATETIME AS (at) STORED, KEY (day))`,
+    ...[n(5), n(5), 0].flatMap((zone) => [
+      `SET time_zone = ${ZONES[zone]}`,
+      `INSERT INTO ${t} (at) VALUES (NULL), ${INSTANTS.map((it) => `('${it}+00:00')`)}`,
+    ]),
+    `CREATE TABLE ${t}_i (id SERIAL PRIMARY KEY, at TIMESTAMP NULL, h INT AS (HOUR(at)), KEY (h))`,
+    `INSERT INTO ${t}_i (at) SELECT at FROM ${t}`,
+    `CREATE VIEW ${t}_v AS SELECT id, UNIX_TIMESTAMP(at) AS instant FROM ${t}`,
+    `CREATE VIEW ${t}_iv AS SELECT h, COUNT(*) AS n FROM ${t}_i FORCE INDEX (h) GROUP BY h`,
+  ],
+  modes: (t, n) => [
+    `CREATE TABLE ${t} (id INT PRIMARY KEY, c CHAR(9), at DATETIME(6), padded INT AS (LENGTH(c)) STORED, whole DATETIME AS (at) STORED)`,
+    `INSERT INTO ${t} (id, c, at) VALUES (1, '${n(999)}', '2026-01-01 00:00:00.9')`,
+  ],
+  characters: (t, n) => [
+    `CREATE TABLE ${t} (id INT PRIMARY KEY, v VARCHAR(20) DEFAULT 'é' COMMENT 'ü', e ENUM('é', 'a''b'), g VARCHAR(30) AS (CONCAT(v, 'é')) STORED, f FLOAT DEFAULT 1.2345678, CHECK (v <> 'ü')) COLLATE ${['latin1_german2_ci', 'gbk_bin', 'utf8mb3_general_ci', 'utf8mb4_bin'][n(4)]} COMMENT 'é'`,
+    `INSERT INTO ${t} (id, v, e) VALUES (1, DEFAULT, 1), (2, 'a\\b ', 2)`,
+  ],
+  constraints: (t, n) => [
+    `CREATE TABLE ${t} (id INT PRIMARY KEY, up INT, FOREIGN KEY (up) REFERENCES ${t} (id), CONSTRAINT ${t}_positive CHECK (id > 0) ${['', 'NOT ENFORCED'][n(2)]})`,
+    `CREATE TABLE ${t}_child (id INT, CONSTRAINT ${t}_parent FOREIGN KEY (id) REFERENCES ${t} (id) ON DELETE CASCADE)`,
+    `INSERT INTO ${t} VALUES (1, NULL), (2, 1)`,
+    `INSERT INTO ${t}_child VALUES (2), (2)`,
+  ],
+};
+
 /** Endless. Every kind of step occurs once in each round, in a seeded order. All names start with `gen_`. */
 export function* ordinarySql(
   seed: number,
-  { isAdministrator = false } = {},
+  { isAdministrator = false, hasFragile = false } = {},
 ): Generator<string[], never> {
   let state = seed;
   const n = (below) => {
@@ -111,7 +151,11 @@ export function* ordinarySql(
     return Math.floor((state / 2 ** 32) * below);
   };
   for (let count = 0; ; ) {
-    const round = Object.values({ ...STEPS, ...(isAdministrator && ADMINISTRATIVE) });
+    const round = Object.values({
+      ...STEPS,
+      ...(isAdministrator && ADMINISTRATIVE),
+      ...(hasFragile && FRAGILE),
+    });
     while (round.length > 0) {
       count += 1;
       yield round.splice(n(round.length), 1)[0](`gen_${seed}_${count}`, n);

@@ -42,6 +42,7 @@ async function runDump({ terminal }: Context, login: Login, names: readonly stri
       terminal.err(
         `warning: The view ${printable(quoteName(schema, name))} is invalid and was written as a comment.\n`,
       );
+    for (const warning of dumper.warnings) terminal.err(`warning: ${printable(warning)}\n`);
     terminal.err(`Dumped ${count(tables.length, 'table')}, ${amount()}.\n`);
   } catch (error) {
     if (!(error instanceof SqlError)) throw error;

@@ -6,6 +6,8 @@ import { NotDoneError } from '../exit-codes.ts';
 
 export interface Definition extends Named {
   readonly kind: string;
+  /** Of a trigger. */
+  readonly table?: string;
   readonly sql: string;
   /** The CREATE statement alone, and the settings that it needs. */
   readonly program: Awaited<ReturnType<typeof showProgram>>;
@@ -22,7 +24,7 @@ export interface Schema {
 export async function readProgram(
   connection: ByteConnection,
   schema: Schema,
-  [kind = '', name = '']: readonly string[],
+  [kind = '', name = '', table]: readonly string[],
 ): Promise<Definition> {
   const qualified = quoteName(schema.name, name);
   const program = await showProgram(connection, { kind, schema: schema.name, name });
@@ -43,7 +45,7 @@ export async function readProgram(
     `DELIMITER ${delimiter}\n${create}\n${delimiter}\nDELIMITER ;\nSET NAMES utf8mb4;\n`,
     collate(schema.collation),
   ].join('');
-  return { kind, schema: schema.name, name, sql, program };
+  return { kind, schema: schema.name, name, sql, program, ...(table && { table }) };
 }
 
 /** The views, each after those that it selects from. */

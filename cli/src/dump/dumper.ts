@@ -2,13 +2,23 @@
 import { once } from 'node:events';
 import type { Writable } from 'node:stream';
 import type { ByteConnection } from '@radondb/mysql/client';
-import { noteGarbage, quoteName, rowCodec, textLiteral, toBytes } from '@radondb/mysql/sql';
+import {
+  ACCEPTED_SQL,
+  noteGarbage,
+  quoteName,
+  readStatement,
+  rowCodec,
+  textLiteral,
+  toBytes,
+  weightOf,
+} from '@radondb/mysql/sql';
 import {
   ALLOW_ANY_PARENT_KEY,
   DUMP_HEADER,
   DUMP_TRAILER,
   SINGLE_DATABASE,
 } from '../import/origin.ts';
+import { HAS_LOCAL_ZONE, zoneWarning } from '../import/time-zone.ts';
 import { openSnapshot, type Snapshot, type Table } from './snapshot.ts';
 
 /** An INSERT is longer than this only if a single row is. */
@@ -24,6 +34,9 @@ export class Dumper {
   rows = 0;
   /** The table that is being read. */
   table: Table | null = null;
+  readonly warnings: string[] = [];
+  #hasLocalZone = false;
+  #maxPacket = 0;
   readonly #connection: ByteConnection;
   readonly #output: Writable;
   #schema: string | null = null;
@@ -34,13 +47,15 @@ export class Dumper {
   }
 
   async run(names: readonly string[]): Promise<Snapshot> {
+    this.#hasLocalZone = (await this.#connection.value(`SELECT ${HAS_LOCAL_ZONE}`)) === '1';
+    this.#maxPacket = Number(await this.#connection.value('SELECT @@max_allowed_packet'));
     const snapshot = await openSnapshot(this.#connection, names);
-    await this.write(snapshot);
+    await this.#writeSnapshot(snapshot);
     return snapshot;
   }
 
   /** The trailer is written only after everything else, so import recognises a partial dump. */
-  async write({ version, schemas, tables, definitions }: Snapshot): Promise<void> {
+  async #writeSnapshot({ version, schemas, tables, definitions }: Snapshot): Promise<void> {
     const single = schemas.length === 1 ? `${SINGLE_DATABASE}\n` : '';
     await this.#write(`${DUMP_HEADER}\n-- Server version\t${version}\n${single}\n${SETTINGS}`);
     for (const { name, collation } of schemas)
@@ -55,45 +70,60 @@ export class Dumper {
 
   async #writeTable(table: Table): Promise<void> {
     this.table = table;
-    const { schema, name, newName = name, savepoint } = table;
+    const { schema, name, savepoint } = table;
     const qualified = quoteName(schema, name);
     const [[, shown = ''] = []] = await this.#connection.rows(
       `SHOW CREATE TABLE ${qualified}`,
       'latin1',
     );
     const create = table.corrections.reduce((sql, { apply }) => apply(sql), shown);
-    const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(newName)};`);
+    const warning = this.#hasLocalZone && zoneWarning(readStatement(create, ACCEPTED_SQL));
+    if (warning) this.warnings.push(warning);
+    const drop = toBytes(`DROP TABLE IF EXISTS ${quoteName(name)};`);
     await this.#write(`\n${this.#use(schema)}${drop}\n${create};\n`);
     await this.#writeRows(table);
     await this.#connection.run(`ROLLBACK TO SAVEPOINT ${savepoint}`);
   }
 
   /** Columns are named, which includes the invisible ones and leaves out the generated ones. */
-  async #writeRows({ schema, name, newName = name }: Table): Promise<void> {
+  async #writeRows({ schema, name }: Table): Promise<void> {
     const columns = await this.#connection.rows(
       `SELECT COLUMN_NAME, DATA_TYPE, CHARACTER_SET_NAME FROM information_schema.COLUMNS WHERE TABLE_SCHEMA = ${textLiteral(schema)} AND TABLE_NAME = ${textLiteral(name)} AND GENERATION_EXPRESSION = '' ORDER BY ORDINAL_POSITION`,
     );
     const codec = rowCodec(
       columns.map(([name = '', type = '', charset = '']) => ({ name, type, charset })),
+      { hasJsonTypes: true },
     );
-    const head = toBytes(`INSERT INTO ${quoteName(newName)} (${codec.names}) VALUES\n`);
+    const head = toBytes(`INSERT INTO ${quoteName(name)} (${codec.names}) VALUES\n`);
     let values = '';
+    let weight = 0;
+    let longest = { bytes: 0, column: '' };
     const flush = (): Promise<void> | undefined => {
       const statement = values === '' ? '' : `${head}${values};\n`;
-      values = '';
+      [values, weight] = ['', 0];
       return this.#write(statement);
     };
     await this.#connection.run(
       toBytes(`SELECT ${codec.select} FROM ${quoteName(schema, name)}`),
       (row) => {
         const tuple = codec.tuple(row);
-        const drained = values.length + tuple.length > STATEMENT_BYTES ? flush() : undefined;
+        const [bytes, added] = [head.length + tuple.length, weightOf(tuple)];
+        if (bytes > longest.bytes) {
+          const sizes = columns.map((_, at) => row[at]?.length ?? 0);
+          longest = { bytes, column: columns[sizes.indexOf(Math.max(...sizes))]?.[0] ?? '' };
+        }
+        const drained = weight + added > STATEMENT_BYTES ? flush() : undefined;
+        weight += added + 2;
         values += values === '' ? tuple : `,\n${tuple}`;
         this.rows += 1;
         return drained;
       },
     );
     await flush();
+    if (longest.bytes >= this.#maxPacket)
+      this.warnings.push(
+        `A row of ${quoteName(schema, name)} has a long value in the column ${quoteName(longest.column)}. To load the dump, raise max_allowed_packet above ${longest.bytes} bytes.`,
+      );
   }
 
   #use(schema: string): string {

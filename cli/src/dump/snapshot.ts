@@ -16,8 +16,6 @@ export interface Table extends Named {
   /** Rolling back to it releases this table's metadata lock, once the tables before it are read. */
   readonly savepoint: string;
   readonly corrections: readonly Pick<Correction, 'apply'>[];
-  /** The name in the dump, if a correction gives the table another one. */
-  readonly newName?: string;
 }
 
 export interface Snapshot {

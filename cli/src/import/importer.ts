@@ -25,6 +25,7 @@ import {
   runOwn,
   type ServerFacts,
 } from './server.ts';
+import { HAS_LOCAL_ZONE, zoneWarning } from './time-zone.ts';
 import { Trial } from './trial.ts';
 
 export interface Source {
@@ -54,6 +55,7 @@ export class Importer {
   readonly #source: Source;
   readonly #signal: AbortSignal;
   readonly #problems = new Problems();
+  #hasLocalZone = false;
   /** Set during the first pass. */
   #trial: Trial | null = null;
 
@@ -76,6 +78,7 @@ export class Importer {
    */
   async run(options: ImportOptions): Promise<void> {
     const facts = await readServerFacts(this.#connection);
+    this.#hasLocalZone = (await this.#connection.value(`SELECT ${HAS_LOCAL_ZONE}`)) === '1';
     const doomed = this.hasFirstPass ? await this.#check(facts, options) : [];
     this.phase = 'loading';
     await this.#connection.run(ALLOW_ANY_PARENT_KEY);
@@ -166,11 +169,18 @@ export class Importer {
     } else {
       await this.#commitBefore(statement, plan);
       await this.#execute(statement, plan, line);
+      if (planner.settings.timeZone === '+00:00') this.#warnOfUtc(statement, line);
       if (planner.settings.isUncertain)
         planner.settings.correct(await readSessionValues(this.#connection));
       this.completedLine = line;
     }
     this.line = null;
+  }
+
+  #warnOfUtc(statement: Statement, line: number): void {
+    if (!this.#hasLocalZone || statement.verb !== 'CREATE' || statement.kind !== 'TABLE') return;
+    const warning = zoneWarning(statement);
+    if (warning !== undefined) this.report.warn(line, warning);
   }
 
   /** DDL commits implicitly even if it then fails. An explicit COMMIT keeps the count right. */

@@ -6,9 +6,17 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { boxLayout, clusterNames } from '@radondb/box';
-import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS, SECRETS } from '@radondb/kube/resources';
+import {
+  MYSQL_CLUSTERS,
+  MYSQL_USERS,
+  NAMESPACES,
+  PERSISTENT_VOLUME_CLAIMS,
+  SECRETS,
+} from '@radondb/kube/resources';
 import { generateIdentity, identityToRecipient } from 'age-encryption';
 import { withAccess } from '../../../cli/src/kube/with-access.ts';
+import { readLogin } from '../../../cli/src/login.ts';
+import { connectToPrimary } from '../../../cli/src/transfer/connection.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
 import { DemoCluster } from '../../support/radondb-command.ts';
 import { findArchived, startWithBackup } from '../../support/restore-demo.ts';
@@ -47,6 +55,10 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
       work(it.client, { ...it.call, fieldManager: 'test' }),
     );
   const named = (name) => ({ namespace: 'default', name });
+  const patch = (spec) =>
+    api((client, call) =>
+      client.patch(MYSQL_CLUSTERS, named('demo'), { type: 'merge', value: { spec } }, call),
+    );
   const names = (resource) =>
     api(async (client, call) =>
       (await client.list(resource, {}, call)).items.map((it) => it.metadata.name),
@@ -154,6 +166,8 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     const said = await restore(1, '--table', 'shop.customers', '--overwrite');
     assert.match(said, /No table of demo was changed.*`cards_ibfk_1` .* does not fit/s);
     assert.equal(await sql('SELECT COUNT(code) FROM shop.customers; DROP TABLE shop.cards'), '0');
+    assert.match(said, /demo-scratch is kept, and another restore to the same point uses it/);
+    assert.match(await restore(0, '--table', 'shop.customers', '--overwrite'), /Using the scratch/);
     await assertTidy();
   });
 
@@ -179,6 +193,21 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     assert.match(said, /Deleted the scratch cluster demo-scratch that an earlier restore had left/);
     assert.match(said, /`shop`.`later` did not exist at that point \(there were: audit, /);
     assert.match(await sql(`SHOW CREATE TABLE ${ORDERS}`), /REFERENCES `customers`/);
+    // Another point needs another scratch cluster, and the end of the archive has moved.
+    const { err } = await demo.run('restore', 'demo', '--table', 'shop.latter');
+    const [, time] =
+      /Deleted the scratch.*with --to-time (\S+) uses it/s.exec(err) ?? assert.fail(err);
+    const again = await demo.run(
+      'restore',
+      'demo',
+      '--table',
+      'shop.later',
+      '--as',
+      'l',
+      '--to-time',
+      time,
+    );
+    assert.match(again.err, /Using the scratch/);
     await assertTidy();
   });
 
@@ -194,6 +223,77 @@ describe('restores of tables', { skip: 'reason' in found ? found.reason : false 
     const inCopy = 'USE `shop 2`; DELETE FROM `or.d``ers é` WHERE id = 1; SELECT id FROM items';
     assert.equal(await sql(`${inCopy}; SELECT * FROM totals`), '2\n40');
     assert.equal(await sql(WHOLE), whole);
+    await assertTidy();
+  });
+
+  it('refuses a read-only cluster or database before it reads the backup', async () => {
+    await sql('ALTER DATABASE shop READ ONLY = 1');
+    assert.match(await restore(1, '--database', 'shop', '--overwrite'), /`shop` is read-only/);
+    await sql('ALTER DATABASE shop READ ONLY = 0');
+    await patch({ readOnly: true });
+    assert.match(await restore(1, '--database', 'shop', '--overwrite'), /has spec.readOnly/);
+    await patch({ readOnly: false });
+    await assertTidy();
+  });
+
+  it('keeps the programs of a tenant, and stages within the database for consumers', async () => {
+    const sharedSchemas = [{ namespace: 'team', schemas: ['shared'] }];
+    await patch({
+      binlog: { endpoint: true },
+      accounts: { namespaces: { from: 'All' }, sharedSchemas },
+    });
+    const metadata = { namespace: 'team', name: 'tenant' };
+    const spec = { clusterRef: named('demo'), grants: [{ schema: 'shared', privileges: ['ALL'] }] };
+    await api(async (client, call) => {
+      await client.create(
+        NAMESPACES,
+        { apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'team' } },
+        call,
+      );
+      await client.create(
+        MYSQL_USERS,
+        { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec },
+        call,
+      );
+    });
+    const asTenant = async (...statements) => {
+      const { data } = await api((client, call) =>
+        client.get(SECRETS, { ...metadata, name: 'tenant-mysql' }, call),
+      );
+      const login = await readLogin(boxLayout(demo.data), 'demo', 'primary');
+      const session = await connectToPrimary({
+        ...login,
+        user: atob(data.username),
+        password: atob(data.password),
+      });
+      try {
+        return await Array.fromAsync(statements, (it) => session.value(it));
+      } finally {
+        await session.end();
+      }
+    };
+    await demo.eventually('the tenant', () =>
+      asTenant('CREATE DATABASE shared').catch(() => false),
+    );
+    await asTenant(
+      'CREATE TABLE shared.t (id INT PRIMARY KEY) SELECT 7 AS id',
+      'CREATE VIEW shared.v AS SELECT id FROM shared.t',
+      'CREATE PROCEDURE shared.peek() SELECT * FROM shop.items',
+      'DROP DATABASE shared',
+    );
+    const drop = await findArchived(demo, 'DROP DATABASE shared');
+    const { code, err } = await demo.run(
+      'restore',
+      'demo',
+      '--database',
+      'shared',
+      '--before-gtid',
+      drop.gtid,
+    );
+    assert.equal(code, 0, err);
+    assert.match(err, /`shared`.`radondb~new~t`/);
+    assert.deepEqual(await asTenant('SELECT * FROM shared.v'), ['7']);
+    await assert.rejects(asTenant('CALL shared.peek()'), { errno: 1142 });
     await assertTidy();
   });
 

@@ -8,7 +8,8 @@ import { NotDoneError } from '../../exit-codes.ts';
 import { type Catalog, describe, type SchemaObject } from '../../import/catalog.ts';
 import { type ForeignKey, nameOf } from './foreign-keys.ts';
 import { programOf, stagedTable } from './rewrite.ts';
-import { isCopy, NAME_LENGTH, STAGING, type Wanted } from './wanted.ts';
+import { APART, isTransient, type Staging } from './staging.ts';
+import { isCopy, NAME_LENGTH, type Wanted } from './wanted.ts';
 
 /** A foreign key, CHECK constraint or trigger. Its name is unique in the whole schema. */
 export interface Attached {
@@ -22,19 +23,29 @@ export interface Destination {
   readonly catalog: Catalog;
   /** In the schema that is restored to. */
   readonly attached: readonly Attached[];
-  /** The application account, as `user@host`. */
-  readonly account: string;
+}
+
+export interface PlannedTable extends Table {
+  readonly newName: string;
+  readonly staged: Named;
+  /** Turns its CREATE TABLE into that of the staged table. Call it once. */
+  readonly stage: (create: string) => string;
+}
+
+/** A constraint that is staged under another name, because the table to be replaced has its own. */
+export interface Provisional extends Attached {
+  readonly provisional: string;
 }
 
 export interface Plan {
-  /** As they are loaded into the staging schema. */
-  readonly tables: readonly (Table & { readonly newName: string })[];
+  readonly tables: readonly PlannedTable[];
   /** Of the staged tables. */
   readonly foreignKeys: readonly ForeignKey[];
   readonly triggers: readonly Definition[];
   /** Routines, views and events, in the order of their creation. */
   readonly programs: readonly Definition[];
-  /** Loading the tables adds those about CHECK constraints. */
+  /** `stage` adds those about CHECK constraints to both lists. */
+  readonly provisional: readonly Provisional[];
   readonly warnings: string[];
 }
 
@@ -45,7 +56,7 @@ export function requireFree(wanted: Wanted, catalog: Catalog): void {
   const named = tables?.map((name) =>
     catalog.find({ kind: 'TABLE', schema, name: toTable ?? name }),
   );
-  const existing = (named ?? catalog.objectsIn(schema)).find((it) => it !== undefined);
+  const existing = (named ?? catalog.objectsIn(schema)).find((it) => it && !isTransient(it));
   if (existing === undefined) return;
   throw new NotDoneError(
     printable(
@@ -73,32 +84,38 @@ export function planTables(
   snapshot: Pick<Snapshot, 'tables' | 'definitions'>,
   foreignKeys: readonly ForeignKey[],
   destination: Destination,
+  staging: Staging,
 ): Plan {
   const { schema, toTable } = wanted;
   const warnings: string[] = [];
-  const newNames = new Map(snapshot.tables.map(({ name }) => [name, toTable ?? name]));
+  const tables = snapshot.tables.filter((it) => !isTransient(it));
+  const newNames = new Map(tables.map(({ name }) => [name, toTable ?? name]));
   if (toTable !== null && newNames.size === 0 && isCopy(wanted))
     throw new NotDoneError('--as cannot rename a view. Restore the tables that it selects from');
   const definitions = snapshot.definitions.filter((it) => isRestored(it, wanted, warnings));
   requireReplaceable(wanted, [...newNames.values()], definitions, destination.catalog);
-  warnings.push(...programWarnings(wanted, definitions, destination.account));
+  warnings.push(...programWarnings(wanted, definitions));
   const freeName = namer(destination.attached, new Set(newNames.values()), warnings);
+  const provisional: Provisional[] = [];
+  const stagedName = stagedNamer(staging, destination.attached, provisional);
   /** A generated name such as `orders_ibfk_1` follows the table, as in RENAME TABLE. */
   const constraintName = (kind: string, name: string, table: string): string => {
     const isGenerated =
       name.startsWith(table) && /^_(ibfk|chk)_\d+$/.test(name.slice(table.length));
-    return freeName(kind, isGenerated ? `${toTable ?? table}${name.slice(table.length)}` : name);
+    const own = isGenerated ? `${toTable ?? table}${name.slice(table.length)}` : name;
+    return stagedName({ kind, name: freeName(kind, own), table: toTable ?? table });
   };
   const staged = (table: Named): Named | undefined => {
     const name = table.schema === schema ? newNames.get(table.name) : undefined;
-    return name === undefined ? undefined : { schema: STAGING, name };
+    return name === undefined ? undefined : staging.staged(name);
   };
   return {
-    tables: snapshot.tables.map((table) => {
+    tables: tables.map((table) => {
       const newName = toTable ?? table.name;
-      const apply = (create: string): string =>
-        stagedTable(create, newName, (name) => constraintName('CHECK', name, table.name));
-      return { ...table, newName, corrections: [...table.corrections, { apply }] };
+      const place = staging.staged(newName);
+      const stage = (create: string): string =>
+        stagedTable(create, place.name, (name) => constraintName('CHECK', name, table.name));
+      return { ...table, newName, staged: place, stage };
     }),
     foreignKeys: foreignKeys.flatMap((key) => {
       const [child, parent] = [staged(key.child), staged(key.parent)];
@@ -114,6 +131,7 @@ export function planTables(
       .filter(({ kind }) => kind === 'TRIGGER')
       .map((it) => ({ ...it, name: freeName('TRIGGER', it.name) })),
     programs: definitions.filter(({ kind }) => kind !== 'TRIGGER'),
+    provisional,
     warnings,
   };
 }
@@ -129,11 +147,10 @@ export function untouched(wanted: Wanted, plan: Plan, catalog: Catalog): SchemaO
 }
 
 function isRestored(definition: Definition, wanted: Wanted, warnings: string[]): boolean {
-  const { kind, name, isInvalid } = definition;
+  const { kind, name } = definition;
   const acts = isCopy(wanted) && (kind === 'TRIGGER' || kind === 'EVENT');
   if (acts) warnings.push(`The copy does not have the ${kind.toLowerCase()} ${quoteName(name)}.`);
-  if (isInvalid) warnings.push(`The view ${quoteName(name)} was invalid and is not restored.`);
-  return !acts && !isInvalid;
+  return !acts && !isTransient(definition);
 }
 
 function objectsOf(
@@ -168,18 +185,31 @@ function requireReplaceable(
 function programWarnings(
   { schema, toSchema }: Wanted,
   definitions: readonly Definition[],
-  account: string,
 ): string[] {
-  return definitions.flatMap((definition) => {
-    const { definer = account, qualifiers } = programOf(definition);
-    const what = `${definition.kind.toLowerCase()} ${quoteName(definition.name)}`;
-    return [
-      definer !== account && `The definer of the ${what} changes from ${definer} to ${account}.`,
-      toSchema !== schema &&
-        qualifiers.includes(schema) &&
-        `The ${what} still refers to the database ${quoteName(schema)}.`,
-    ].filter((it) => it !== false);
-  });
+  return definitions
+    .filter((it) => toSchema !== schema && programOf(it).qualifiers.includes(schema))
+    .map(
+      ({ kind, name }) =>
+        `The ${kind.toLowerCase()} ${quoteName(name)} still refers to the database ${quoteName(schema)}.`,
+    );
+}
+
+/** The name of a constraint while its table is staged. */
+function stagedNamer(
+  staging: Staging,
+  attached: readonly Attached[],
+  renamed: Provisional[],
+): (constraint: Attached) => string {
+  const freeName = namer(attached, new Set(), []);
+  return ({ kind, name, table }) => {
+    if (staging === APART) return name;
+    // RENAME TABLE replaces this prefix.
+    if (name.startsWith(`${table}_${kind === 'CHECK' ? 'chk' : 'ibfk'}_`))
+      return staging.staged(table).name + name.slice(table.length);
+    const provisional = freeName(kind, name);
+    if (provisional !== name) renamed.push({ kind, name, table, provisional });
+    return provisional;
+  };
 }
 
 /** Gives a name a suffix if a table that stays has it, such as the original after a RENAME TABLE. */

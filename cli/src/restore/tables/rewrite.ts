@@ -39,8 +39,20 @@ export function stagedTable(
   return applyEdits(create, [...rename(statement, name), ...edits]);
 }
 
+/** What follows `CONSTRAINT name` in a CREATE TABLE. */
+export function constraintClause(create: string, name: string, kind: string): string | undefined {
+  const element = tableElements(readStatement(create, ACCEPTED_SQL)).find(
+    (it) => it[1]?.text === toBytes(quoteName(name)) && matches(it, 2, ...kind.split(' ')),
+  );
+  if (element === undefined) return undefined;
+  // NOT ENFORCED is in a versioned comment.
+  const end = element.findLastIndex(({ key }) => key === ')');
+  const words = element.slice(end + 1).map(({ text }) => text);
+  return [create.slice(element[2]?.start, element[end]?.end), ...words].join(' ');
+}
+
 export interface Program {
-  /** Without a definer, and for the current schema. */
+  /** For the current schema. */
   readonly sql: string;
   /** `user@host` */
   readonly definer: string | undefined;
@@ -48,7 +60,11 @@ export interface Program {
   readonly qualifiers: readonly string[];
 }
 
-export function programOf({ name, program }: Pick<Definition, 'name' | 'program'>): Program {
+export function programOf({
+  name,
+  table,
+  program,
+}: Pick<Definition, 'name' | 'table' | 'program'>): Program {
   const { create, mode, charset } = program;
   const statement = readStatement(create, {
     ...ACCEPTED_SQL,
@@ -61,12 +77,17 @@ export function programOf({ name, program }: Pick<Definition, 'name' | 'program'
   const schemas = targets.flatMap(({ schema, at }) =>
     schema === null ? [] : remove(tokens.slice(at - 2, at)),
   );
-  const edits = [...(definer?.edits ?? []), ...schemas, ...rename(statement, name)];
+  const edits = [
+    ...schemas,
+    ...rename(statement, name),
+    ...(table ? rename(statement, table, 1) : []),
+  ];
   const body = { ...statement, tokens: tokens.slice(targets.at(-1)?.at) };
   return { sql: applyEdits(create, edits), definer: definer?.detail, qualifiers: qualifiers(body) };
 }
 
-function rename({ tokens, targets: [target] }: Statement, name: string): Edit[] {
+function rename({ tokens, targets }: Statement, name: string, at = 0): Edit[] {
+  const target = targets[at];
   const token = target && tokens[target.at];
   if (token === undefined || target?.name === name) return [];
   return [replace(token, toBytes(quoteName(name)))];

@@ -1,14 +1,16 @@
 /** `restore --table` and `--database`: restores a scratch cluster, copies from it, and deletes it. */
-import { describeRestoreTo, targetOrDefault } from '@radondb/api';
+import { describeRestoreTo, type MysqlCluster, targetOrDefault } from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
 import { type Login, localName } from '@radondb/box';
 import type { KubeObject } from '@radondb/kube';
+import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
 import type { ByteConnection } from '@radondb/mysql/client';
 import { limitGarbage, printable, quoteName } from '@radondb/mysql/sql';
 import { messageOf } from '@radondb/runtime';
 import type { Context } from '../../context.ts';
 import { EXIT, ExitError, NotDoneError } from '../../exit-codes.ts';
-import { getCluster } from '../../kube/clusters.ts';
+import { getIfExists } from '../../kube/agent.ts';
+import { asCluster, getCluster } from '../../kube/clusters.ts';
 import type { KubeOptions } from '../../kube/kube-options.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
 import { withProgress } from '../../transfer/progress.ts';
@@ -19,19 +21,23 @@ import type { Call } from '../follow.ts';
 import { createCluster, planCopy, untilRestored } from '../into.ts';
 import type { RestoreOptions } from '../run.ts';
 import { findSource, planIfReachable, planOf } from '../source.ts';
-import { readCatalog, takeTurn } from './live.ts';
+import { definerOpener, withDefiners } from './definers.ts';
+import { readCatalog, requireWritable, resetSession, takeTurn } from './live.ts';
 import { requireFree, requireRoom } from './plan.ts';
 import {
   connectToScratch,
   deleteScratch,
+  isReusable,
   removeLeftover,
   scratchName,
   scratchSpec,
 } from './scratch.ts';
 import { removeStaging } from './swap.ts';
 import { Transfer } from './transfer.ts';
-import { HOLDING, inLowerCase, STAGING, type Wanted } from './wanted.ts';
+import { readTriggers, textOf } from './triggers.ts';
+import { inLowerCase, type Wanted } from './wanted.ts';
 
+type Work = (session: ByteConnection, login: Login) => Promise<void>;
 type Options = RestoreOptions & KubeOptions & { readonly wanted: Wanted };
 
 export async function restoreTables(
@@ -74,6 +80,9 @@ class TableRestore {
   readonly #signal: AbortSignal;
   #wanted: Wanted;
   #point = '';
+  #timeline: string | undefined;
+  /** How to use the scratch cluster again. Null while it has no data, and once it has done its job. */
+  #retry: string | null = null;
   #scratch: KubeObject | null = null;
   #transfer: Transfer | null = null;
 
@@ -90,17 +99,23 @@ class TableRestore {
   async plan(): Promise<ReturnType<typeof scratchSpec>> {
     const { access, terminal } = this.#call;
     const { dryRun = false, ignoreConflicts } = this.#options;
-    await getCluster(access, this.#name);
-    await this.#connected(this.#name, async (live) => {
+    const cluster = await this.#writableCluster();
+    await this.#connected(this.#name, async (live, login) => {
+      await resetSession(live);
       const foldsCase = (await live.value('SELECT @@lower_case_table_names')) !== '0';
       if (foldsCase) this.#wanted = inLowerCase(this.#wanted);
+      const { toSchema, toTable, tables } = this.#wanted;
       requireFree(this.#wanted, await readCatalog(live));
+      await requireWritable(live, toSchema);
+      const triggers = await readTriggers(live, toSchema, toTable === null ? tables : [toTable]);
+      await withDefiners(live, definerOpener(access, this.#name, login), triggers, async () => {});
     });
     const source = await findSource(access, this.#name, this.#options);
     const to = targetOrDefault(source.from, this.#options.to);
     this.#point = describeRestoreTo(to);
     const name = scratchName(this.#name);
     const plan = await (dryRun ? planOf : planIfReachable)(source, to, name);
+    this.#timeline = plan?.timeline ?? this.#options.timeline ?? cluster.status?.clusterId;
     const restore = { from: source.from, to, ...(ignoreConflicts && { ignoreConflicts }) };
     const copy = await planCopy(source, plan, { name, replicas: 1, restore, hasBackups: false });
     const lines = [...(plan === null ? [] : describePlan(plan, to)), ...describeCopy(name, copy)];
@@ -113,69 +128,88 @@ class TableRestore {
     const name = scratchName(this.#name);
     const stoppable = { ...access, call: { ...access.call, signal: this.#signal } };
     await this.#inTurn(async (live) => {
+      const found = await getIfExists(access, MYSQL_CLUSTERS, name);
+      const isKept =
+        found?.metadata.labels?.[SCRATCH_LABEL] === this.#name &&
+        isReusable(asCluster(found), spec, this.#timeline);
       const tidy = async (): Promise<boolean> => {
         await removeStaging(live);
-        return await removeLeftover(stoppable, this.#name);
+        return !isKept && (await removeLeftover(stoppable, this.#name));
       };
       if (await withProgress(terminal, () => 'Cleaning up after an earlier restore', tidy))
         terminal.err(`Deleted the scratch cluster ${name} that an earlier restore had left.\n`);
+      if (isKept) terminal.err(`Using the scratch cluster ${name} of an earlier attempt.\n`);
       const labels = { [SCRATCH_LABEL]: this.#name };
-      this.#scratch = await createCluster(access, { name, labels }, spec);
+      this.#scratch = isKept ? found : await createCluster(access, { name, labels }, spec);
       const call = { ...this.#call, access: stoppable, afterTimeout: 'Pass a longer --timeout' };
       const advice = 'The scratch cluster could not be restored';
       const { restored } = await untilRestored(call, name, advice);
       terminal.err(`${name}: Restored up to ${restored?.time}.\n`);
+      const isMoving = spec.bootstrap?.restore?.to?.end === 'archive';
+      this.#retry = isMoving ? `with --to-time ${restored?.time}` : 'to the same point';
     });
   }
 
   /** In a new session, because the primary may have changed during a restore of several hours. */
   async transfer(): Promise<void> {
     const { access, terminal } = this.#call;
-    const cluster = await getCluster(access, this.#name);
+    const cluster = await this.#writableCluster();
     const options = {
       wanted: this.#wanted,
       signal: this.#signal,
+      hasConsumers: cluster.spec.binlog?.endpoint === true,
       // A local volume is a folder, whatever size its claim has.
       requireRoom: (bytes: number) => (access.isBox ? undefined : requireRoom(cluster, bytes)),
     };
-    await this.#inTurn(async (live) => {
+    await this.#inTurn(async (live, login) => {
+      const openDefiner = definerOpener(access, this.#name, login);
       const { metadata } = await getCluster(access, scratchName(this.#name));
-      if (metadata.uid !== this.#scratch?.metadata.uid)
+      if (metadata.uid !== this.#scratch?.metadata.uid) {
+        this.#retry = null;
         throw new NotDoneError('Another restore of tables has replaced the scratch cluster');
+      }
       await this.#connected(metadata.name, async (scratch) => {
-        const transfer = new Transfer(scratch, live, options);
+        const transfer = new Transfer(scratch, live, { ...options, openDefiner });
         this.#transfer = transfer;
         await withProgress(
           terminal,
           () => transfer.progress(),
           () => transfer.run(),
         );
+        if (transfer.failures.length === 0) this.#retry = null;
       });
     });
   }
 
   /** Never throws: the result of the restore matters more, and the next run cleans up too. */
   async cleanUp(): Promise<void> {
-    const { access } = this.#call;
+    const { access, terminal } = this.#call;
     const name = scratchName(this.#name);
+    const deletion = `kubectl delete myc ${name}${access.kubectlPlace}`;
     if (this.#transfer !== null)
       await this.#inTurn(removeStaging).catch((error: unknown) =>
         this.#warn(
-          `Cannot remove the databases ${quoteName(STAGING)} and ${quoteName(HOLDING)}: ${messageOf(error)}. The next restore of a table removes them.`,
+          `Cannot remove the temporary tables: ${messageOf(error)}. The next restore of a table removes them.`,
         ),
       );
-    if (this.#scratch !== null)
+    if (this.#retry !== null && !this.#signal.aborted)
+      terminal.err(
+        `The scratch cluster ${name} is kept, and another restore ${this.#retry} uses it. To delete it, run: ${deletion}\n`,
+      );
+    else if (this.#scratch !== null)
       await deleteScratch(access, this.#scratch).catch((error: unknown) =>
-        this.#warn(
-          `Cannot delete the scratch cluster: ${messageOf(error)}. Run: kubectl delete myc ${name}${access.kubectlPlace}`,
-        ),
+        this.#warn(`Cannot delete the scratch cluster: ${messageOf(error)}. Run: ${deletion}`),
       );
   }
 
   describeDamage(): string {
-    return this.#transfer?.hasChanged === true
-      ? `The restore stopped while it changed ${this.#name}. Each table is either as it was or fully restored, but triggers and other objects may be missing. Run the command again with --overwrite.`
-      : `No table of ${this.#name} was changed.`;
+    if (this.#transfer?.hasChanged !== true) return `No table of ${this.#name} was changed.`;
+    return [
+      `The restore stopped while it changed ${this.#name}. Each table is either as it was or fully restored, but triggers and other objects may be missing. Run the command again with --overwrite.`,
+      ...this.#transfer.atRisk.map((it) =>
+        printable(`If this later trigger is missing, create it yourself: ${textOf(it)}`),
+      ),
+    ].join('\n');
   }
 
   /** @throws NotDoneError if some objects are missing */
@@ -186,6 +220,7 @@ class TableRestore {
     const { toSchema, toTable } = this.#wanted;
     const lines = [
       `${this.#name}: Restored ${report.loaded()}, as of ${this.#point}.`,
+      'The rows and definitions of the tables were compared with the scratch cluster, and match.',
       ...(toTable === null ? [] : [`The table is ${quoteName(toSchema, toTable)}.`]),
       ...(replaced.length > 0
         ? [`Replaced: ${replaced.map((it) => quoteName(it)).join(', ')}`]
@@ -195,19 +230,27 @@ class TableRestore {
     if (failures.length > 0) throw new NotDoneError(failures.map(printable).join('\n'));
   }
 
+  async #writableCluster(): Promise<MysqlCluster> {
+    const cluster = await getCluster(this.#call.access, this.#name);
+    if (cluster.spec.readOnly !== true) return cluster;
+    throw new NotDoneError(
+      `${this.#name} has spec.readOnly, which also stops a restore of tables. Set it to false, or restore into another cluster with --into`,
+    );
+  }
+
   #warn(text: string): void {
     const { terminal } = this.#call;
     terminal.err(`${terminal.paint('yellow', 'warning:')} ${printable(text)}\n`);
   }
 
-  async #inTurn(work: (live: ByteConnection) => Promise<void>): Promise<void> {
-    await this.#connected(this.#name, async (live) => {
+  async #inTurn(work: Work): Promise<void> {
+    await this.#connected(this.#name, async (live, login) => {
       await takeTurn(live);
-      await work(live);
+      await work(live, login);
     });
   }
 
-  async #connected(cluster: string, work: (session: ByteConnection) => Promise<void>) {
+  async #connected(cluster: string, work: Work) {
     const { isBox, namespace } = this.#call.access;
     const name = isBox ? localName({ namespace, name: cluster }) : cluster;
     const connected = async (login: Login): Promise<void> => {
@@ -215,7 +258,7 @@ class TableRestore {
         ? connectToPrimary(login)
         : connectToScratch(login, this.#signal));
       try {
-        await work(session);
+        await work(session, login);
       } finally {
         await session.end();
       }

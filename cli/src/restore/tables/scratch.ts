@@ -1,6 +1,7 @@
 /** The temporary cluster that tables are copied from. */
 import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import { claimName, type MysqlCluster } from '@radondb/api';
 import { SCRATCH_LABEL } from '@radondb/api/v1';
 import type { Login } from '@radondb/box';
@@ -10,6 +11,7 @@ import type { ByteConnection } from '@radondb/mysql/client';
 import { messageOf } from '@radondb/runtime';
 import { NotDoneError } from '../../exit-codes.ts';
 import { getIfExists } from '../../kube/agent.ts';
+import { conditionOf } from '../../kube/await-spec.ts';
 import type { KubeAccess } from '../../kube/connect.ts';
 import { connectToPrimary } from '../../transfer/connection.ts';
 
@@ -42,7 +44,27 @@ export function scratchSpec(copy: MysqlCluster['spec']): MysqlCluster['spec'] {
   };
 }
 
-/** Resolves to whether a killed run had left one. @throws NotDoneError if the name is in use */
+/**
+ * Whether the scratch cluster of an earlier run has the data that `spec` asks for. The end of the
+ * archive moves, so a restore to it can be continued only by naming the time that it has reached.
+ */
+export function isReusable(
+  found: MysqlCluster,
+  spec: MysqlCluster['spec'],
+  timeline: string | undefined,
+): boolean {
+  const [had, wanted] = [found.spec.bootstrap?.restore, spec.bootstrap?.restore];
+  const { phase, restored } = found.status?.restore ?? {};
+  if (found.metadata.deletionTimestamp !== undefined || phase !== 'Restored') return false;
+  if (conditionOf(found, 'Ready')?.status !== 'True') return false;
+  if (restored?.timeline !== timeline || !isDeepStrictEqual(had?.from, wanted?.from)) return false;
+  return isDeepStrictEqual(
+    wanted?.to,
+    had?.to?.end === 'archive' ? { time: restored?.time } : had?.to,
+  );
+}
+
+/** Resolves to whether an earlier run had left one. @throws NotDoneError if the name is in use */
 export async function removeLeftover(access: KubeAccess, cluster: string): Promise<boolean> {
   const name = scratchName(cluster);
   const found = await getIfExists(access, MYSQL_CLUSTERS, name);
@@ -62,12 +84,15 @@ export async function connectToScratch(login: Login, signal: AbortSignal): Promi
     try {
       return await connectToPrimary(login);
     } catch (error) {
-      // A failed login ends the connection, so its SqlError has no errno.
-      const isDenied = ACCESS_DENIED.test(messageOf(error));
-      if (!isDenied || performance.now() > endMs) throw error;
+      if (!isDenied(error) || performance.now() > endMs) throw error;
       await sleep(LOOK_EVERY_MS, undefined, { signal });
     }
   }
+}
+
+/** A failed login ends the connection, so its SqlError has no errno. */
+export function isDenied(error: unknown): boolean {
+  return ACCESS_DENIED.test(messageOf(error));
 }
 
 export async function deleteScratch(access: KubeAccess, { metadata }: KubeObject): Promise<void> {

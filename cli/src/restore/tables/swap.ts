@@ -2,20 +2,21 @@
  * Moves the staged tables into place with one RENAME TABLE. The steps around it run under LOCK
  * TABLES, so that no client finds a table without its triggers or foreign keys.
  */
-import { type ByteConnection, listPrograms, listSchemas } from '@radondb/mysql/client';
+import { type ByteConnection, listSchemas } from '@radondb/mysql/client';
 import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
-import { type Definition, readProgram } from '../../dump/definitions.ts';
+import type { Definition } from '../../dump/definitions.ts';
 import { NotDoneError } from '../../exit-codes.ts';
 import { addStatement, nameOf, readForeignKeys } from './foreign-keys.ts';
-import { createProgram, isRejection, patiently, readCatalog } from './live.ts';
-import { HOLDING, STAGING } from './wanted.ts';
+import { createProgram, isRejection, patiently, readCatalog, tryProgram } from './live.ts';
+import { APART, HOLDING, isTransient, PROBE, STAGING, type Staging, within } from './staging.ts';
+import { type MergedTriggers, mergeTriggers, readTriggers } from './triggers.ts';
 
 /** Names the schema that the tables in HOLDING came from, for a run that has to clean up. */
 const ORIGIN = 'radondb-restore-origin';
-const PROBE = 'radondb-restore-probe';
 
 export interface Swap {
   readonly schema: string;
+  readonly staging: Staging;
   readonly tables: readonly string[];
   readonly triggers: readonly Definition[];
   readonly overwrite: boolean;
@@ -23,19 +24,42 @@ export interface Swap {
   readonly signal: AbortSignal;
   /** Called with true before the first change, and with false if all changes were taken back. */
   readonly onChange: (hasChanged: boolean) => void;
+  /** Called with the triggers that no backup has before they are dropped, and with none afterwards. */
+  readonly onRisk: (triggers: readonly Definition[]) => void;
+  /** The swap adds to them. */
+  readonly warnings: string[];
+}
+
+type Place = Pick<Swap, 'schema' | 'staging'>;
+
+/** @param current those of the tables to be replaced @throws NotDoneError if a later one does not fit */
+export async function fitTriggers(
+  live: ByteConnection,
+  { staging, triggers }: Swap,
+  current: readonly Definition[],
+): Promise<MergedTriggers> {
+  const merged = mergeTriggers(triggers, current);
+  const advice = '. It is newer than the restored table. Drop that trigger, or pass --as NEW';
+  for (const trigger of merged.later) await tryProgram(live, staging, trigger, advice);
+  return merged;
 }
 
 /** MySQL decides whether the foreign keys of the tables that stay fit the restored ones. */
 export async function requireChildrenFit(
   live: ByteConnection,
-  { schema, tables }: Pick<Swap, 'schema' | 'tables'>,
+  { schema, staging, tables }: Swap,
 ): Promise<void> {
   const isRestored = (it: Named): boolean => it.schema === schema && tables.includes(it.name);
-  const probe = { schema: STAGING, name: PROBE };
+  const probe = { schema: staging.schema, name: PROBE };
   for (const key of await readForeignKeys(live)) {
     if (!isRestored(key.parent) || isRestored(key.child)) continue;
-    await patiently(live, `CREATE TABLE ${nameOf(probe)} LIKE ${nameOf(key.child)}`);
-    const parent = { ...key.parent, schema: STAGING };
+    // LIKE would be logged as it is, and a binlog consumer may lack the schema of the child.
+    const columns = key.columns.map(([own]) => quoteName(own)).join(', ');
+    await patiently(
+      live,
+      `CREATE TABLE ${nameOf(probe)} (${quoteName(PROBE)} INT DEFAULT 0 PRIMARY KEY) SELECT ${columns} FROM ${nameOf(key.child)} LIMIT 0`,
+    );
+    const parent = staging.staged(key.parent.name);
     await live.rows(addStatement({ ...key, name: PROBE, child: probe, parent })).catch((error) => {
       if (!isRejection(error)) throw error;
       throw new NotDoneError(
@@ -50,55 +74,76 @@ export async function requireChildrenFit(
 
 /** Resolves to the names of the tables that were replaced. */
 export async function swapTables(live: ByteConnection, swap: Swap): Promise<readonly string[]> {
-  const { schema, tables, triggers, overwrite } = swap;
+  const { schema, staging, tables, overwrite, warnings } = swap;
   if (tables.length === 0) return [];
   const catalog = await readCatalog(live);
   const exists = (table: Named): boolean => catalog.find({ ...table, kind: 'TABLE' }) !== undefined;
   const replaced = tables.filter((name) => overwrite && exists({ schema, name }));
-  const isMoved = (it: Named): boolean =>
-    [schema, STAGING].includes(it.schema) && tables.includes(it.name);
+  const staged = tables.map((name) => nameOf(staging.staged(name)));
+  const moved = new Set([...staged, ...tables.map((name) => quoteName(schema, name))]);
+  const isMoved = (it: Named): boolean => moved.has(nameOf(it));
   const keys = (await readForeignKeys(live)).filter((it) => [it.child, it.parent].some(isMoved));
   const parents = replaced.filter((name) =>
     keys.some(({ child, parent }) => nameOf(parent) === quoteName(schema, name) && !isMoved(child)),
   );
-  if (replaced.length > 0) await createHolding(live, schema);
+  if (replaced.length > 0 && staging === APART) await createHolding(live, schema);
   const locked = new Set([
-    ...tables.map((name) => quoteName(STAGING, name)),
+    ...staged,
     ...replaced.map((name) => quoteName(schema, name)),
     ...keys.flatMap(({ child, parent }) => [child, parent].filter(exists).map(nameOf)),
   ]);
   await patiently(live, `LOCK TABLES ${[...locked].join(' WRITE, ')} WRITE`, swap.signal);
   try {
-    for (const name of replaced) await keepCounter(live, { schema, name });
-    await rename(live, swap, replaced);
+    for (const name of replaced) await keepCounter(live, { schema, name }, staging.staged(name));
+    const current = await readTriggers(live, schema, replaced);
+    const triggers = await fitTriggers(live, swap, current);
+    swap.onRisk(triggers.later);
+    await rename(live, swap, replaced, current);
+    for (const trigger of triggers.all)
+      warnings.push(...(await createProgram(live, schema, trigger)));
+    swap.onRisk([]);
+    warnings.push(...triggers.warnings);
     // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
-    await dropReplaced(live, schema, parents, parents);
-    for (const trigger of triggers) await createProgram(live, schema, trigger);
+    await dropReplaced(live, swap, parents, parents);
   } finally {
     await live.run('UNLOCK TABLES');
   }
   const others = replaced.filter((name) => !parents.includes(name));
-  await dropReplaced(live, schema, others, []);
+  await dropReplaced(live, swap, others, []);
   return replaced;
 }
 
-/** Drops the staging schemas, and repairs the foreign keys of a swap that was cut off. */
+/** Drops what a restore has staged, and repairs the foreign keys of a swap that was cut off. */
 export async function removeStaging(live: ByteConnection): Promise<void> {
   const schemas = await listSchemas(live);
-  if (schemas.has(STAGING)) await patiently(live, `DROP DATABASE ${quoteName(STAGING)}`);
-  if (!schemas.has(HOLDING)) return;
   const catalog = await readCatalog(live);
-  const held = catalog.objectsIn(HOLDING).map(({ name }) => name);
-  if (held.includes(ORIGIN)) {
+  const dropHeld = async (place: Place): Promise<void> => {
+    const { schema, staging } = place;
+    const replaced = catalog
+      .objectsIn(schema)
+      .filter(({ kind, name }) => kind === 'TABLE' && catalog.find({ kind, ...staging.held(name) }))
+      .map(({ name }) => name);
+    const referenced = (await readForeignKeys(live)).map(({ parent }) => nameOf(parent));
+    const parents = replaced.filter((name) => referenced.includes(nameOf(staging.held(name))));
+    await dropReplaced(live, place, replaced, parents);
+  };
+  if (catalog.find({ kind: 'TABLE', schema: HOLDING, name: ORIGIN }) !== undefined) {
     const schema = await live.value(`SELECT name FROM ${quoteName(HOLDING, ORIGIN)}`);
-    const parents = (await readForeignKeys(live))
-      .filter(({ child, parent }) => parent.schema === HOLDING && child.schema !== HOLDING)
-      .map(({ parent }) => parent.name)
-      .filter((name) => catalog.find({ kind: 'TABLE', schema, name }) !== undefined);
-    const replaced = held.filter((name) => name !== ORIGIN);
-    await dropReplaced(live, schema, replaced, [...new Set(parents)]);
+    await dropHeld({ schema, staging: APART });
   }
-  await patiently(live, `DROP DATABASE ${quoteName(HOLDING)}`);
+  for (const schema of [STAGING, HOLDING])
+    if (schemas.delete(schema)) await patiently(live, `DROP DATABASE ${quoteName(schema)}`);
+  for (const schema of schemas.keys()) {
+    const left = catalog.objectsIn(schema).filter(isTransient);
+    if (left.length === 0) continue;
+    await live.rows(`USE ${quoteName(schema)}`);
+    await dropHeld({ schema, staging: within(schema) });
+    for (const object of left)
+      await patiently(live, `DROP ${object.kind} IF EXISTS ${nameOf(object)}`).catch((error) => {
+        // The application may not drop a routine of root. The next trial of a routine does.
+        if (object.kind === 'TABLE' || !isRejection(error)) throw error;
+      });
+  }
 }
 
 async function createHolding(live: ByteConnection, schema: string): Promise<void> {
@@ -109,14 +154,14 @@ async function createHolding(live: ByteConnection, schema: string): Promise<void
 }
 
 /** Other tables and systems may still have the IDs that were assigned after the restore point. */
-async function keepCounter(live: ByteConnection, { schema, name }: Named): Promise<void> {
-  const counterIn = async (of: string): Promise<bigint> => {
-    const [[, create = ''] = []] = await live.rows(`SHOW CREATE TABLE ${quoteName(of, name)}`);
+async function keepCounter(live: ByteConnection, table: Named, staged: Named): Promise<void> {
+  const counterIn = async (of: Named): Promise<bigint> => {
+    const [[, create = ''] = []] = await live.rows(`SHOW CREATE TABLE ${nameOf(of)}`);
     return BigInt(/^\).* ENGINE=\w+ AUTO_INCREMENT=(\d+)/m.exec(create)?.[1] ?? 1);
   };
-  const next = await counterIn(schema);
-  if (next > (await counterIn(STAGING)))
-    await live.rows(`ALTER TABLE ${quoteName(STAGING, name)} AUTO_INCREMENT = ${next}`);
+  const next = await counterIn(table);
+  if (next > (await counterIn(staged)))
+    await live.rows(`ALTER TABLE ${nameOf(staged)} AUTO_INCREMENT = ${next}`);
 }
 
 /** A table with triggers cannot move to another schema. They return if the rename fails. */
@@ -124,18 +169,17 @@ async function rename(
   live: ByteConnection,
   swap: Swap,
   replaced: readonly string[],
+  triggers: readonly Definition[],
 ): Promise<void> {
-  const { schema, tables, onChange } = swap;
+  const { schema, staging, tables, onChange } = swap;
   const moves = [
-    ...replaced.map((name) => move(name, schema, HOLDING)),
-    ...tables.map((name) => move(name, STAGING, schema)),
+    ...replaced.map((name) => move({ schema, name }, staging.held(name))),
+    ...tables.map((name) => move(staging.staged(name), { schema, name })),
   ];
   const dropped: Definition[] = [];
   onChange(true);
   try {
-    for (const program of replaced.length === 0 ? [] : await listPrograms(live, schema)) {
-      if (!replaced.includes(program[2] ?? '')) continue;
-      const trigger = await readProgram(live, { name: schema, collation: '' }, program);
+    for (const trigger of triggers) {
       await live.rows(`DROP TRIGGER ${nameOf(trigger)}`);
       dropped.push(trigger);
     }
@@ -149,21 +193,27 @@ async function rename(
 }
 
 /**
- * The foreign keys of other tables have followed their parents into HOLDING. Once those are
+ * The foreign keys of other tables have followed their parents that were replaced. Once those are
  * dropped, a table that takes such a name adopts the keys, and takes them along when it moves back.
  */
 async function dropReplaced(
   live: ByteConnection,
-  schema: string,
+  { schema, staging }: Place,
   replaced: readonly string[],
   parents: readonly string[],
 ): Promise<void> {
   if (replaced.length > 0)
-    await patiently(live, `DROP TABLE ${replaced.map((it) => quoteName(HOLDING, it)).join(', ')}`);
-  const moves = parents.flatMap((it) => [move(it, schema, HOLDING), move(it, HOLDING, schema)]);
+    await patiently(
+      live,
+      `DROP TABLE ${replaced.map((it) => nameOf(staging.held(it))).join(', ')}`,
+    );
+  const moves = parents.flatMap((name) => [
+    move({ schema, name }, staging.held(name)),
+    move(staging.held(name), { schema, name }),
+  ]);
   if (moves.length > 0) await patiently(live, `RENAME TABLE ${moves.join(', ')}`);
 }
 
-function move(table: string, from: string, to: string): string {
-  return `${quoteName(from, table)} TO ${quoteName(to, table)}`;
+function move(from: Named, to: Named): string {
+  return `${nameOf(from)} TO ${nameOf(to)}`;
 }

@@ -1,23 +1,24 @@
 /** Copies tables and stored programs from the scratch cluster into the running one. */
-import { PassThrough } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { formatBytes } from '@radondb/api';
 import { NotFoundError } from '@radondb/box';
 import { type ByteConnection, listSchemas, viewError } from '@radondb/mysql/client';
-import { type Named, type ObjectKind, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
-import type { Definition, Schema } from '../../dump/definitions.ts';
-import { Dumper } from '../../dump/dumper.ts';
+import { type Named, printable, quoteName, textLiteral } from '@radondb/mysql/sql';
+import type { Definition } from '../../dump/definitions.ts';
 import { openSnapshot, type Snapshot } from '../../dump/snapshot.ts';
-import { NotDoneError } from '../../exit-codes.ts';
-import { type Catalog, describe } from '../../import/catalog.ts';
-import { Importer } from '../../import/importer.ts';
+import { describe } from '../../import/catalog.ts';
 import { Report } from '../../import/report.ts';
 import { count } from '../../transfer/progress.ts';
+import { renameConstraints } from './constraint-names.ts';
+import { type OpenDefiner, withDefiners } from './definers.ts';
 import { addStatement, nameOf, orphanQuery, readForeignKeys } from './foreign-keys.ts';
-import { createProgram, isRejection, patiently, readDestination, resetSession } from './live.ts';
+import { isRejection, patiently, readDestination, tryProgram } from './live.ts';
 import { type Plan, planTables, untouched } from './plan.ts';
-import { requireChildrenFit, swapTables } from './swap.ts';
-import { STAGING, type Wanted } from './wanted.ts';
+import { createPrograms } from './programs.ts';
+import { StagedTables } from './staged-tables.ts';
+import { APART, type Staging, within } from './staging.ts';
+import { fitTriggers, requireChildrenFit, type Swap, swapTables } from './swap.ts';
+import { readTriggers } from './triggers.ts';
+import type { Wanted } from './wanted.ts';
 
 const EVENT_LOOKS = 40;
 const EVENT_LOOK_MS = 250;
@@ -25,6 +26,9 @@ const NAMES_SHOWN = 10;
 
 export interface TransferOptions {
   readonly wanted: Wanted;
+  /** Whether the cluster has the binlog endpoint. */
+  readonly hasConsumers: boolean;
+  readonly openDefiner: OpenDefiner;
   /** Stops it until the tables are moved into place. Later, it only skips the checks. */
   readonly signal: AbortSignal;
   /** @throws NotDoneError if tables of this size do not fit */
@@ -38,8 +42,10 @@ export class Transfer {
   /** Why views or stored programs could not be created. */
   readonly failures: string[] = [];
   replaced: readonly string[] = [];
-  /** Whether objects outside the staging schemas may have changed. */
+  /** Whether objects other than the staged ones may have changed. */
   hasChanged = false;
+  /** Triggers that may be missing now, and that another attempt would not bring back. */
+  atRisk: readonly Definition[] = [];
   progress = (): string => 'Reading the definitions';
   readonly #scratch: ByteConnection;
   readonly #live: ByteConnection;
@@ -52,33 +58,43 @@ export class Transfer {
   }
 
   async run(): Promise<void> {
-    const { wanted, signal } = this.#options;
-    const { toSchema: schema, overwrite } = wanted;
-    const live = this.#live;
+    const { wanted, signal, hasConsumers } = this.#options;
+    const { toSchema: schema } = wanted;
+    const [scratch, live] = [this.#scratch, this.#live];
+    const staging = hasConsumers ? within(schema) : APART;
     const snapshot = await this.#openSnapshot();
-    const destination = await readDestination(live, schema);
-    const plan = planTables(wanted, snapshot, await readForeignKeys(this.#scratch), destination);
-    const tables = plan.tables.map(({ newName }) => newName);
-    const rows = await this.#load({ ...snapshot, tables: plan.tables, definitions: [] });
-    this.progress = () => 'Moving the tables into place';
-    await requireChildrenFit(live, { schema, tables });
-    await this.#tryPrograms(plan);
-    await this.#addForeignKeys(plan);
-    signal.throwIfAborted();
     const { collation = '' } = snapshot.schemas[0] ?? {};
-    await live.rows(`CREATE DATABASE IF NOT EXISTS ${quoteName(schema)} COLLATE ${collation}`);
-    const onChange = (hasChanged: boolean): void => {
-      this.hasChanged = hasChanged;
+    const enter = async (session: ByteConnection, name: string): Promise<void> => {
+      if (!(await listSchemas(session)).has(name))
+        await session.rows(`CREATE DATABASE ${quoteName(name)} COLLATE ${collation}`);
+      // A consumer's replicate_do_db filters DDL by the current schema.
+      await session.rows(`USE ${quoteName(name)}`);
     };
-    const { triggers } = plan;
-    const swap = { schema, tables, triggers, overwrite, signal, onChange };
-    this.replaced = await swapTables(live, swap);
-    this.hasChanged = true;
-    for (const name of tables) this.report.created({ kind: 'TABLE', schema, name });
-    for (const { name } of triggers) this.report.created({ kind: 'TRIGGER', schema, name });
-    this.report.inserted({ kind: 'TABLE', schema, name: '' }, rows);
-    this.report.endTransaction(true);
-    await this.#createPrograms(plan, { name: schema, collation }, destination.catalog);
+    const destination = await readDestination(live, schema);
+    const plan = planTables(wanted, snapshot, await readForeignKeys(scratch), destination, staging);
+    const swap = this.#swapOf(plan, staging);
+    const { tables } = swap;
+    const staged = new StagedTables(scratch, live, plan, signal);
+    this.progress = () => staged.progress();
+    await enter(live, staging.schema);
+    await staged.create();
+    await this.#tryDefinitions(plan, swap);
+    await staged.fill();
+    this.progress = () => 'Moving the tables into place';
+    await this.#withDefiners(plan, async (session) => {
+      await requireChildrenFit(live, swap);
+      await this.#addForeignKeys(plan);
+      signal.throwIfAborted();
+      await enter(session, schema);
+      this.replaced = await swapTables(session, swap);
+      this.hasChanged = true;
+      this.#count(swap, staged.rows);
+      const target = { wanted, collation, before: destination.catalog };
+      await createPrograms(session, plan.programs, target, this);
+    });
+    plan.warnings.push(
+      ...(await renameConstraints(live, schema, plan.provisional, staged.rebuildable)),
+    );
     const others = untouched(wanted, plan, destination.catalog).map(describe);
     this.warnings.push(
       ...plan.warnings,
@@ -104,6 +120,7 @@ export class Transfer {
       this.warnings.push(
         'Scheduled events could run in the scratch cluster, and may have changed the restored rows. Upgrade the agent image of the operator.',
       );
+    await scratch.run('SET show_gipk_in_create_table_and_information_schema = 1');
     const schemas = [...(await listSchemas(scratch)).keys()];
     if (!schemas.includes(schema)) throw missing(`database ${quoteName(schema)}`, schemas);
     const sizes = await scratch.rows(
@@ -132,41 +149,60 @@ export class Transfer {
       );
   }
 
-  /** Pipes a dump into an import. Resolves to the number of rows. */
-  async #load(snapshot: Snapshot): Promise<number> {
-    const pipe = new PassThrough().on('error', () => {});
-    const dumper = new Dumper(this.#scratch, pipe);
-    const source = { size: null, open: () => pipe };
-    const importer = new Importer(this.#live, source, this.#options.signal);
-    const place = (): string => (dumper.table === null ? '' : ` ${nameOf(dumper.table)}`);
-    this.progress = () =>
-      `Copying${place()}: ${count(dumper.rows, 'row')}, ${formatBytes(dumper.bytes)} so far`;
-    const dumping = dumper.write(snapshot).then(
-      () => pipe.end(),
-      (error: Error) => pipe.destroy(error),
-    );
-    try {
-      await importer.run({ defaultSchema: STAGING, isConfined: true, overwrite: false });
-    } finally {
-      this.#scratch.close();
-      pipe.destroy(new Error('The import has ended'));
-      await dumping;
-    }
-    await resetSession(this.#live);
-    this.warnings.push(...importer.report.warningLines());
-    return dumper.rows;
+  #swapOf({ tables, triggers, warnings }: Plan, staging: Staging): Swap {
+    const { wanted, signal } = this.#options;
+    return {
+      ...{
+        schema: wanted.toSchema,
+        overwrite: wanted.overwrite,
+        staging,
+        triggers,
+        signal,
+        warnings,
+      },
+      tables: tables.map(({ newName }) => newName),
+      onChange: (hasChanged) => {
+        this.hasChanged = hasChanged;
+      },
+      onRisk: (later) => {
+        this.atRisk = later;
+      },
+    };
   }
 
-  /** Finds out in the staging schema whether the server accepts the triggers and routines. */
-  async #tryPrograms({ triggers, programs }: Plan): Promise<void> {
-    for (const definition of [...triggers, ...programs]) {
-      const { kind, name } = definition;
-      if (kind === 'VIEW' || kind === 'EVENT') continue;
-      await createProgram(this.#live, STAGING, definition).catch((error: unknown) => {
-        throw isRejection(error) ? new NotDoneError(cannotCreate(definition, error)) : error;
-      });
-      await this.#live.rows(`DROP ${kind} ${quoteName(STAGING, name)}`);
-    }
+  #count({ schema, staging, tables, triggers }: Swap, rows: number): void {
+    for (const name of tables) this.report.created({ kind: 'TABLE', schema, name });
+    for (const { name } of triggers) this.report.created({ kind: 'TRIGGER', schema, name });
+    this.report.inserted({ kind: 'TABLE', schema, name: '' }, rows);
+    this.report.endTransaction(true);
+    const [first] = tables;
+    if (staging !== APART && first !== undefined)
+      this.warnings.push(
+        `Binlog consumers get the rows under temporary names, such as ${nameOf(staging.staged(first))}, and then RENAME TABLE. A consumer that does not apply DDL needs a new snapshot of the restored tables.`,
+      );
+  }
+
+  /** `work` also gets the triggers of the tables that are to be replaced. */
+  async #withDefiners(
+    { tables, triggers, programs }: Plan,
+    work: (session: ByteConnection, current: readonly Definition[]) => Promise<void>,
+  ): Promise<void> {
+    const { wanted, openDefiner } = this.#options;
+    const names = tables.map(({ newName }) => newName);
+    const current = await readTriggers(this.#live, wanted.toSchema, names);
+    const all = [...triggers, ...programs, ...current];
+    await withDefiners(this.#live, openDefiner, all, (session) => work(session, current));
+  }
+
+  /** Finds out whether the server accepts them, before any row is copied. */
+  async #tryDefinitions(plan: Plan, swap: Swap): Promise<void> {
+    await requireChildrenFit(this.#live, swap);
+    await this.#withDefiners(plan, async (session, current) => {
+      await session.rows(`USE ${quoteName(swap.staging.schema)}`);
+      const routines = plan.programs.filter(({ kind }) => kind !== 'VIEW' && kind !== 'EVENT');
+      for (const it of [...plan.triggers, ...routines]) await tryProgram(session, swap.staging, it);
+      await fitTriggers(session, swap, current);
+    });
   }
 
   async #addForeignKeys({ foreignKeys }: Plan): Promise<void> {
@@ -177,35 +213,6 @@ export class Transfer {
           `Cannot create the foreign key ${quoteName(key.name)} from ${quoteName(key.child.name)} to ${nameOf(key.parent)}: ${error.message}`,
         );
       });
-  }
-
-  async #createPrograms({ programs }: Plan, schema: Schema, before: Catalog): Promise<void> {
-    const { tables, overwrite } = this.#options.wanted;
-    const live = this.#live;
-    let current = (await listSchemas(live)).get(schema.name);
-    const collate = async (to: string): Promise<void> => {
-      if (tables === null && to !== current)
-        await patiently(live, `ALTER DATABASE ${quoteName(schema.name)} COLLATE ${to}`);
-      current = to;
-    };
-    for (const definition of programs) {
-      const { name, program } = definition;
-      const object = { kind: definition.kind as ObjectKind, schema: schema.name, name };
-      const replaces = overwrite && before.find(object) !== undefined;
-      const isView = object.kind === 'VIEW';
-      try {
-        // Parameters and variables without a character set take the database's at creation.
-        await collate(program.schemaCollation || schema.collation);
-        if (replaces && !isView) await patiently(live, `DROP ${object.kind} ${nameOf(object)}`);
-        const verb = replaces && isView ? 'CREATE OR REPLACE' : 'CREATE';
-        await createProgram(live, schema.name, definition, verb);
-        this.report.created(object);
-      } catch (error) {
-        if (!isRejection(error)) throw error;
-        this.failures.push(cannotCreate(definition, error));
-      }
-    }
-    await collate(schema.collation);
   }
 
   /** The tables on the other side of a foreign key are not of the same point in time. */
@@ -226,8 +233,4 @@ export class Transfer {
         );
     }
   }
-}
-
-function cannotCreate({ kind, name }: Definition, { message }: Error): string {
-  return printable(`Cannot create the ${kind.toLowerCase()} ${quoteName(name)}: ${message}`);
 }

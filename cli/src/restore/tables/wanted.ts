@@ -2,11 +2,8 @@
 import { isSystemSchema, quoteName } from '@radondb/mysql/sql';
 import { parseName } from '../../dump/selection.ts';
 import { UsageError } from '../../exit-codes.ts';
+import { HOLDING, isTransient, STAGING } from './staging.ts';
 
-/** The restored tables are loaded here, and moved into place when they are complete. */
-export const STAGING = 'radondb-restore-new';
-/** The tables that `--overwrite` replaces are moved here, and then dropped. */
-export const HOLDING = 'radondb-restore-old';
 export const NAME_LENGTH = 64;
 
 export interface Wanted {
@@ -74,6 +71,8 @@ function schemaName(name: string): string {
 }
 
 function checked(name: string): string {
+  if (isTransient({ name: name.toLowerCase() }))
+    throw new UsageError(`The name ${quoteName(name)} is reserved`);
   if (name !== '' && name.length <= NAME_LENGTH && !/ $|[\u{10000}-\u{10ffff}]/u.test(name))
     return name;
   throw new UsageError(

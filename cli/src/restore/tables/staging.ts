@@ -1,0 +1,41 @@
+/** Where tables are kept while they are loaded, and after they have been replaced. Pure. */
+import { createHash } from 'node:crypto';
+import type { Named } from '@radondb/mysql/sql';
+
+export const STAGING = 'radondb-restore-new';
+export const HOLDING = 'radondb-restore-old';
+/** A table, trigger or routine that only tests whether the server accepts something. */
+export const PROBE = 'radondb-restore-probe';
+
+export interface Staging {
+  /** The schema of the staged tables and of the probes. */
+  readonly schema: string;
+  /** A restored table is loaded here, and moved into place when it is complete. */
+  staged(table: string): Named;
+  /** A table that `--overwrite` replaces is moved here, and then dropped. */
+  held(table: string): Named;
+}
+
+/** In schemas of their own, where applications do not see them and no name is taken. */
+export const APART: Staging = {
+  schema: STAGING,
+  staged: (name) => ({ schema: STAGING, name }),
+  held: (name) => ({ schema: HOLDING, name }),
+};
+
+/** In the schema that is restored to, so that binlog consumers that filter by schema get the rows. */
+export function within(schema: string): Staging {
+  // Short enough for the names of constraints that follow it, and the same in every character set.
+  const short = (name: string): string =>
+    /^\w{1,32}$/.test(name) ? name : createHash('sha256').update(name).digest('hex').slice(0, 12);
+  return {
+    schema,
+    staged: (name) => ({ schema, name: `radondb~new~${short(name)}` }),
+    held: (name) => ({ schema, name: `radondb~old~${short(name)}` }),
+  };
+}
+
+/** Whether an object of an application's schema belongs to a restore. */
+export function isTransient({ name }: Pick<Named, 'name'>): boolean {
+  return name === PROBE || /^radondb~(new|old)~\w+$/.test(name);
+}

@@ -1,0 +1,208 @@
+/** What a table restore keeps, and what stops it. RADONDB_MYSQLD selects the series. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
+import { findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { openTransfer } from '../support/table-transfer.ts';
+
+const found = await findRealMysqld();
+const TABLE = { table: ['shop.t'], overwrite: true };
+const DATABASE = { database: 'shop', overwrite: true };
+const PLAIN = [
+  'USE shop',
+  'CREATE TABLE t (id INT PRIMARY KEY, v INT)',
+  'INSERT INTO t VALUES (1, 1), (2, 2)',
+];
+const trigger = (name, body) =>
+  `CREATE TRIGGER shop.${name} BEFORE INSERT ON shop.t FOR EACH ROW ${body}`;
+
+describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
+  let [servers, scratch, live, both, restore] = Array.of();
+  before(async () => {
+    servers = await openTransfer(found.installation, found.installation);
+    ({ scratch, live, both, restore } = servers);
+  });
+  after(() => servers?.close());
+  beforeEach(() => both('DROP DATABASE IF EXISTS shop', 'CREATE DATABASE shop'));
+  afterEach(async () => {
+    await servers.filter();
+    assert.deepEqual(await live("SHOW DATABASES LIKE 'radondb-%'"), []);
+    assert.deepEqual(await live("SHOW TABLES FROM shop LIKE 'radondb%'"), []);
+  });
+
+  it('stops at any difference, and names the column', async () => {
+    await both(...PLAIN, 'ALTER TABLE t ADD j JSON', 'UPDATE t SET j = JSON_ARRAY(19.99) LIMIT 1');
+    await live('UPDATE shop.t SET v = 7');
+    for (const [from, to, message] of [
+      [',19.99)', ',19.99e0)', /`shop`.`t` exactly: values would differ in the column `j`$/],
+      [/\(1,1,(.*)\(2,2,/, '(1,2,$1(2,1,', /in the column `v`$/],
+      ['(2,2,', '(3,2,', /in the column `id`$/],
+      [',(2,2,NULL)', '', /1 row instead of 2/],
+      ['`v` int', '`v` bigint', /definition would differ in: column v$/],
+    ])
+      await assert.rejects(restore(TABLE, { spy: (sql) => sql.replace(from, to) }), message);
+    assert.deepEqual(await live('SELECT DISTINCT v FROM shop.t'), [['7']]);
+  });
+
+  it('gives advice that works for a generated value that cannot be computed again', async () => {
+    for (const [advice, wall] of [
+      ['MODIFY wall TIME', '00:07:00'],
+      ['FORCE, ALGORITHM=COPY', '00:00:00'],
+    ]) {
+      await scratch(
+        'DROP TABLE IF EXISTS shop.t',
+        "SET time_zone = '+00:07'",
+        'CREATE TABLE shop.t (at TIMESTAMP, wall TIME AS (TIME(at)) STORED)',
+        "INSERT INTO shop.t (at) VALUES ('2026-01-01 00:07')",
+      );
+      await assert.rejects(restore(TABLE), /column `wall`.*ordinary column.*FORCE, ALGORITHM=COPY/);
+      await scratch("SET time_zone = '+00:00'", `ALTER TABLE shop.t ${advice}`);
+      await restore(TABLE);
+      assert.deepEqual(await live('SELECT wall FROM shop.t'), [[wall]]);
+    }
+  });
+
+  it('keeps extreme values inside JSON', async () => {
+    const values =
+      "at, TIME'-31:59:59', DATE'0000-00-00', TIMESTAMP'2021-02-31 00:00:00', -0e0, 1e300, -9223372036854775808, 4294967295, 4294967296, CAST(4294967295 AS UNSIGNED), 99999999999999999999999., 1/3, POINT(1.5, 2), CAST(REPEAT('x', 60000) AS BINARY), REPEAT(X'00', 70000)";
+    await scratch(
+      "SET sql_mode = 'ALLOW_INVALID_DATES'",
+      'CREATE TABLE shop.t (at TIMESTAMP, j JSON)',
+      `INSERT INTO shop.t VALUES (0, NULL), (NULL, '${'['.repeat(99)}1${']'.repeat(99)}')`,
+      `UPDATE shop.t SET j = JSON_ARRAY(${values}) WHERE at IS NOT NULL`,
+    );
+    await restore(TABLE);
+    const [expected, restored] = await both('SELECT * FROM shop.t');
+    assert.deepEqual(restored, expected);
+  });
+
+  it('restores a row that is longer than max_allowed_packet', async (t) => {
+    await scratch(
+      'CREATE TABLE shop.t (id INT PRIMARY KEY, a LONGBLOB, b LONGTEXT, c MEDIUMTEXT CHARSET utf16, j JSON)',
+      `INSERT INTO shop.t VALUES (1, '', '', '', '1'), (2, REPEAT(RANDOM_BYTES(1000), 35000), REPEAT('数''x', 7000000), REPEAT('é', 999999), JSON_ARRAY(REPEAT('"', 12000000), NOW(), 1.5)), (3, NULL, NULL, NULL, NULL)`,
+    );
+    await restore(TABLE);
+    const [expected, restored] = await both('CHECKSUM TABLE shop.t');
+    assert.deepEqual(restored, expected);
+    await servers.replicated();
+    await live('SET GLOBAL max_allowed_packet = 2097152');
+    t.after(() => live('SET GLOBAL max_allowed_packet = DEFAULT'));
+    await assert.rejects(restore(TABLE), /column `a` of `shop`.`t` needs 35000000 bytes. Raise/);
+  });
+
+  it('keeps definers, and a view whose definer has no grants in the scratch cluster', async () => {
+    await both(
+      ...PLAIN,
+      "CREATE USER tenant IDENTIFIED BY 'x'",
+      'CREATE DATABASE secret',
+      'CREATE TABLE secret.t (id INT)',
+      'GRANT ALL ON shop.* TO tenant',
+    );
+    await scratch(
+      'USE shop',
+      'CREATE DEFINER = tenant PROCEDURE peek() SELECT * FROM secret.t',
+      'CREATE DEFINER = tenant VIEW w AS SELECT v FROM t',
+      'CREATE DEFINER = tenant VIEW v AS SELECT SUM(v) AS n FROM w',
+      'CREATE DEFINER = gone FUNCTION orphan() RETURNS INT RETURN 1',
+      'CREATE DEFINER = gone VIEW orphaned AS SELECT v FROM t',
+      'CREATE DEFINER = root@localhost TRIGGER r BEFORE INSERT ON t FOR EACH ROW DO 1',
+      'CREATE TABLE dropped (id INT)',
+      'CREATE VIEW broken AS SELECT id FROM dropped',
+      'DROP TABLE dropped',
+      'REVOKE ALL ON shop.* FROM tenant',
+    );
+    const old = { openDefiner: async () => 'a newer agent' };
+    await assert.rejects(
+      restore(DATABASE, old),
+      /definer root@localhost. Keeping it requires a newer/,
+    );
+    await restore({ table: ['shop.t'], as: 'copy' }, old);
+    const said = await restore(DATABASE);
+    assert.match(said, /definer gone@% of the function `orphan` does not exist/);
+    assert.match(said, /`broken` was invalid and is not restored.*CREATE/);
+    const tenant = await servers.target.member.client('tenant', 'x');
+    await assert.rejects(tenant.query('CALL shop.peek()'), { errno: 1142 });
+    assert.deepEqual((await tenant.query('SELECT n FROM shop.v'))[0], [{ n: '3' }]);
+    await live('GRANT EXECUTE ON PROCEDURE shop.peek TO tenant');
+    await restore(DATABASE);
+    assert.match(String(await live('SHOW GRANTS FOR tenant')), /`peek`/);
+    assert.match(await restore({ database: 'shop', as: 'shop2' }), /view `w` cannot be read until/);
+    await live('GRANT SELECT ON shop2.* TO tenant', 'DELETE FROM shop2.t WHERE id = 1');
+    assert.deepEqual(await live('SELECT n FROM shop2.v'), [['2']]);
+  });
+
+  it('reports what the settings of the cluster change in a table', async (t) => {
+    await scratch(
+      'CREATE TABLESPACE gone',
+      'CREATE TABLE shop.t (v INT, KEY (v)) TABLESPACE gone SELECT 1 AS v',
+    );
+    await live('SET GLOBAL sql_generate_invisible_primary_key = 1');
+    t.after(() => live('SET GLOBAL sql_generate_invisible_primary_key = 0'));
+    assert.match(await restore(TABLE), /without TABLESPACE.*had no primary key/s);
+  });
+
+  it('does not rebuild a table with generated values to rename a constraint', async () => {
+    await both(...PLAIN, 'ALTER TABLE t ADD g INT AS (v) STORED, ADD CONSTRAINT c CHECK (v > 0)');
+    await live(/`c_restored`.* run: (.*)/.exec(await restore(TABLE, { hasConsumers: true }))[1]);
+    const [expected, restored] = await both('SHOW CREATE TABLE shop.t');
+    assert.deepEqual(restored, expected);
+  });
+
+  for (const hasConsumers of [false, true]) {
+    const where = hasConsumers ? 'with a consumer' : 'without consumers';
+    const attach = () => hasConsumers && servers.filter("REPLICATE_WILD_DO_TABLE = ('shop.%')");
+
+    it(`keeps later triggers in their order, ${where}`, async () => {
+      await attach();
+      await both(...PLAIN);
+      await scratch(trigger('old', 'SET NEW.v = NEW.v * 10'));
+      await live(
+        trigger('old', 'SET NEW.v = 0'),
+        trigger('head', 'PRECEDES old SET NEW.v = NEW.v + 1'),
+        trigger('tail', 'SET NEW.v = NEW.v + 3'),
+        'ALTER TABLE shop.t ADD later INT',
+        trigger('unfit', 'SET NEW.later = 1'),
+      );
+      await assert.rejects(restore(TABLE, { hasConsumers }), /trigger `unfit`.*'later'.*Drop that/);
+      await live('DROP TRIGGER shop.unfit');
+      const said = await restore(TABLE, { hasConsumers });
+      assert.match(said, /`head` did not exist.*`old` had changed.*SET NEW.v = 0/s);
+      assert.deepEqual(
+        await live('INSERT INTO shop.t VALUES (3, 1)', 'SELECT MAX(v) FROM shop.t'),
+        [['23']],
+      );
+    });
+
+    it(`repairs the foreign keys after a swap that was cut off, ${where}`, async () => {
+      await attach();
+      await both(...PLAIN);
+      const child = `${hasConsumers ? 'unseen' : 'shop'}.child`;
+      await live(
+        ...(hasConsumers ? ['CREATE DATABASE unseen'] : []),
+        `CREATE TABLE ${child} (id INT PRIMARY KEY, FOREIGN KEY (id) REFERENCES shop.t (id))`,
+        trigger('later', 'DO 1'),
+      );
+      const spy = (sql, session) => {
+        if (/^CREATE .*TRIGGER `later`/.test(sql)) session.close();
+        return sql;
+      };
+      await assert.rejects(restore(TABLE, { hasConsumers, spy }), { atRisk: ['later'] });
+      await live(`INSERT INTO ${child} VALUES (1)`);
+      await restore(TABLE, { hasConsumers });
+      await assert.rejects(live('DELETE FROM shop.t'), /1451/);
+      await live(`DROP TABLE ${child}`);
+    });
+  }
+
+  it('stops on request while it copies and while it compares', async () => {
+    await scratch('CREATE TABLE shop.t SELECT RANDOM_BYTES(999) AS v FROM mysql.time_zone_name');
+    for (const start of ['INSERT', 'SELECT UNHEX']) {
+      const stop = new AbortController();
+      const spy = (sql) => {
+        if (sql.startsWith(start)) stop.abort();
+        return sql;
+      };
+      await assert.rejects(restore(TABLE, { spy, signal: stop.signal }), /aborted|closed/);
+      assert.deepEqual(await live('SHOW TABLES FROM shop'), []);
+    }
+  });
+});

@@ -1,0 +1,105 @@
+/** The second half of a table restore, between two bare servers. The live one has a consumer of `shop`. */
+import assert from 'node:assert/strict';
+import { definerAccount } from '@radondb/mysql/accounts';
+import type { MysqlInstallation } from '@radondb/tools';
+import { takeTurn } from '../../cli/src/restore/tables/live.ts';
+import { removeStaging } from '../../cli/src/restore/tables/swap.ts';
+import { Transfer } from '../../cli/src/restore/tables/transfer.ts';
+import { wantedOf } from '../../cli/src/restore/tables/wanted.ts';
+import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
+import { NEVER, type SandboxMember } from './mysqld-sandbox.ts';
+import { openSingleServer } from './single-server.ts';
+
+/** Runs statements in a new session with all privileges, and resolves to the rows of the last. */
+function administrator({ config }: SandboxMember, account) {
+  const session = async (work) => {
+    const connection = await connectToPrimary({ ...config.listen.admin, ...account, caFile: null });
+    try {
+      return await work((sql) => connection.records(sql));
+    } finally {
+      await connection.end();
+    }
+  };
+  const run = (...statements: string[]) =>
+    session(async (rows) => {
+      let last = [];
+      for (const sql of statements) last = await rows(sql);
+      return last.map(Object.values);
+    });
+  return Object.assign(run, { session });
+}
+
+export async function openTransfer(
+  from: MysqlInstallation,
+  to: MysqlInstallation,
+  myCnf: string[] = [],
+) {
+  const source = await openSingleServer(from, myCnf);
+  const target = await openSingleServer(to, myCnf, ['replica']);
+  const { agent } = target.credentials;
+  const [scratch, live, replica] = [source.member, target.member, ...target.replicas].map((it) =>
+    administrator(it, agent),
+  );
+  const inTurn = async (work) => {
+    const session = await connectToPrimary(target.login);
+    try {
+      await takeTurn(session);
+      await work(session);
+    } finally {
+      await session.end();
+    }
+  };
+  const replicated = async (): Promise<void> => {
+    const [[gtids]] = await live('SELECT @@gtid_executed');
+    const [[isLate]] = await replica(`SELECT WAIT_FOR_EXECUTED_GTID_SET('${gtids}', 30)`);
+    const errors =
+      'SELECT LAST_ERROR_MESSAGE FROM performance_schema.replication_applier_status_by_worker';
+    assert.equal(isLate, '0', String(await replica(errors)));
+  };
+  return {
+    ...{ source, target, scratch, live, replica, replicated },
+    both: (...sql: string[]) => Promise.all([scratch(...sql), live(...sql)]),
+    /** Makes the replica a consumer with this filter, or with none. */
+    filter: async (rule = 'REPLICATE_WILD_DO_TABLE = (), REPLICATE_DO_DB = ()') => {
+      await replicated();
+      await replica(
+        'STOP REPLICA SQL_THREAD',
+        `CHANGE REPLICATION FILTER ${rule}`,
+        'START REPLICA SQL_THREAD',
+      );
+    },
+    /** `spy` may change each statement of the live sessions. Resolves to the warnings. */
+    restore: async (wanted, { spy = (sql, _session) => sql, ...options } = {}): Promise<string> => {
+      const spied = (session) => {
+        const run = session.run.bind(session);
+        return Object.assign(session, { run: (sql, ...rest) => run(spy(sql, session), ...rest) });
+      };
+      const reader = await connectToPrimary(source.login);
+      let transfer!: Transfer;
+      try {
+        await inTurn((session) => {
+          transfer = new Transfer(reader, spied(session), {
+            ...{
+              wanted: wantedOf(wanted),
+              signal: NEVER,
+              requireRoom: () => {},
+              hasConsumers: false,
+            },
+            openDefiner: () =>
+              connectToPrimary({ ...target.login, ...definerAccount(agent.password) }).then(spied),
+            ...options,
+          });
+          return transfer.run();
+        });
+      } catch (error) {
+        throw Object.assign(error, { atRisk: transfer.atRisk.map(({ name }) => name) });
+      } finally {
+        await reader.end();
+        await inTurn(removeStaging);
+      }
+      assert.deepEqual(transfer.failures, []);
+      return transfer.warnings.join('\n');
+    },
+    close: () => Promise.all([source.close(), target.close()]),
+  };
+}
