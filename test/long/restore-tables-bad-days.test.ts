@@ -1,6 +1,8 @@
 /** What a table restore keeps, and what stops it. RADONDB_MYSQLD selects the series. */
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
+import { definerAccount } from '@radondb/mysql/accounts';
+import { connectToPrimary } from '../../cli/src/transfer/connection.ts';
 import { findRealMysqld } from '../support/mysqld-sandbox.ts';
 import { openTransfer } from '../support/table-transfer.ts';
 
@@ -182,14 +184,16 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
         trigger('later', 'DO 1'),
       );
       const spy = (sql, session) => {
-        if (/^CREATE .*TRIGGER `later`/.test(sql)) session.close();
+        if (/^DROP TABLE .*old/.test(sql)) session.close();
         return sql;
       };
       await assert.rejects(restore(TABLE, { hasConsumers, spy }), { atRisk: ['later'] });
-      await live(`INSERT INTO ${child} VALUES (1)`);
+      await live(`INSERT INTO ${child} VALUES (1)`, trigger('later', 'DO 1'));
       await restore(TABLE, { hasConsumers });
       await assert.rejects(live('DELETE FROM shop.t'), /1451/);
-      await live(`DROP TABLE ${child}`);
+      // A table that only refers to itself is dropped after the triggers are back.
+      await live(`DROP TABLE ${child}`, 'ALTER TABLE shop.t ADD FOREIGN KEY (v) REFERENCES t (id)');
+      await assert.rejects(restore(TABLE, { hasConsumers, spy }), { atRisk: [] });
     });
   }
 
@@ -204,5 +208,19 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
       await assert.rejects(restore(TABLE, { spy, signal: stop.signal }), /aborted|closed/);
       assert.deepEqual(await live('SHOW TABLES FROM shop'), []);
     }
+  });
+
+  it('has an account for definers that read_only and the fence stop', async (t) => {
+    const { member, login, credentials } = servers.target;
+    const connect = () =>
+      connectToPrimary({ ...login, ...definerAccount(credentials.agent.password) });
+    const session = await connect();
+    t.after(() => session.close());
+    await live('SET GLOBAL read_only = ON');
+    await assert.rejects(session.run('CREATE TABLE shop.t (id INT)'), { errno: 1290 });
+    await live('SET GLOBAL offline_mode = ON');
+    await assert.rejects(session.run('DO 1'), { errno: null });
+    await assert.rejects(connect(), /offline mode/);
+    await member.server.sql.open();
   });
 });

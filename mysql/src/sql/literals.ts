@@ -28,8 +28,8 @@ export interface CodecOptions {
 
 /** Above this size, hexadecimal would bring a statement too close to max_allowed_packet. */
 const MAX_HEX_BYTES = 1024 * 1024;
-/** The server needs about as much memory for a JSON_TABLE as for this many bytes of plain values. */
-const JSON_TABLE_WEIGHT = 4096;
+/** The server reserves 2 MiB for each JSON_TABLE, so a statement may have only a few dozen. */
+const JSON_TABLE_WEIGHT = 16 * 1024;
 
 /** How the rows of a table are selected, and written as the values of an INSERT. */
 export function rowCodec(columns: readonly ColumnType[], options: CodecOptions = {}) {

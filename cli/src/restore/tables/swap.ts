@@ -99,12 +99,12 @@ export async function swapTables(live: ByteConnection, swap: Swap): Promise<read
     const triggers = await fitTriggers(live, swap, current);
     swap.onRisk(triggers.later);
     await rename(live, swap, replaced, current);
+    // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
+    await dropReplaced(live, swap, parents, parents);
     for (const trigger of triggers.all)
       warnings.push(...(await createProgram(live, schema, trigger)));
     swap.onRisk([]);
     warnings.push(...triggers.warnings);
-    // The others wait: under LOCK TABLES, dropping a chain of related tables fails with error 1146.
-    await dropReplaced(live, swap, parents, parents);
   } finally {
     await live.run('UNLOCK TABLES');
   }
@@ -123,7 +123,9 @@ export async function removeStaging(live: ByteConnection): Promise<void> {
       .objectsIn(schema)
       .filter(({ kind, name }) => kind === 'TABLE' && catalog.find({ kind, ...staging.held(name) }))
       .map(({ name }) => name);
-    const referenced = (await readForeignKeys(live)).map(({ parent }) => nameOf(parent));
+    const referenced = (await readForeignKeys(live))
+      .filter(({ child }) => child.schema !== HOLDING && !isTransient(child))
+      .map(({ parent }) => nameOf(parent));
     const parents = replaced.filter((name) => referenced.includes(nameOf(staging.held(name))));
     await dropReplaced(live, place, replaced, parents);
   };
