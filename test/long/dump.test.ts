@@ -14,7 +14,7 @@ const seed = Number(process.env['SEED'] ?? 22);
 describe('radondb dump', { skip: 'reason' in mysqld && mysqld.reason }, () => {
   let server: SingleServer;
   before(async () => {
-    server = await openSingleServer(mysqld.installation, ['default-time-zone=+02:00']);
+    server = await openSingleServer(mysqld.installation, ['default_time_zone = +02:00']);
   });
   after(() => server?.close());
 

@@ -92,7 +92,7 @@ export async function openTransfer(
           return transfer.run();
         });
       } catch (error) {
-        throw Object.assign(error, { atRisk: transfer.atRisk.map(({ name }) => name) });
+        throw Object.assign(error as Error, { atRisk: transfer.atRisk.map(({ name }) => name) });
       } finally {
         await reader.end();
         await inTurn(removeStaging);

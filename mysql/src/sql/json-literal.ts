@@ -89,7 +89,7 @@ function jsonPath(steps: Path): string {
 
 /** Null if the parser gives the same value. */
 function exactScalar(token: string, type: string | null, spill?: Spill): Scalar | null {
-  switch (type) {
+  switch (type ?? '') {
     case 'DOUBLE':
       return INEXACT.test(token) ? { literal: double(token) } : null;
     case 'DECIMAL':
