@@ -4,8 +4,10 @@
  */
 import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { definerAccountStatements } from '@radondb/mysql/accounts';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { exporterAccountStatements } from '../config/exporter-account.ts';
+import { applierAccountStatements } from './applier-account.ts';
 import { binlogAccountStatements } from './binlog-account.ts';
 import { probeAccountStatements } from './probe-account.ts';
 import { verifyAccountStatements } from './verify-account.ts';
@@ -27,9 +29,11 @@ export async function withLocalAccounts(
   const statements = [
     'SET SESSION sql_log_bin=0, transaction_read_only=0',
     ...(exporter === undefined ? [] : exporterAccountStatements(exporter)),
+    ...definerAccountStatements(agent.password),
     ...verifyAccountStatements(agent.password),
     ...probeAccountStatements(agent.password),
     ...binlogAccountStatements(agent.password),
+    ...applierAccountStatements(agent.password),
   ];
   try {
     await appendFile(file, `\n${statements.join(';\n')};\n`, { mode: 0o600 });
