@@ -10,6 +10,7 @@ export const EVENT_TYPE = Object.freeze({
   XID: 16,
   TABLE_MAP: 19,
   HEARTBEAT: 27,
+  ROWS_QUERY: 29,
   WRITE_ROWS: 30,
   UPDATE_ROWS: 31,
   DELETE_ROWS: 32,

@@ -34,7 +34,7 @@ export function formatEventBytes(event: BinlogEvent): Buffer {
   return eventBytes({ ...event, flags: event.flags & ~IN_USE_FLAG }, event.body);
 }
 
-function eventBytes(header: EventHeader, body: Buffer): Buffer {
+export function eventBytes(header: EventHeader, body: Buffer): Buffer {
   const bytes = Buffer.alloc(header.size);
   bytes.writeUInt32LE(header.timestamp, 0);
   bytes.writeUInt8(header.type, 4);

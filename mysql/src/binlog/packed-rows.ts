@@ -1,0 +1,95 @@
+/** Whole rows as a rows event stores them: a bitmap of the NULLs, and then the other values. Pure. */
+import { EVENT_TYPE } from './event-types.ts';
+import { lengthEncoded } from './payload.ts';
+import type { ColumnSize } from './table-map.ts';
+
+export const ROWS_FLAG = Object.freeze({
+  END_OF_STATEMENT: 1,
+  NO_FOREIGN_KEY_CHECKS: 2,
+  /** The server ran the cascades outside InnoDB, and has logged their rows. */
+  SQL_FOREIGN_KEYS: 16,
+});
+
+/** In an update, `images` alternates between a row before and after. */
+export interface PackedRows {
+  readonly type: number;
+  readonly images: readonly Buffer[];
+}
+
+/**
+ * @returns null if the event lacks columns, or has only the changed parts of JSON values
+ * @throws RangeError if the rows do not fit the columns
+ */
+export function readPackedRows(
+  { type, body }: { readonly type: number; readonly body: Buffer },
+  columns: readonly ColumnSize[],
+): PackedRows | null {
+  if (type === EVENT_TYPE.PARTIAL_UPDATE_ROWS) return null;
+  const { value: width, end: bitmaps } = lengthEncoded(body, 8 + body.readUInt16LE(8));
+  const imagesPerRow = type === EVENT_TYPE.UPDATE_ROWS ? 2 : 1;
+  let at = bitmaps;
+  for (let image = 0; image < imagesPerRow; image += 1, at += Math.ceil(width / 8))
+    if (!columns.every((_, position) => isSet(body, at, position))) return null;
+  const images: Buffer[] = [];
+  while (at < body.length && width > 0) {
+    const start = at;
+    let position = 0;
+    at += Math.ceil(width / 8);
+    for (const column of columns)
+      if (!isSet(body, start, position++)) at += sizeAt(body, at, column);
+    images.push(body.subarray(start, at));
+  }
+  if (at !== body.length || images.length % imagesPerRow !== 0)
+    throw new RangeError('the rows of an event do not fit its table');
+  return { type, images };
+}
+
+/** The changes that take the rows back, last row first. */
+export function inverseOf({ type, images }: PackedRows): PackedRows {
+  const { WRITE_ROWS, DELETE_ROWS } = EVENT_TYPE;
+  const opposites: Record<number, number> = {
+    [WRITE_ROWS]: DELETE_ROWS,
+    [DELETE_ROWS]: WRITE_ROWS,
+  };
+  return { type: opposites[type] ?? type, images: images.toReversed() };
+}
+
+/** The positions of the columns whose bytes differ. */
+export function changedColumns(a: Buffer, b: Buffer, columns: readonly ColumnSize[]): number[] {
+  const changed: number[] = [];
+  let inA = Math.ceil(columns.length / 8);
+  let inB = inA;
+  let position = 0;
+  for (const column of columns) {
+    const sizeA = isSet(a, 0, position) ? 0 : sizeAt(a, inA, column);
+    const sizeB = isSet(b, 0, position) ? 0 : sizeAt(b, inB, column);
+    // Most values are too short to be worth a call of Buffer.compare.
+    let equal = 0;
+    while (equal < sizeA && a[inA + equal] === b[inB + equal]) equal += 1;
+    if (sizeA !== sizeB || equal < sizeA) changed.push(position);
+    inA += sizeA;
+    inB += sizeB;
+    position += 1;
+  }
+  return changed;
+}
+
+/** A row of `width` columns, with a TINYINT after the last. */
+export function withTinyValue(image: Buffer, width: number, value: number): Buffer {
+  const lastByte = width >> 3;
+  const grows = width % 8 === 0 ? 1 : 0;
+  const wider = Buffer.allocUnsafe(image.length + grows + 1);
+  wider.set(image, grows);
+  if (grows === 1) wider.copyWithin(0, 1, lastByte + 1);
+  wider[lastByte] = (wider[lastByte] ?? 0) & ((1 << (width & 7)) - 1);
+  wider[wider.length - 1] = value;
+  return wider;
+}
+
+function sizeAt(image: Buffer, at: number, { bytes, lengthBytes }: ColumnSize): number {
+  return lengthBytes === 0 ? bytes : lengthBytes + image.readUIntLE(at, lengthBytes);
+}
+
+function isSet(bytes: Buffer, start: number, bit: number): boolean {
+  return ((bytes[start + (bit >> 3)] ?? 0) & (1 << (bit & 7))) !== 0;
+}

@@ -1,0 +1,119 @@
+/** Reads chosen transactions of a binlog file in full, and only the DDL of the others. */
+import { pipeline } from 'node:stream/promises';
+import { crc32, createZstdDecompress } from 'node:zlib';
+import type { Gtid } from '@radondb/api/gtid';
+import { ByteInput } from './byte-input.ts';
+import { commitUsOf, transactionLengthOf } from './commit-time.ts';
+import { CHECKSUM_BYTES, EVENT_TYPE, HEADER_BYTES, readHeader } from './event-types.ts';
+import { decodeGtid, decodeTaggedGtid } from './gtid-events.ts';
+import { compressedPart } from './payload.ts';
+import { queryLayout } from './query-event.ts';
+
+export interface EventPicker {
+  readonly maxEventBytes: number;
+  /** Called for each transaction. */
+  picks(gtid: Gtid, commitUs: number): boolean;
+  /** The unpacked events of a picked transaction. `body` is null beyond `maxEventBytes`. */
+  onEvent(type: number, body: Buffer | null): Promise<void>;
+  /** The statement that another transaction begins with, unless that is BEGIN. */
+  onStatement(gtid: Gtid, schema: string, text: string): void;
+}
+
+const MAGIC_BYTES = 4;
+const PAYLOAD_HEAD_BYTES = 64;
+
+/**
+ * The file must have checksums, and may end inside a transaction that is not picked.
+ * @throws RangeError if an event is malformed, or a picked one has a wrong checksum
+ */
+export async function pickEvents(
+  binlog: AsyncIterable<Buffer>,
+  picker: EventPicker,
+): Promise<void> {
+  const input = new ByteInput(binlog);
+  input.at = MAGIC_BYTES;
+  let other: { readonly gtid: Gtid; readonly end: number } | null = null;
+  while (input.has(HEADER_BYTES) || (await input.fill(HEADER_BYTES))) {
+    const { type, size } = headerAt(input);
+    const start = input.position;
+    const isGtid = type === EVENT_TYPE.GTID || type === EVENT_TYPE.GTID_TAGGED;
+    const isRead = isGtid || type === EVENT_TYPE.QUERY;
+    if (isRead && !input.has(size) && !(await input.fill(size))) return;
+    const body = input.bytes.subarray(input.at + HEADER_BYTES, input.at + size - CHECKSUM_BYTES);
+    input.at += size;
+    if (isGtid) {
+      const gtid = (type === EVENT_TYPE.GTID ? decodeGtid : decodeTaggedGtid)(body);
+      const end = start + transactionLengthOf({ type, body });
+      other = { gtid, end };
+      if (picker.picks(gtid, commitUsOf({ type, body }))) await readPicked(input, end, picker);
+    } else if (isRead && other !== null) {
+      const { schema, text } = readStatement(body);
+      if (text !== 'BEGIN') picker.onStatement(other.gtid, schema, text);
+      input.position = Math.max(input.position, other.end);
+    }
+  }
+}
+
+/** The default schema and the text of a Query event. */
+export function readStatement(body: Buffer): { schema: string; text: string } {
+  const { schemaStart, statementStart } = queryLayout(body);
+  const schema = body.toString('utf8', schemaStart, statementStart - 1);
+  return { schema, text: body.toString('utf8', statementStart) };
+}
+
+function headerAt(input: ByteInput): { type: number; size: number } {
+  const header = readHeader(input.bytes, input.at);
+  if (header.size < HEADER_BYTES) throw new RangeError('an event is too short');
+  return header;
+}
+
+async function readPicked(input: ByteInput, end: number, picker: EventPicker): Promise<void> {
+  while (input.position < end) {
+    await input.need(HEADER_BYTES);
+    const { type, size } = headerAt(input);
+    const event = verified(input, size);
+    if (type === EVENT_TYPE.TRANSACTION_PAYLOAD) await unpack(new ByteInput(event), size, picker);
+    else await picker.onEvent(type, await bodyOf(event, size, picker));
+    // The checksum follows the last byte that was needed.
+    await event.next();
+  }
+}
+
+/** The bytes of an event without its checksum. */
+async function* verified(input: ByteInput, size: number): AsyncGenerator<Buffer> {
+  let checksum = 0;
+  for await (const piece of input.until(input.position + size - CHECKSUM_BYTES)) {
+    checksum = crc32(piece, checksum);
+    yield piece;
+  }
+  await input.need(CHECKSUM_BYTES);
+  if (input.bytes.readUInt32LE(input.at) !== checksum)
+    throw new RangeError('an event has a wrong checksum');
+  input.at += CHECKSUM_BYTES;
+}
+
+async function bodyOf(
+  event: AsyncIterable<Buffer>,
+  size: number,
+  { maxEventBytes }: EventPicker,
+): Promise<Buffer | null> {
+  const pieces: Buffer[] | null = size > maxEventBytes ? null : [];
+  for await (const piece of event) pieces?.push(piece);
+  return pieces && Buffer.concat(pieces).subarray(HEADER_BYTES);
+}
+
+async function unpack(payload: ByteInput, size: number, picker: EventPicker): Promise<void> {
+  await payload.fill(PAYLOAD_HEAD_BYTES);
+  const { isZstd, begin } = compressedPart(payload.bytes, HEADER_BYTES);
+  payload.at = begin;
+  const read = async (events: AsyncIterable<Buffer>): Promise<void> => {
+    const input = new ByteInput(events);
+    while (await input.fill(HEADER_BYTES)) {
+      const inner = headerAt(input);
+      const event = input.until(input.position + inner.size);
+      await picker.onEvent(inner.type, await bodyOf(event, inner.size, picker));
+    }
+  };
+  const packed = payload.until(size - CHECKSUM_BYTES);
+  await (isZstd ? pipeline(packed, createZstdDecompress(), read) : read(packed));
+}
