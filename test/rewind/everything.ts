@@ -49,7 +49,7 @@ export async function everythingOf(connection: Connection): Promise<readonly str
   // Each start creates radondb_verify again, with a new salt.
   await note(
     'account',
-    "SELECT User, Host, authentication_string, Select_priv FROM mysql.user WHERE User NOT IN ('radondb_verify', 'radondb_probe', 'radondb_binlog')",
+    "SELECT User, Host, authentication_string, Select_priv FROM mysql.user WHERE User NOT IN ('radondb_verify', 'radondb_probe', 'radondb_binlog', 'radondb_applier')",
   );
   await note('grant', 'SELECT User, Host, Db, Select_priv FROM mysql.db');
   await note('prepared', 'XA RECOVER CONVERT XID');

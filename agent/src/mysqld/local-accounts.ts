@@ -6,6 +6,7 @@ import { appendFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { AgentCredentials } from '../config/agent-config.ts';
 import { exporterAccountStatements } from '../config/exporter-account.ts';
+import { applierAccountStatements } from './applier-account.ts';
 import { binlogAccountStatements } from './binlog-account.ts';
 import { probeAccountStatements } from './probe-account.ts';
 import { verifyAccountStatements } from './verify-account.ts';
@@ -30,6 +31,7 @@ export async function withLocalAccounts(
     ...verifyAccountStatements(agent.password),
     ...probeAccountStatements(agent.password),
     ...binlogAccountStatements(agent.password),
+    ...applierAccountStatements(agent.password),
   ];
   try {
     await appendFile(file, `\n${statements.join(';\n')};\n`, { mode: 0o600 });
