@@ -1,4 +1,5 @@
 /** The queries that hash the rows of a range. Pure. */
+import { jsonTypes } from '../sql/json-types.ts';
 import { quoteName } from '../sql/names.ts';
 import type { Column, Table } from './catalog.ts';
 
@@ -14,7 +15,7 @@ export class RowHash {
   /** @param hasMysql57 one of the servers prints the JSON number 1.0 as 1 */
   constructor({ columns, primaryKey }: Table, hasMysql57: boolean) {
     const text = (of: readonly Column[]): string =>
-      `CONCAT_WS(',', _binary '', ${of.map((it) => cell(it, hasMysql57)).join(', ') || "''"})`;
+      `CONCAT_WS(',', _binary '', ${of.map((it) => cell(quoteName(it.name), it.type, hasMysql57)).join(', ') || "''"})`;
     const stored = columns.filter(({ generated }) => generated !== 'virtual');
     const key = primaryKey.map(({ column }) => column);
     // A sum does not depend on the order of rows and, unlike XOR, sees duplicates.
@@ -36,11 +37,29 @@ export class RowHash {
 }
 
 /**
+ * SQL for a SHA-256 of some columns of a row, in hexadecimal. It is equal only for the same values,
+ * including the types inside JSON, and does not depend on collations or on the session's time zone.
+ *
+ * @param alias of the table, if the query has several
+ */
+export function exactHash(
+  columns: readonly Pick<Column, 'name' | 'type'>[],
+  alias?: string,
+): string {
+  const cells = columns.map(({ name, type }) => {
+    const column = alias === undefined ? quoteName(name) : quoteName(alias, name);
+    if (type === 'timestamp') return `IFNULL(UNIX_TIMESTAMP(${column}), 'N')`;
+    const values = type === 'json' ? [column, jsonTypes(column)] : [column];
+    return values.map((value) => cell(value, type, false)).join(', ');
+  });
+  return `SHA2(CONCAT_WS(',', ${["_binary ''", ...cells].join(', ')}), 256)`;
+}
+
+/**
  * A cell as text that is never NULL and cannot run into its neighbor. Large values are hashed
  * first, because a longer result than max_allowed_packet would become NULL.
  */
-function cell({ name, type }: Column, hasMysql57: boolean): string {
-  const column = quoteName(name);
+function cell(column: string, type: string, hasMysql57: boolean): string {
   const framed = (value: string): string =>
     `IFNULL(CONCAT(LENGTH(${value}), ':', CAST(${value} AS BINARY)), 'N')`;
   const hashed = (value: string): string => `IFNULL(SHA2(${value}, 256), 'N')`;
