@@ -26,6 +26,7 @@ import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import type { HostRestrictions } from './proxy/host-restrictions.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
+import { UndoKeeper } from './undo/keeper.ts';
 import type { Verifier } from './verify/verifier.ts';
 import { hotTablesHandler } from './warming/survey.ts';
 
@@ -55,6 +56,11 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     log,
   });
   const upgradeChecks = upgradeChecksOf(context);
+  const undo = new UndoKeeper(context, () => {
+    requireOpenPrimary(context);
+    if (staysReadOnly(context))
+      throw new SupersededError('An undo needs a writable primary, and spec.readOnly is set');
+  });
   return {
     ...restoreHandlers(context, monitor),
     promise: (request, { signal }) => {
@@ -91,6 +97,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
       context.memory.migration.changed.ring();
     },
     verify: async (request) => parts.verifier.request(request),
+    undo: (request, { signal }) => undo.ask(request, signal),
     fence: ({ fenced }) => member.fence(fenced),
     accounts: async (request, { signal }) => {
       requireOpenPrimary(context);

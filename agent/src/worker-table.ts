@@ -10,5 +10,6 @@ export const WORKERS = new Map<string, () => Promise<{ main: WorkerMain<never> }
   ['query-logs', () => import('./logs/query-logs-worker.ts')],
   ['restore', () => import('./restore/worker.ts')],
   ['site-catch-up', () => import('./links/archive-worker.ts')],
+  ['undo', () => import('./undo/worker.ts')],
   ['verify', () => import('./verify/worker.ts')],
 ]);

@@ -53,6 +53,7 @@ export {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from './agent-protocol/switchover.ts';
+export * from './agent-protocol/undo.ts';
 export * from './agent-protocol/upgrade.ts';
 export * from './agent-protocol/verify.ts';
 export * from './agent-protocol/volume.ts';

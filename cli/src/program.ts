@@ -29,6 +29,7 @@ import { siteCommand } from './commands/site.ts';
 import { statusCommand } from './commands/status.ts';
 import { switchoverCommand } from './commands/switchover.ts';
 import { topCommand } from './commands/top.ts';
+import { undoCommand } from './commands/undo.ts';
 import { upCommand } from './commands/up.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { verifyCommand } from './commands/verify.ts';
@@ -54,6 +55,7 @@ const COMMANDS = [
   verifyCommand,
   rebuildCommand,
   restoreCommand,
+  undoCommand,
   recoverCommand,
   forceApplyCommand,
   rotateCaCommand,

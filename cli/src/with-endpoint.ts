@@ -64,7 +64,7 @@ async function withCaFile(
   }
 }
 
-async function proxyOf(
+export async function proxyOf(
   access: KubeAccess,
   name: string,
   endpoint: Endpoint,

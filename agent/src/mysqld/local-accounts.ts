@@ -9,6 +9,7 @@ import { exporterAccountStatements } from '../config/exporter-account.ts';
 import { applierAccountStatements } from './applier-account.ts';
 import { binlogAccountStatements } from './binlog-account.ts';
 import { probeAccountStatements } from './probe-account.ts';
+import { DROP_UNDO_TABLES } from './undo-tables.ts';
 import { verifyAccountStatements } from './verify-account.ts';
 
 const INIT_FILE = '--init-file=';
@@ -32,6 +33,7 @@ export async function withLocalAccounts(
     ...probeAccountStatements(agent.password),
     ...binlogAccountStatements(agent.password),
     ...applierAccountStatements(agent.password),
+    ...DROP_UNDO_TABLES,
   ];
   try {
     await appendFile(file, `\n${statements.join(';\n')};\n`, { mode: 0o600 });

@@ -16,7 +16,7 @@ const GRACE_MS = 5_000;
 const STDERR_CHARACTERS = 2_000;
 const HEAP_MIB = { least: 96, most: 2_048 } as const;
 /** These hold a list of segments, or whole statements and rows. The others stream. */
-const LARGE_WORKERS = ['restore', 'migration', 'init-sql', 'site-catch-up'];
+const LARGE_WORKERS = ['restore', 'migration', 'init-sql', 'site-catch-up', 'undo'];
 
 /** A worker that reaches it ends alone. At the container's limit, mysqld would be killed with it. */
 function heapLimitMib(name: string): number {

@@ -43,6 +43,7 @@ import {
   parseSwitchoverRequest,
   type SwitchoverRequest,
 } from './switchover.ts';
+import { parseUndoAnswer, parseUndoRequest } from './undo.ts';
 import { parseUpgradeCheckAnswer, parseUpgradeCheckRequest } from './upgrade.ts';
 import { parseVerifyRequest } from './verify.ts';
 import { parseHotTablesAnswer } from './warming.ts';
@@ -274,6 +275,14 @@ export const AGENT_ENDPOINTS = {
     callers: OPERATORS,
     request: parseFindRequest,
     answer: parseFindAnswer,
+  },
+  /** Only on the open primary. Starts to revert a transaction, or returns the progress or result. */
+  undo: {
+    method: 'POST',
+    path: '/v1/undo',
+    callers: OPERATORS,
+    request: parseUndoRequest,
+    answer: parseUndoAnswer,
   },
   /** Starts a check for an upgrade of MySQL, or returns its result. */
   upgradeCheck: {

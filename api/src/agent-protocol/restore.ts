@@ -155,6 +155,7 @@ export function foundKey(found: FoundStatement | FoundChange): string {
   return 'kind' in found ? [found.gtid, found.kind, found.schema, found.table].join() : found.gtid;
 }
 
+export const restoreSourceSchema = sourceSchema;
 export const restoreReportSchema = reportSchema;
 
 /** These throw a ProtocolError that lists everything that is wrong. */

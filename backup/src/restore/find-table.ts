@@ -40,6 +40,29 @@ export function kindOfChange(text: string, schema: string, wanted: TableName): s
   return placesOfTables(tokens).some(isTableAt) ? verb : null;
 }
 
+/** The tables, or the database, whose rows a DROP, TRUNCATE or ALTER statement can have destroyed. */
+export function objectsOf(text: string, schema: string): { schema: string; name?: string }[] {
+  const tokens = [...tokenize(toBytes(text), DIALECT)];
+  const head = tokens
+    .slice(0, 2)
+    .map(({ key }) => key)
+    .join(' ');
+  const nameAt = (at: number): string => {
+    const token = tokens[at];
+    return token === undefined ? '' : unquote(token, DIALECT);
+  };
+  if (/^DROP (DATABASE|SCHEMA)$/.test(head)) return [{ schema: nameAt(afterCondition(tokens, 2)) }];
+  if (!/^(TRUNCATE |(DROP|ALTER) TABLE$)/.test(head)) return [];
+  const first = afterCondition(tokens, head.endsWith(' TABLE') ? 2 : 1);
+  const others =
+    head === 'DROP TABLE' ? [...tokens.keys()].filter((at) => matches(tokens, at - 1, ',')) : [];
+  return [first, ...others].map((at) =>
+    matches(tokens, at + 1, '.')
+      ? { schema: nameAt(at), name: nameAt(at + 2) }
+      : { schema, name: nameAt(at) },
+  );
+}
+
 function placesOfTables(tokens: readonly Token[]): readonly number[] {
   const keys = tokens.map(({ key }) => key);
   const [verb = '', object = ''] = keys;

@@ -71,6 +71,7 @@ export const RIGHTS: Readonly<Record<string, readonly Right[]>> = Object.freeze(
     core('persistentvolumeclaims', ['get']),
     ...ASK_AGENT,
   ],
+  undo: [...CONNECT, core('pods', ['get'])],
   top: CONNECT,
   upgrade: [...CONNECT, core('pods', ['get'])],
   logs: [read(['get']), core('pods', ['get'], 'log')],

@@ -42,7 +42,7 @@ export async function pickEvents(
     const body = input.bytes.subarray(input.at + HEADER_BYTES, input.at + size - CHECKSUM_BYTES);
     input.at += size;
     if (isGtid) {
-      const gtid = (type === EVENT_TYPE.GTID ? decodeGtid : decodeTaggedGtid)(body);
+      const gtid = gtidOf(type, body);
       const end = start + transactionLengthOf({ type, body });
       other = { gtid, end };
       if (picker.picks(gtid, commitUsOf({ type, body }))) await readPicked(input, end, picker);
@@ -59,6 +59,10 @@ export function readStatement(body: Buffer): { schema: string; text: string } {
   const { schemaStart, statementStart } = queryLayout(body);
   const schema = body.toString('utf8', schemaStart, statementStart - 1);
   return { schema, text: body.toString('utf8', statementStart) };
+}
+
+function gtidOf(type: number, body: Buffer): Gtid {
+  return type === EVENT_TYPE.GTID ? decodeGtid(body) : decodeTaggedGtid(body);
 }
 
 function headerAt(input: ByteInput): { type: number; size: number } {

@@ -1,0 +1,59 @@
+/** `radondb undo` asks the primary to revert one transaction. */
+import { type Static, Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { GTID_PATTERN } from '../v1/restore-source.ts';
+import { count, text } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+import { restoreSourceSchema } from './restore.ts';
+
+/** The working tables of an undo are in the schema `radondb` of one member, outside the binlog. */
+export const UNDO_TABLE_PREFIX = 'undo_rows_';
+
+/** The caller repeats the request until it gets a result. If it goes away, the work stops. */
+const requestSchema = Type.Object({
+  id: Type.String({ minLength: 1, maxLength: 63 }),
+  gtid: Type.String({ pattern: GTID_PATTERN }),
+  mode: Type.Enum(['dry-run', 'apply', 'side-tables'], { type: 'string' }),
+  /** The archive, for a transaction that the primary has purged. */
+  source: Type.Optional(restoreSourceSchema),
+});
+
+/** The columns in which two states of a row differ. A state is absent if there is no such row. */
+const sampleSchema = Type.Object({ key: text, from: Type.Optional(text), to: Type.Optional(text) });
+
+const tableSchema = Type.Object({
+  schema: text,
+  name: text,
+  inserted: count,
+  updated: count,
+  deleted: count,
+  /** From before the transaction to after it. */
+  samples: Type.Array(sampleSchema),
+  conflicts: count,
+  /** From after the transaction to now. */
+  conflictSamples: Type.Array(sampleSchema),
+});
+
+const resultSchema = Type.Object({
+  outcome: Type.Enum(['possible', 'undone', 'already-undone', 'copied', 'conflict', 'refused'], {
+    type: 'string',
+  }),
+  /** When the transaction committed, or with `already-undone`, when it was undone. */
+  time: Type.Optional(text),
+  tables: Type.Array(tableSchema),
+  /** With `conflict` and `refused`. */
+  cause: Type.Optional(text),
+  /** The side tables, or with `refused`, the tables and databases that a restore can bring back. */
+  objects: Type.Optional(Type.Array(Type.Object({ schema: text, name: Type.Optional(text) }))),
+});
+
+const answerSchema = Type.Object({ progress: text, result: Type.Optional(resultSchema) });
+
+export type UndoRequest = Static<typeof requestSchema>;
+export type UndoSample = Static<typeof sampleSchema>;
+export type UndoTable = Static<typeof tableSchema>;
+export type UndoResult = Static<typeof resultSchema>;
+export type UndoAnswer = Static<typeof answerSchema>;
+
+export const parseUndoRequest = makeParser(requestSchema, refusing('UndoRequest'));
+export const parseUndoAnswer = makeParser(answerSchema, refusing('UndoAnswer'));

@@ -1,0 +1,1 @@
+export { type UndoPlace, undoTransaction } from './undo.ts';

@@ -1,0 +1,58 @@
+/** A session that applies row events. */
+import {
+  binlogPreamble,
+  binlogStatement,
+  type EventOrigin,
+  type TableRows,
+} from '@radondb/mysql/binlog';
+import { ByteConnection, type ServerLogin } from '@radondb/mysql/client';
+import type { Block } from './transaction.ts';
+
+/** In any other zone, two TIMESTAMP values can read the same. */
+export const IN_UTC = "time_zone = '+00:00'";
+/** READ COMMITTED takes no gap locks, which would block the inserts of applications. */
+const SETTINGS = `${IN_UTC}, transaction_isolation = 'READ-COMMITTED', transaction_read_only = 0,
+  sql_mode = 'ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO', explicit_defaults_for_timestamp = 1,
+  innodb_strict_mode = 0, lock_wait_timeout = 30, innodb_lock_wait_timeout = 30`;
+
+export interface ApplierSession extends AsyncDisposable {
+  readonly sql: ByteConnection;
+  apply(
+    blocks: AsyncIterable<Block>,
+    changesOf: (block: Block) => readonly TableRows[],
+  ): Promise<void>;
+}
+
+export async function openApplier(
+  login: ServerLogin,
+  signal: AbortSignal,
+): Promise<ApplierSession> {
+  const sql = await ByteConnection.open(login, signal);
+  try {
+    const [[serverId, version = ''] = []] = await sql.rows('SELECT @@server_id, @@version');
+    // A replica skips events with its own ID, which those of a former primary have.
+    const origin = (): EventOrigin => ({
+      serverId: Number(serverId),
+      timestamp: Math.floor(Date.now() / 1_000),
+    });
+    for (const statement of [`SET SESSION ${SETTINGS}`, ...binlogPreamble(origin(), version)])
+      await sql.run(statement);
+    const apply: ApplierSession['apply'] = async (blocks, changesOf) => {
+      let running: Promise<unknown> = Promise.resolve();
+      for await (const block of blocks) {
+        // The next statement is encoded while the server runs this one.
+        const statement = binlogStatement(origin(), changesOf(block));
+        await running;
+        running = sql.run(statement);
+        running.catch(() => {});
+      }
+      await running;
+      // An event leaves its time and its flags in the session.
+      await sql.run('SET timestamp = DEFAULT, foreign_key_checks = 1');
+    };
+    return { sql, apply, [Symbol.asyncDispose]: () => sql.end() };
+  } catch (error) {
+    sql.close();
+    throw error;
+  }
+}

@@ -1,0 +1,62 @@
+/** Times `radondb undo` against the statement that it reverts. See README.md. */
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { parseArgs } from 'node:util';
+import { connectMysql } from '../../test/support/profile.ts';
+import { DemoCluster } from '../../test/support/radondb-command.ts';
+
+const { values } = parseArgs({
+  options: { rows: { type: 'string', default: '100000' }, runs: { type: 'string', default: '3' } },
+});
+const [rows, runs] = [Number(values.rows), Number(values.runs)];
+const STATEMENTS = ['UPDATE orders SET total = 0', 'DELETE FROM orders'];
+const BATCH = 1_000;
+
+async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startedMs = performance.now();
+  await work();
+  return (performance.now() - startedMs) / 1_000;
+}
+
+/** The peak resident memory of the agent's undo process, or 0 if there is none. */
+async function workerMib(agent: number): Promise<number> {
+  const read = (path: string): Promise<string> => readFile(`/proc/${path}`, 'utf8').catch(() => '');
+  for (const pid of (await read(`${agent}/task/${agent}/children`)).split(' '))
+    if ((await read(`${pid}/cmdline`)).endsWith('undo\0'))
+      return Number(/VmHWM:\s*(\d+)/.exec(await read(`${pid}/status`))?.[1] ?? 0) / 1024;
+  return 0;
+}
+
+const demo = new DemoCluster();
+try {
+  await demo.ok('up', '--detach', '--timeout', '200s');
+  const { agentPid } = (await demo.member(String((await demo.status()).primary))).local;
+  const client = (await connectMysql(await demo.login())).on('error', () => {});
+  const value = async (sql: string): Promise<string> =>
+    String((await client.query({ sql, rowsAsArray: true }))[0]);
+  await client.query(
+    'CREATE TABLE orders (id INT PRIMARY KEY, customer INT, total DECIMAL(10,2), note VARCHAR(99), at DATETIME, KEY (customer))',
+  );
+  for (let from = 0; from < rows; from += BATCH)
+    await client.query(`INSERT INTO orders WITH RECURSIVE n AS (SELECT ${from + 1} i UNION ALL SELECT i + 1 FROM n WHERE i < ${from + BATCH})
+      SELECT i, i % 5000, i, SHA2(i, 256), NOW() FROM n`);
+  const checksum = await value('CHECKSUM TABLE orders');
+  for (const statement of STATEMENTS.flatMap((it) => Array.from({ length: runs }, () => it))) {
+    await demo.whole();
+    await client.query('SET @before = @@gtid_executed');
+    const original = await secondsOf(() => client.query(statement));
+    const gtid = await value('SELECT GTID_SUBTRACT(@@gtid_executed, @before)');
+    await demo.whole();
+    const memory: Promise<number>[] = [];
+    const timer = setInterval(() => memory.push(workerMib(agentPid)), 200).unref();
+    const undo = await secondsOf(() => demo.ok('undo', 'demo', '--gtid', gtid, '--yes'));
+    clearInterval(timer);
+    assert.equal(await value('CHECKSUM TABLE orders'), checksum);
+    const peak = Math.round(Math.max(...(await Promise.all(memory))));
+    process.stdout.write(
+      `${statement}: ${original.toFixed(2)} s, undo ${undo.toFixed(2)} s (${(undo / original).toFixed(1)} times), ${peak} MiB\n`,
+    );
+  }
+} finally {
+  await demo.close();
+}
