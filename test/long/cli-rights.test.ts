@@ -6,6 +6,8 @@ import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { MEMBER_PORTS } from '@radondb/api';
+import { UndoKeeper } from '../../agent/src/undo/keeper.ts';
 import { RIGHTS } from '../../cli/src/kube/rights.ts';
 import { apiCall, type Json } from '../integration/controller/api-call.ts';
 import {
@@ -22,8 +24,10 @@ import { installPlugin } from '../support/kube/plugin.ts';
 import {
   findRealMysqld,
   type MysqldSandbox,
+  NEVER,
   openMysqldSandbox,
 } from '../support/mysqld-sandbox.ts';
+import { openUndoServer } from '../support/undo-server.ts';
 import { eventually } from '../support/wait.ts';
 
 const MANIFESTS = fileURLToPath(new URL('../../manifests/', import.meta.url));
@@ -123,6 +127,24 @@ describe('kubectl radondb on a real kube-apiserver', { skip }, () => {
     const missing = await radondb(['status', 'other']);
     assert.equal(missing.code, 4);
     assert.match(missing.stderr, /no MysqlCluster other in namespace shop: found demo/);
+  });
+
+  it("undoes a transaction through the primary's agent", async (t) => {
+    const server = await openUndoServer(mysqld.installation);
+    t.after(() => server.close());
+    await server.run('CREATE TABLE t (id INT PRIMARY KEY)', 'INSERT INTO t VALUES (7)');
+    const args = ['undo', 'demo', '--gtid', await server.run('DELETE FROM t')];
+    const pod = `pod/${(await cluster()).status.primary}`;
+    const host = await admin(['get', pod, '-n', NAMESPACE, '-o', 'jsonpath={.status.podIP}']);
+    kubelet.forward = { host, port: MEMBER_PORTS.api };
+    assert.match((await radondb(args)).stderr, /too old .* kubectl radondb restart demo -n shop/);
+    const log = { info: () => {}, warn: () => {} };
+    const keeper = new UndoKeeper({ ...server.member, ...server.sandbox, log }, () => {});
+    nodes.undo = (request) => keeper.ask(request, NEVER);
+    assert.equal((await radondb(args, 'status')).code, 8);
+    assert.match((await ok(args)).stdout, /Reverted 1 row change in 1 table/);
+    assert.match((await ok(args, 'restore')).stdout, /already undone/);
+    assert.equal(await server.sql.value('TABLE t'), '7');
   });
 
   it('moves the primary once, waits for it and says how long writes were shut', async () => {

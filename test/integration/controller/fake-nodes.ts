@@ -52,6 +52,8 @@ export class FakeNodes {
   readonly happened: string[] = [];
   /** What the primary's agent does with `POST /v1/accounts`; without it nobody answers that. */
   accounts: ((request: AccountsRequest) => Promise<AccountsAnswer>) | null = null;
+  /** What an agent does with `POST /v1/undo`. Without it, the agent is of an earlier release. */
+  undo: ((request: Json) => Promise<object>) | null = null;
   readonly #plane: ControlPlane;
   readonly #namespace: string;
   readonly #node: string | null;
@@ -173,6 +175,14 @@ export class FakeNodes {
           });
         } else if (request.url === '/v1/members') {
           this.#setReaders(cluster, request).then(send, () => request.socket.destroy());
+        } else if (request.url === '/v1/undo' && this.undo !== null) {
+          bodyOf(request)
+            .then(JSON.parse)
+            .then(this.undo)
+            .then(
+              (body) => send({ status: 200, body }),
+              () => request.socket.destroy(),
+            );
         } else if (request.url === '/v1/fence') {
           this.#fence(name, request).then(send, () => request.socket.destroy());
         } else if (request.url === '/v1/rebuild') {
