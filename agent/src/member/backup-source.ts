@@ -6,6 +6,7 @@ import {
   type BackupDonor,
   type BackupDonorRequest,
   DONOR_WAIT_MS,
+  matchesPrimary,
 } from '@radondb/api/agent-protocol';
 import { formatGtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { BackupError } from '@radondb/backup';
@@ -38,7 +39,9 @@ export async function offerDonor(
     const cause = 'some members have not reported that they can read format 2';
     context.log.warn({ members }, `the backup uses format 1 and cannot resume, because ${cause}`);
   }
-  const replica = chooseDonor(healthOf(context, voters), cluster.state.series);
+  const differing = config.election?.differing ?? [];
+  const matching = voters.filter((it) => matchesPrimary(differing, config.member, it));
+  const replica = chooseDonor(healthOf(context, matching), cluster.state.series);
   if (replica !== null) {
     const executed = formatGtidSet((await server.sql.content()).executed);
     try {
@@ -61,9 +64,12 @@ export async function checkBackup(
   const primaryship = requirePrimary(context, clusterId);
   const watermark = await readWatermark(context);
   const isSameEpoch = requirePrimary(context, clusterId).epoch === primaryship.epoch;
+  // A comparison can end while the donor is being copied.
+  const { member, election } = context.config;
+  const differs = donor !== member && election?.differing?.includes(donor) === true;
   return {
-    verdict: settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
-    donorNeeded: donor === context.config.member && isBeingCloned(context),
+    verdict: differs ? 'void' : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
+    donorNeeded: donor === member && isBeingCloned(context),
   };
 }
 

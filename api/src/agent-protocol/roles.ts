@@ -5,6 +5,8 @@ import { amount, text } from './parts.ts';
 export interface ElectionSettings {
   readonly preferred: readonly string[];
   readonly nonPromotable: readonly string[];
+  /** Voters that a row comparison has found to differ from the primary of that time. */
+  readonly differing?: readonly string[];
 }
 
 /** Present with `spec.readers.autoscale`: replicas then measure their load. */
@@ -25,6 +27,7 @@ export interface Load {
 export const electionSettingsSchema = Type.Object({
   preferred: Type.Array(text),
   nonPromotable: Type.Array(text),
+  differing: Type.Optional(Type.Array(text)),
 });
 
 export const autoscaleSettingsSchema = Type.Object({ draining: Type.Array(text) });
@@ -35,4 +38,13 @@ export const loadSchema = Type.Object({ cpu: amount, activeSessions: amount, con
 export function rankOf(settings: ElectionSettings | undefined, member: string): number {
   if (settings?.nonPromotable.includes(member)) return 2;
   return settings?.preferred.includes(member) ? 0 : 1;
+}
+
+/** If a member that differs has become the primary, no other member is known to match it. */
+export function matchesPrimary(
+  differing: readonly string[],
+  primary: string,
+  member: string,
+): boolean {
+  return member === primary || !(differing.includes(member) || differing.includes(primary));
 }

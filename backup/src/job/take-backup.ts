@@ -50,7 +50,7 @@ export async function takeBackup(
     const manifest = await attemptBackup(job, task, parts, kept);
     if (manifest !== null) return manifest;
   }
-  const problem = `Failovers discarded transactions of ${ATTEMPTS} clones in a row`;
+  const problem = `Failovers discarded transactions of ${ATTEMPTS} clones in a row, or their donors differed from the primary`;
   throw new BackupError('ClusterUnavailable', problem);
 }
 

@@ -55,19 +55,20 @@ test('the switch back waits for the window, unless that is overridden', async ()
 test('elections avoid a voter for as long as its rows are known to differ', async () => {
   const world = await withSpec({});
   const at = new Date(world.nowMs).toISOString();
+  const differing = ['demo-2'];
   const found = (differences) =>
     world.edit(MYSQL_CLUSTERS, 'demo', {
       status: { verify: { updatedAt: at, differences, notCompared: [] } },
     });
   found([{ member: 'demo-2', source: 'demo-0', object: 'app.t', detail: 'rows', foundAt: at }]);
   await pass(world, 3);
-  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'] });
+  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'], differing });
   world.spec(prefer('demo-2'));
   await pass(world, 3);
-  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'] });
+  assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'], differing });
   failOver(world, 'demo-2');
   await pass(world, 3);
-  assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] }, 'it may be right');
+  assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [], differing }, 'it may be right');
   found([]);
   await pass(world, 3);
   assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] });
@@ -83,6 +84,43 @@ test('the primary is not moved to a voter whose rows are known to differ', async
   await pass(world, 8, MINUTE);
   assert.deepEqual(restarts(world), []);
   assert.equal(placed(world), 'False PreferredUnavailable');
+});
+
+function differ(world: World, ...members: string[]): void {
+  const foundAt = new Date(world.nowMs).toISOString();
+  const difference = { source: 'demo-0', object: 'app.t', detail: 'rows', foundAt };
+  const differences = members.map((member) => ({ member, ...difference }));
+  const verify = { updatedAt: foundAt, differences, notCompared: [] };
+  world.edit(MYSQL_CLUSTERS, 'demo', { status: { verify } });
+}
+
+test('a rolling restart waits before the primary until a replica matches it', async () => {
+  const world = await withSpec({});
+  differ(world, 'demo-1', 'demo-2');
+  ask(world, 'restart', 'r1');
+  await pass(world, 20);
+  assert.deepEqual([restarts(world).length, world.primary], [2, 'demo-0']);
+  assert.match(operations(world)[0].message, /rebuild demo demo-1 .*rebuild demo demo-2/);
+  differ(world, 'demo-0');
+  await pass(world, 3);
+  assert.match(operations(world)[0].message, /Compare the members again/);
+  differ(world, 'demo-1');
+  await pass(world, 10);
+  assert.equal(restarts(world)[2], 'switchover from demo-0 to demo-2');
+  assert.equal(operations(world)[0].state, 'Done');
+});
+
+test('only a switchover that names it moves the primary to a voter that differs', async () => {
+  const world = await withSpec({});
+  differ(world, 'demo-1', 'demo-2');
+  ask(world, 'switchover', 's1');
+  ask(world, 'restart-member', 'id=r1,member=demo-0');
+  await pass(world, 3);
+  const refusals = operations(world).map((it) => `${it.state} ${/same rows/.test(it.message)}`);
+  assert.deepEqual(refusals, ['Refused true', 'Refused true']);
+  ask(world, 'switchover', 'id=s2,to=demo-2');
+  await pass(world, 3);
+  assert.equal(world.primary, 'demo-2');
 });
 
 test('each further failure of the preferred voter doubles the delay', async () => {

@@ -141,4 +141,29 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       (await demo.replicas()).map((member) => `${member} app.tag`),
     );
   });
+
+  it('backs up the primary and holds its restart, until a replica is rebuilt', async () => {
+    const kubectl = await kubectlOf(demo);
+    const donorOfBackup = async () => {
+      await demo.ok('backup', 'create', 'demo', '--no-verify');
+      const newest = ['--sort-by=.metadata.creationTimestamp', '-o=jsonpath={.items[-1].status.donor}'];
+      return await kubectl('get', 'backups', ...newest);
+    };
+    const restart = async () =>
+      (await demo.status()).operations.find(({ operation }) => operation === 'restart');
+    const { primary } = await demo.status();
+    const rows = await demo.sql('SELECT * FROM tag ORDER BY id');
+    assert.equal(await donorOfBackup(), primary);
+
+    await kubectl('annotate', 'myc', 'demo', 'radondb.com/restart=r1');
+    const waits = async () => /radondb rebuild demo/.test((await restart())?.message);
+    await demo.eventually('the restart waits', waits, 180_000);
+    assert.equal((await demo.status()).primary, primary);
+    const [, rebuilt] = await demo.replicas();
+    await demo.ok('rebuild', 'demo', rebuilt);
+    await demo.eventually('the restart', async () => (await restart()).state === 'Done', 180_000);
+    assert.equal((await demo.status()).primary, rebuilt);
+    assert.equal(await demo.sql('SELECT * FROM tag ORDER BY id'), rows);
+    assert.equal(await donorOfBackup(), primary);
+  });
 });

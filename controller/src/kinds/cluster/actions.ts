@@ -187,6 +187,8 @@ export type Action =
   | {
       readonly do: 'switchover';
       readonly from: string;
+      /** Without a goal: the target, if some voters must not take over. */
+      readonly to?: string;
       /** Absent: to any member, so that `from` can be restarted. A null `to` is the best one. */
       readonly goal?: { readonly to: string | null; readonly why: string };
     }

@@ -297,7 +297,7 @@ async function remove(
 
 async function switchover(
   { deps, observation, signal }: Step,
-  { from, goal }: Extract<Action, { do: 'switchover' }>,
+  { from, to, goal }: Extract<Action, { do: 'switchover' }>,
 ): Promise<void> {
   const tell = (type: PlannedEvent['type'], reason: PlannedEvent['reason'], note: string): void =>
     deps.record({ type, reason, action: 'Switchover', note });
@@ -305,7 +305,7 @@ async function switchover(
   if (target === null) return;
   try {
     // Without a goal it is the last step of a rollout, which an upgrade has allowed.
-    const order = { to: goal?.to ?? null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: !goal };
+    const order = { to: goal?.to ?? to ?? null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: !goal };
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();

@@ -1,7 +1,7 @@
 /** Which pod is restarted next, of voters and readers together. Pure. */
 
 import type { MysqlCluster } from '@radondb/api';
-import { type ClusterView, viewCluster } from '@radondb/api/status';
+import { type ClusterView, refusesLogins, viewCluster } from '@radondb/api/status';
 import { type Kept, namesOf } from './kept.ts';
 import { awaitsCopy } from './migration/plan.ts';
 import type { Observation } from './observation.ts';
@@ -10,6 +10,8 @@ import type { PodFacts } from './pod-facts.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { nextReaderStep, nextRolloutStep, type RolloutStep } from './rollout.ts';
 import { coldTargets, describeWarming, WARM_LIMIT_MS } from './warm-target.ts';
+import { matchesPrimary, rankOf } from '@radondb/api/agent-protocol';
+import { whyNoneMatches } from './verify/differing.ts';
 
 /** Readers first: what does not start shows where no write depends on it. Then voters, whatever readers do. */
 export function planRollout(options: {
@@ -33,10 +35,20 @@ export function planRollout(options: {
   const voter = nextRolloutStep({
     ...{ ...objects.voters, members: voters, pods: podsOf(voters), view, isNew },
   });
-  const cold = coldTargets(view, { to: null, election: model.election, limitMs: WARM_LIMIT_MS });
-  if (voter.kind === 'switchover' && cold.length > 0)
-    return { kind: 'wait', why: describeWarming(view, cold) };
-  return voter.kind === 'done' ? reader : voter;
+  if (voter.kind !== 'switchover') return voter.kind === 'done' ? reader : voter;
+  const { election } = model;
+  const { differing = [] } = election ?? {};
+  const targets = view.readyVoters.filter((it) => it !== voter.from && !refusesLogins(view, it));
+  const why = whyNoneMatches(observation, voter.from, targets, differing);
+  // A primary that refuses logins is an outage, which is ended as in a failover.
+  if (why !== null && !refusesLogins(view, voter.from)) return { kind: 'wait', why, isHeld: true };
+  // The agent would prefer a voter that differs to one that lags.
+  const [to = null] = targets
+    .filter((it) => differing.length > 0 && matchesPrimary(differing, voter.from, it))
+    .toSorted((a, b) => rankOf(election, a) - rankOf(election, b));
+  const cold = coldTargets(view, { to, election, limitMs: WARM_LIMIT_MS });
+  if (cold.length > 0) return { kind: 'wait', why: describeWarming(view, cold) };
+  return { ...voter, ...(to && { to }) };
 }
 
 /** Of as many members as there are, whatever the spec asks for. */

@@ -316,7 +316,7 @@ function rolloutActions(step: RolloutStep): readonly Action[] {
       ];
     }
     case 'switchover':
-      return [{ do: 'switchover', from: step.from }];
+      return [{ do: 'switchover', from: step.from, ...(step.to && { to: step.to }) }];
   }
 }
 

@@ -10,7 +10,7 @@ export type RolloutStep =
   /** `isHeld`: no member is restarting, and none will until the user releases the hold. */
   | { readonly kind: 'wait'; readonly why: string; readonly isHeld?: true }
   | { readonly kind: 'delete'; readonly pod: PodFacts }
-  | { readonly kind: 'switchover'; readonly from: string };
+  | { readonly kind: 'switchover'; readonly from: string; readonly to?: string };
 
 export interface RolloutInput {
   readonly members: readonly string[];

@@ -1,7 +1,7 @@
 /** The next step of an in-place Restore. Pure. See docs/design/restore.md. */
 
 import { applyDefaults, type MemberReport, type MysqlCluster, targetOrDefault } from '@radondb/api';
-import type { RestoreReport } from '@radondb/api/agent-protocol';
+import { matchesPrimary, type RestoreReport } from '@radondb/api/agent-protocol';
 import { describeRestored, describeRestoreProgress, isMigrating } from '@radondb/api/status';
 import type { Restore, RestoreStatus } from '@radondb/api/v1';
 import { type ResolvedSource, SourceError } from '@radondb/kube/clusters';
@@ -9,6 +9,7 @@ import { contentDigest } from '../../content-digest.ts';
 import type { Verdict } from '../accounts/verdict.ts';
 import { openPrimary } from '../cluster/open-primary.ts';
 import type { StageOrder } from '../cluster/restore/stage.ts';
+import { differingMembers } from '../cluster/verify/differing.ts';
 
 export type RestoreFields = Omit<RestoreStatus, 'conditions' | 'observedGeneration'>;
 
@@ -90,7 +91,10 @@ function begin(restore: Restore, cluster: SeenCluster): RestoreStep {
     return failed('AgentTooOld', 'Restart the cluster first, so that it runs the current agent.');
   // The undo copy must be on a member that spec.replicas keeps.
   const { temporaryMember } = cluster.object.status?.storage?.replacement ?? {};
-  const replica = able.find(
+  // The member's data becomes the undo copy.
+  const differing = differingMembers(cluster.object.status);
+  const matching = able.filter((it) => matchesPrimary(differing, primary, it.member));
+  const replica = matching.find(
     (it) => it.state === 'following' && !it.fenced && !it.amnesiac && it.member !== temporaryMember,
   );
   // A Restore of the same name and spec may have left its failure, and this one starts afresh.

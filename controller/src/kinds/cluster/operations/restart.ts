@@ -4,6 +4,7 @@ import { describeStep } from '../rollout.ts';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
+import { whyNoneMatches } from '../verify/differing.ts';
 
 export const restart: Operation<RequestOf<'restart'>> = {
   action: 'Restart',
@@ -19,6 +20,7 @@ export const restartMember: Operation<RequestOf<'restart-member'>> = {
   conflictsWith: mayChangePrimary,
   validate: ({ member }, input) =>
     commonRefusal(member, input) ??
+    withoutSuccessor(member, input) ??
     (input.pods.some(({ name, isTerminating }) => name === member && !isTerminating)
       ? null
       : `${member} has no pod to restart; a new pod is being created anyway.`),
@@ -28,6 +30,13 @@ export const restartMember: Operation<RequestOf<'restart-member'>> = {
   }),
   poll: pollMember,
 };
+
+/** If the operation waited instead, it would block the rebuild that it waits for. */
+function withoutSuccessor(member: string, input: OperationsInput): string | null {
+  const isPrimary = input.view.open && input.view.log?.primary === member;
+  const why = isPrimary ? whyNoneMatches(input, member, input.voters) : null;
+  return why && `Cannot restart the primary: ${why}.`;
+}
 
 function pollRestart(
   record: OperationStatus,

@@ -11,6 +11,7 @@ import { coldTargets, describeWarming } from '../warm-target.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
+import { whyNoneMatches } from '../verify/differing.ts';
 
 type Request = RequestOf<'switchover'>;
 
@@ -97,7 +98,8 @@ function refusal(member: string | null, input: OperationsInput): string | null {
   // The primary's agent may be an earlier version, which does not check this.
   if (targets.every((name) => refusesLogins(view, name)))
     return `Cannot switch over: ${loginsRefused(view, targets)?.message}`;
-  return null;
+  const differs = member === null ? whyNoneMatches(input, log.primary, view.readyVoters) : null;
+  return differs && `Cannot choose a member: ${differs}.`;
 }
 
 async function send(

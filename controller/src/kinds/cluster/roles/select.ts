@@ -4,6 +4,8 @@ import type { PrimarySpec } from '@radondb/api/v1';
 import { contentDigest } from '../../../content-digest.ts';
 import type { Observation } from '../observation.ts';
 import { storedStatus } from '../status/part.ts';
+import { differingMembers } from '../verify/differing.ts';
+import { verifyStatus } from '../verify/status.ts';
 
 export interface Roles {
   readonly election: ElectionSettings;
@@ -21,7 +23,7 @@ export function selectRoles(
   const revision = contentDigest([spec.preferred ?? {}, spec.nonPromotable ?? {}]);
   const { placement } = storedStatus(observation);
   const before = placement?.revision === revision ? placement : undefined;
-  const select = (role: keyof ElectionSettings): readonly string[] =>
+  const select = (role: 'preferred' | 'nonPromotable'): readonly string[] =>
     voters.filter((name) => {
       const { members = [], zones = [] } = spec[role] ?? {};
       if (members.includes(name)) return true;
@@ -47,14 +49,17 @@ export function electionSettings(
   roles: Roles | undefined,
   voters: readonly string[],
 ): ElectionSettings | undefined {
-  const { verify, primary } = storedStatus(observation);
-  const { differences = [] } = verify ?? {};
-  const differing = voters.filter((name) => differences.some(({ member }) => member === name));
-  // A switchover to such a voter may mean that the former primary had the wrong rows.
-  if (differing.length === 0 || differing.includes(primary ?? '')) return roles?.election;
+  // The agents learn of a difference before the status shows it.
+  const known = differingMembers(verifyStatus(observation, voters).fields);
+  const differing = voters.filter((name) => known.includes(name));
+  if (differing.length === 0) return roles?.election;
   const { preferred = [], nonPromotable = [] } = roles?.election ?? {};
+  // A switchover to such a voter may mean that the former primary had the wrong rows.
+  if (differing.includes(storedStatus(observation).primary ?? ''))
+    return { preferred, nonPromotable, differing };
   return {
     preferred: preferred.filter((name) => !differing.includes(name)),
     nonPromotable: [...new Set([...nonPromotable, ...differing])],
+    differing,
   };
 }

@@ -2,6 +2,7 @@
 import {
   claimName,
   type MysqlCluster,
+  type MysqlClusterStatus,
   parseDurationMs,
   readersSetName,
   recordOf,
@@ -25,6 +26,8 @@ import { isUsable, type StoredBackup } from '../../stored-backups.ts';
 import type { Observation } from '../observation.ts';
 import { roomFor } from './fit.ts';
 import { bytesOf, sizeText } from './volume.ts';
+import { matchesPrimary } from '@radondb/api/agent-protocol';
+import { differingMembers } from '../verify/differing.ts';
 
 interface Readers {
   readonly read: (resource: Resource, name: ObjectName) => KubeObject | undefined;
@@ -88,13 +91,15 @@ export async function readSnapshotStatus(
 const SEED_MAX_AGE_MS = parseDurationMs(DEFAULT_BACKUP_MAX_AGE);
 
 function seedOf({ cluster, objects, nowMs }: Observation, backups: readonly StoredBackup[]): Found {
-  const { clusterId, mysqlVersion, upgrade } = (cluster as unknown as MysqlCluster).status ?? {};
+  const stored = (cluster as unknown as MysqlCluster).status ?? {};
+  const { clusterId, mysqlVersion, upgrade } = stored;
   const { status } =
     backups.findLast(
       (it) =>
         isUsable(it) &&
         it.status?.snapshot !== undefined &&
         it.status.timeline === clusterId &&
+        !mayDiffer(it.status, stored) &&
         seriesOf(it.status.mysqlVersion) === mysqlVersion &&
         nowMs - Date.parse(it.status.consistentAt ?? '') < SEED_MAX_AGE_MS,
     ) ?? {};
@@ -103,4 +108,16 @@ function seedOf({ cluster, objects, nowMs }: Observation, backups: readonly Stor
   // A claim that has been replaced since says nothing about the snapshot's class and size.
   const isSame = Date.parse(claim?.metadata.creationTimestamp ?? '') <= Date.parse(startedAt);
   return snapshot && isSame && upgrade === undefined ? { seed: { ...snapshot, donor } } : {};
+}
+
+/** A rebuild clears the donor's differences, but its earlier snapshots still have them. */
+function mayDiffer(
+  { donor = '', startedAt = '' }: NonNullable<Backup['status']>,
+  status: MysqlClusterStatus,
+): boolean {
+  const wasRebuilt = (status.operations ?? []).some(
+    ({ operation, member, finishedAt = '' }) =>
+      operation === 'rebuild' && member === donor && Date.parse(finishedAt) > Date.parse(startedAt),
+  );
+  return wasRebuilt || !matchesPrimary(differingMembers(status), status.primary ?? '', donor);
 }
