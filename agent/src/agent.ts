@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createPeerClient, type PeerClient, type TlsFiles } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
-import { drainTimeMs } from '@radondb/api/agent-protocol';
+import { ARCHIVE_INCOMPLETE_FILE, drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
@@ -64,6 +64,7 @@ import { BACKGROUND_TASKS } from './tasks/index.ts';
 import { TaskHost } from './tasks/task-host.ts';
 import type { InstalledSeries } from './upgrade/installed-series.ts';
 import { Verifier } from './verify/verifier.ts';
+import { LastUpload } from './member/last-upload.ts';
 
 export interface AgentParts {
   readonly config: AgentConfig;
@@ -106,6 +107,7 @@ export class Agent {
   readonly #monitor: Monitor;
   readonly #tlsReloader: TlsReloader;
   readonly #logins: LoginCheck;
+  readonly #lastUpload: LastUpload;
   readonly #loops: readonly Task[];
   /** Where clients are sent, as this agent sees it. */
   readonly #routes = new RouteTable();
@@ -136,6 +138,7 @@ export class Agent {
     );
     this.#health = health;
     this.#context = context;
+    this.#lastUpload = new LastUpload(context, Boolean(parts.identity && !parts.identity.isLocal));
     cluster.attach(raft, health);
     const member = new Member(context, () => this.#changed());
     this.#member = member;
@@ -194,6 +197,7 @@ export class Agent {
       tasks: () => this.#supervisor.statuses(),
       reported: () => ({
         ...this.#taskHost.reported(),
+        ...(this.#lastUpload.report && { archive: this.#lastUpload.report }),
         verify: this.#verifier.report(),
         tls: this.#tlsReloader.report,
       }),
@@ -245,6 +249,7 @@ export class Agent {
     const proxies = await startProxies(context, { routes: this.#routes, hosts });
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
+    await rm(join(config.directory, ARCHIVE_INCOMPLETE_FILE), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
     const standstills = watchStandstills(log);
     const refresh = setInterval(() => this.#refresh(), REFRESH_MS);
@@ -273,7 +278,10 @@ export class Agent {
   /** Switches over if asked and possible, then stops mysqld without releasing a commit in doubt. */
   async stop(switchover: boolean): Promise<void> {
     const { cluster, config } = this.#parts;
+    const { archived = '' } = this.#taskHost.reported().archive ?? {};
+    this.#context.memory.leaving = true;
     if (switchover) await prepareToLeave(this.#context, this.#member);
+    else this.#coordinator.retire();
     // The connections of background tasks would delay a clean shutdown of mysqld.
     this.#isStopping = true;
     this.#supervisor.roleChanged();
@@ -281,7 +289,12 @@ export class Agent {
     const goesOn = config.failover.enabled && cluster.state.config.voters.length > 2;
     // Clients that are routed to a primary elsewhere are closed between two statements.
     const proxies = switchover ? Object.values(this.#proxies ?? {}) : [];
-    await Promise.all([drainAll(proxies), this.#member.stop(switchover && goesOn)]);
+    const closed = Promise.withResolvers<void>();
+    await Promise.all([
+      drainAll(proxies),
+      this.#member.stop(switchover && goesOn, closed.resolve),
+      closed.promise.then(() => this.#lastUpload.run(archived)),
+    ]);
   }
 
   /** The invariants depend on these loops, so the agent must not outlive any of them. */

@@ -47,3 +47,12 @@ test('a backup request keeps its time for as long as its reason lasts', () => {
   const stopped = statusWith(CURRENT, { replica: { applierStopped: '1032' } });
   assert.equal(stopped.backupRequest?.reason, 'AppliersStopped');
 });
+
+test('an incomplete archive is reported from the stop until a primary archives again', () => {
+  const problem = { reason: 'ArchiveIncomplete', message: 'The store is down' };
+  const previous = { conditions: [{ type: 'Archiving', ...problem }] };
+  const primary = undefined;
+  assert.equal(statusWith({ problem }, { primary }).condition, 'False ArchiveIncomplete');
+  assert.equal(statusWith(undefined, { primary, previous }).condition, 'False ArchiveIncomplete');
+  assert.equal(statusWith(CURRENT, { previous }).condition, 'True ArchiveCurrent');
+});

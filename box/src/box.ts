@@ -35,7 +35,7 @@ import { preparePrograms } from './programs.ts';
 import { pairLocalSites } from './sites/pair-local.ts';
 import { findTools, type ToolProgress, type Tools } from './tools.ts';
 
-const STOP_WITHIN_MS = { replica: 15_000, primary: 20_000 };
+const STOP_WITHIN_MS = { replica: 15_000, primary: 50_000 };
 /** Fields that stand in the file of `radondb up` are its. */
 const FIELD_MANAGER = 'radondb-up';
 const APPLY_WITHIN_MS = 30_000;

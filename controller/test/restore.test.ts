@@ -52,6 +52,15 @@ describe('an in-place Restore', () => {
     assert.equal(memberWith('demo-1', cloning), undefined);
   });
 
+  it('keeps its undo copy on a member that matches the primary', () => {
+    const memberWith = (...differing) => {
+      const cluster = aCluster();
+      cluster.object.status = { verify: { differences: differing.map((member) => ({ member })) } };
+      return planRestore(aRestore(), cluster).fields.member;
+    };
+    assert.deepEqual([memberWith('demo-1'), memberWith('demo-1', 'demo-2')], ['demo-2', 'demo-0']);
+  });
+
   it('runs on a replica, and starts again when that has forgotten it', () => {
     assert.deepEqual(planRestore(aRestore(), aCluster()).fields, restoring);
     assert.equal(planRestore(aRestore(restoring), aCluster()).call.do, 'stage');

@@ -63,6 +63,7 @@ export class Coordinator {
   #choosableSinceMs: number | null = null;
   #collection: Collection | null = null;
   #acting = false;
+  #isRetired = false;
   #clonedAtMs = Number.NEGATIVE_INFINITY;
   #drainedAtMs = Number.NEGATIVE_INFINITY;
   #transferredAtMs = Number.NEGATIVE_INFINITY;
@@ -100,6 +101,11 @@ export class Coordinator {
     this.#collection?.abort.abort();
   }
 
+  /** The whole cluster is stopping, so the end of the primary calls for no election. */
+  retire(): void {
+    this.#isRetired = true;
+  }
+
   tick(): void {
     this.#noteStall();
     const { cluster, raft, clock, config, health } = this.#deps;
@@ -108,7 +114,7 @@ export class Coordinator {
     for (const peer of config.peers)
       health.disconnectedMs(peer.name, connected.get(peer.raftId) ?? false);
     this.#noteIsolation(status.peers);
-    if (status.role !== 'leader' || !cluster.caughtUp) {
+    if (status.role !== 'leader' || !cluster.caughtUp || this.#isRetired) {
       this.#rest();
       return;
     }

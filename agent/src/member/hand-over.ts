@@ -22,7 +22,6 @@ export async function prepareToLeave(context: MemberContext, member: Member): Pr
       log.warn({ error: String(error) }, 'cannot switch over before shutdown');
     }
   };
-  context.memory.leaving = true;
   await handOver();
   await stayWhileNeeded(context, { forMs: STAY_MS, handOver });
 }

@@ -40,6 +40,7 @@ import type { SpaceGuard } from './space-guard.ts';
 import { type Stopwatch, stopwatch } from './stopwatch.ts';
 import { SupersededError } from './superseded-error.ts';
 import { answerSwitchover, handOver, planSwitchover } from './switchover.ts';
+import { recordLastWatermark } from './watermark.ts';
 
 const IDLE_MS = 250;
 /** Milliseconds for a switchover away from a full disk. */
@@ -213,8 +214,9 @@ export class Member {
    * The agent stops: a primary without doubt is stopped cleanly, any other is SIGKILLed (fact 1). Resolves when mysqld is down.
    *
    * @param clusterGoesOn another one is to become primary at once: to write its buffers down may take mysqld many seconds
+   * @param onClosed called when no further write can succeed
    */
-  async stop(clusterGoesOn = false): Promise<void> {
+  async stop(clusterGoesOn = false, onClosed?: () => void): Promise<void> {
     // From here on no step begins: mysqld would be started again before the process ends.
     this.#stopped = true;
     this.#running?.abort.abort(new Error('the agent is stopping'));
@@ -226,6 +228,7 @@ export class Member {
       memory.primary.serving = null;
       this.#onChange();
       const mayBeInDoubt = file.record.inService !== null && !(await quietPrimary(this.#context));
+      onClosed?.();
       // One that was down already died in some other way: nothing says that its relay log is on the disk (I8).
       const wasUp = server.state === 'up' && !mayBeInDoubt;
       if (!wasUp) await killServer(this.#context, 'Shutdown');
@@ -451,12 +454,16 @@ async function quietPrimary(context: MemberContext): Promise<boolean> {
   if (server.state !== 'up') return false;
   try {
     await shutOut(context, 'Shutdown', 1_000);
+    await recordLastWatermark(context);
     const until = context.clock.monotonicMs() + 1_000;
     while (!(await server.sql.isQuiet())) {
       if (context.clock.monotonicMs() > until) return false;
       await new Promise((resolve) => setTimeout(resolve, 5));
     }
-    return await server.sql.denyWrites(1_000);
+    const isDenied = await server.sql.denyWrites(1_000);
+    // Commits that were under way have ended since.
+    await recordLastWatermark(context);
+    return isDenied;
   } catch {
     return false;
   }

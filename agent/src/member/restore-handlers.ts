@@ -1,16 +1,14 @@
 /** The endpoints of a restore, and what a restore adds to the member's report. */
-import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
+import type { MemberReport } from '@radondb/api';
 import type { RestoreId, RestoreReport } from '@radondb/api/agent-protocol';
 import { describeRestoreProgress } from '@radondb/api/status';
 import type { AgentHandlers } from '../http/agent-api.ts';
-import { waitFor } from '../mysqld/wait-for.ts';
 import { RestoreKeeper } from '../restore/keeper.ts';
 import { holdsNow, type MemberContext } from './context.ts';
 import type { Monitor } from './monitor.ts';
 import { SupersededError } from './superseded-error.ts';
 
 const DENY_MS = 5_000;
-const ARCHIVE_MS = 5_000;
 /** The pod is deleted within seconds, unless the controller has stopped or changed its mind. */
 const DRAINED_FOR_MS = 30_000;
 
@@ -27,7 +25,7 @@ export function restoreHandlers(
     discardRestore: ({ id }) => keeper.discard(id),
     drain: async (request, { signal }) => {
       await requireKnown(keeper, request);
-      await drain(context, monitor, signal);
+      await drain(context, signal);
     },
     planRestore: (request, { signal }) => keeper.plan(request, signal),
     find: (request, { signal }) => keeper.find(request, signal),
@@ -49,10 +47,10 @@ async function requireKnown(keeper: RestoreKeeper, { id }: RestoreId): Promise<v
 }
 
 /**
- * Stops writes before a cutover, so that the ending timeline's archive gets its last transactions.
- * No write depends on this: the primary's disk has them all, and it becomes the undo copy.
+ * Stops writes before a cutover. The primary's disk has them all, and it becomes the undo copy.
+ * The ending timeline's archive gets its last transactions when the agent stops.
  */
-async function drain(context: MemberContext, monitor: Monitor, signal: AbortSignal): Promise<void> {
+async function drain(context: MemberContext, signal: AbortSignal): Promise<void> {
   const { server, memory, log } = context;
   const { serving } = memory.primary;
   const isServing = (): boolean =>
@@ -66,14 +64,6 @@ async function drain(context: MemberContext, monitor: Monitor, signal: AbortSign
       server.kill().catch(() => {});
     };
     setTimeout(giveUp, DRAINED_FOR_MS).unref();
-    const isArchived = async (): Promise<true | null> => {
-      const { archive, mysql } = await monitor.report();
-      if (archive === undefined || mysql === null) return true;
-      return (
-        containsGtids(parseGtidSet(archive.archived), parseGtidSet(mysql.gtidExecuted)) || null
-      );
-    };
-    await waitFor(isArchived, { deadlineMs: ARCHIVE_MS, everyMs: 100, signal });
   }
   if (!isServing()) throw new SupersededError('it is no longer the writable primary');
 }

@@ -21,6 +21,7 @@ import { beginBinlog } from './promote.ts';
 import { seriesObjections } from './series.ts';
 import type { Stopwatch } from './stopwatch.ts';
 import { loginObjections } from './target-logins.ts';
+import { recordLastWatermark } from './watermark.ts';
 
 const QUIET_DEADLINE_MS = 1_000;
 /** How long the target may take to come near, while clients still write. */
@@ -166,6 +167,8 @@ export async function handOver(
   const shutAtMs = clock.monotonicMs();
   try {
     await stopWrites(context, took);
+    // If the whole cluster is stopping, the target may never open.
+    if (memory.leaving) await recordLastWatermark(context);
     await targetHasAll(context, { to, epoch }, shutAtMs + 2 * QUIET_DEADLINE_MS);
     took.done('targetHasAll');
     context.log.info({ to, epoch, tookMs: took.tookMs }, 'writes stopped; switching over');
@@ -298,6 +301,7 @@ export async function revert(context: MemberContext, epoch: number): Promise<voi
   const { server, cluster, file, memory, log } = context;
   if (file.record.promise !== epoch || cluster.state.epoch !== epoch) return;
   memory.primary.quiesced = null;
+  memory.primary.lastWatermark = null;
   log.warn({ epoch }, 'switchover aborted; this member remains the primary');
   await server.sql.allowWrites(staysReadOnly(context));
 }

@@ -1,6 +1,7 @@
 /** B1: the transactions that no failover can undo. Only these may leave the cluster. */
 import type { GtidSet } from '@radondb/api/gtid';
-import { type MemberContext, servingEpoch } from './context.ts';
+import { holdsNow, type MemberContext, servingEpoch } from './context.ts';
+import { canBeReplaced } from '../core/pause.ts';
 
 /**
  * Reads `gtid_executed` on the open primary. A commit that waits for its acknowledgement is not in
@@ -15,13 +16,37 @@ export async function readWatermark(context: MemberContext): Promise<GtidSet | n
   const { serving, waitsFor } = memory.primary;
   if (servingEpoch(context) === null) return null;
   const { executed } = await server.sql.content();
-  if (waitsFor > 0) {
-    const { sourceActive, unacknowledgedCommits } = await server.sql.waits();
-    const allowed = memory.primary.prepared?.unacknowledgedBefore ?? 0;
-    if (!sourceActive || unacknowledgedCommits > allowed) return null;
-  }
+  if (waitsFor > 0 && !(await hasAlwaysWaited(context))) return null;
   // Without the lease, another primary may have accepted writes that this set lacks.
   const isSame =
     memory.primary.serving === serving && servingEpoch(context) === cluster.state.epoch;
   return isSame && lease.valid ? executed : null;
+}
+
+/**
+ * For a primary that is stopping and has shut its clients out: remembers the last watermark, which
+ * has every write that a client saw succeed. It never rejects.
+ */
+export async function recordLastWatermark(context: MemberContext): Promise<void> {
+  const { server, memory, lease, cluster, clock, config } = context;
+  const { epoch, phase } = cluster.state;
+  const { waitsFor, proposedVersion } = memory.primary;
+  const isSame = (): boolean => holdsNow(memory.primary.prepared, context) === epoch;
+  if (config.backup?.archive.enabled !== true || phase !== 'open' || !isSame()) return;
+  // The set is settled without the lease too, but another primary may then have later writes.
+  const isLatest = lease.valid || !canBeReplaced({ state: cluster.state, proposedVersion });
+  const atMs = isLatest ? clock.unixMs() : 0;
+  try {
+    const { executed, purged } = await server.sql.content();
+    if ((waitsFor === 0 || (await hasAlwaysWaited(context))) && isSame())
+      memory.primary.lastWatermark = { epoch, gtids: executed, purged, atMs };
+  } catch (error) {
+    context.log.warn({ error: String(error) }, 'cannot read the last committed transactions');
+  }
+}
+
+async function hasAlwaysWaited({ server, memory }: MemberContext): Promise<boolean> {
+  const { sourceActive, unacknowledgedCommits } = await server.sql.waits();
+  const allowed = memory.primary.prepared?.unacknowledgedBefore ?? 0;
+  return sourceActive && unacknowledgedCommits <= allowed;
 }

@@ -2,23 +2,25 @@
 
 import type { ArchiveReport } from '@radondb/api/agent-protocol';
 import type { ArchiverInput } from '@radondb/backup/archiver';
-import { currentPrimaryship } from '../core/cluster-log.ts';
+import { currentPrimaryship, type Primaryship } from '../core/cluster-log.ts';
 import { isStandby } from '../core/site.ts';
 import { mysqldLayout } from '../mysqld/layout.ts';
-import type { TaskContext } from './task.ts';
+import type { MemberView, TaskContext } from './task.ts';
 
 const STATUS_MS = 3_000;
 
 /** Null when the cluster does not archive. A standby site leaves that to the active one. */
-export function archiverInput({ config, view }: TaskContext): Omit<ArchiverInput, 'start'> | null {
+export function archiverInput(
+  { config, view }: Pick<TaskContext, 'config'> & { readonly view: Pick<MemberView, 'cluster'> },
+  primaryship: Primaryship | null = currentPrimaryship(view.cluster()),
+): Omit<ArchiverInput, 'start'> | null {
   const { backup, clusterName, clusterId, member } = config;
   const state = view.cluster();
-  const primaryship = currentPrimaryship(state);
   if (backup?.archive.enabled !== true || primaryship === null || isStandby(state)) return null;
   const { epoch, uuid, base } = primaryship;
   const writer = { term: state.site?.term ?? 0, epoch, uuid, base };
   const dataFolder = mysqldLayout(config.directory).data;
-  return { backup, clusterName, clusterId, member, dataFolder, writer };
+  return { backup, clusterName, clusterId, member, dataFolder, writer, series: state.series };
 }
 
 /** The current primary's report; null when it gives none. */

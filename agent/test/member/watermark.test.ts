@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gtids } from '../../../backup/test/archiver/an-archive.ts';
-import { readWatermark } from '../../src/member/watermark.ts';
+import { readWatermark, recordLastWatermark } from '../../src/member/watermark.ts';
 
 /** An open primary. `meanwhile` happens while `gtid_executed` is read. */
-function read(meanwhile, waitsFor = 1) {
+function read(meanwhile, waitsFor = 1, reader = readWatermark) {
   const waits = { sourceActive: true, unacknowledgedCommits: 2 };
   const content = async () => {
     meanwhile({ ...context, waits });
@@ -16,13 +16,15 @@ function read(meanwhile, waitsFor = 1) {
       primary: {
         serving: { epoch: 3, generation: 1 },
         waitsFor,
-        prepared: { unacknowledgedBefore: 2 },
+        prepared: { epoch: 3, generation: 1, unacknowledgedBefore: 2 },
       },
     },
-    cluster: { state: { epoch: 3 } },
+    cluster: { state: { epoch: 3, phase: 'open', config: { voters: ['a', 'b', 'c'] } } },
+    config: { backup: { archive: { enabled: true } } },
+    clock: { unixMs: () => 77 },
     lease: { valid: true },
   };
-  return readWatermark(context);
+  return reader(context);
 }
 
 test('the watermark of an open primary is its gtid_executed, also without replicas', async () => {
@@ -42,3 +44,16 @@ for (const [what, meanwhile] of Object.entries({
     assert.equal(await read(meanwhile), null);
   });
 }
+
+test('B1: the last watermark has only acknowledged commits, and a time only with the lease', async () => {
+  const last = (meanwhile, valid = true) =>
+    read(meanwhile, 1, async (context) => {
+      await recordLastWatermark({ ...context, lease: { valid } });
+      return context.memory.primary.lastWatermark;
+    });
+  assert.partialDeepStrictEqual(await last(() => {}), { gtids: gtids('1-5'), atMs: 77 });
+  assert.equal((await last(() => {}, false)).atMs, 0);
+  assert.equal(await last(({ waits }) => (waits.sourceActive = false)), undefined);
+  assert.equal(await last(({ waits }) => (waits.unacknowledgedCommits += 1)), undefined);
+  assert.equal(await last(({ server }) => (server.generation += 1)), undefined);
+});

@@ -1,6 +1,14 @@
 import { Type } from 'typebox';
 import { amount, flag, text } from './parts.ts';
 
+/**
+ * The reason of a primary that stops before the archive has its last transactions. It also begins
+ * the termination message of its container.
+ */
+export const ARCHIVE_INCOMPLETE = 'ArchiveIncomplete';
+/** On the volume of that member, until its next start. It has the message. */
+export const ARCHIVE_INCOMPLETE_FILE = 'agent/archive-incomplete.txt';
+
 /** A period of which every moment can be restored, in Unix milliseconds. */
 export interface ArchiveWindow {
   readonly fromMs: number;
@@ -17,7 +25,7 @@ export interface ArchiveReport {
   readonly lagMs: number;
   /** Oldest first. Absent until the archiver has read the store. */
   readonly windows?: readonly ArchiveWindow[];
-  /** `NoBackup` or `ArchiveGap`: new transactions cannot be restored without another backup. */
+  /** `NoBackup`, `ArchiveGap` or `Upgraded`: new transactions cannot be restored without another backup. */
   readonly backupNeeded?: string;
   readonly problem?: { readonly reason: string; readonly message: string };
   readonly refusesDeletes?: boolean;

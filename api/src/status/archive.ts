@@ -1,5 +1,5 @@
 /** What the status says about the binlog archive and the periods that can be restored. */
-import type { ArchiveReport } from '../agent-protocol/archive.ts';
+import { ARCHIVE_INCOMPLETE, type ArchiveReport } from '../agent-protocol/archive.ts';
 import type { MemberReport } from '../agent-protocol/member-report.ts';
 import type { MysqlClusterStatus } from '../v1/mysql-cluster.ts';
 import { applierErrorOf, type ConditionDraft } from './view.ts';
@@ -30,7 +30,7 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
   const { primary, reports, previous, now } = input;
   if (!input.isEnabled) return { conditions: [], fields: {} };
   const report = reports.get(primary ?? '')?.archive;
-  const conditions = [{ type: ARCHIVING, ...conditionOf(primary, report) }];
+  const conditions = [{ type: ARCHIVING, ...(incompleteStop(input) ?? conditionOf(primary, report)) }];
   // What is in the store stays there while no primary has read it.
   if (report?.windows === undefined) {
     const { recoverable, backupRequest } = previous ?? {};
@@ -44,6 +44,17 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
   const known = previous?.backupRequest;
   const backupRequest = reason && (known?.reason === reason ? known : { reason, since: now });
   return { conditions, fields: { recoverable, ...(backupRequest && { backupRequest }) } };
+}
+
+/** The warning of a primary that has stopped stays until another one archives. */
+function incompleteStop(input: ArchiveStatusInput): Omit<ConditionDraft, 'type'> | null {
+  const { primary, reports, previous } = input;
+  if (reports.get(primary ?? '')?.archive !== undefined) return null;
+  const problems = [...reports.values()].map((it) => it?.archive?.problem);
+  const found = [...problems, ...(previous?.conditions ?? [])].find(
+    (it) => it?.reason === ARCHIVE_INCOMPLETE,
+  );
+  return found ? { status: 'False', reason: found.reason, message: found.message } : null;
 }
 
 /** A replay uses the same applier as a replica, so it would stop at the same transaction. */
@@ -66,11 +77,16 @@ function conditionOf(
   if (report.problem !== undefined) return { status: 'False', ...report.problem };
   if (report.windows === undefined)
     return { status: 'Unknown', reason: 'ArchiverStarting', message: 'The store is being read.' };
+  if (report.backupNeeded === 'Upgraded') {
+    const message =
+      'The binlog is archived, but the backups are of the previous MySQL series. Until a new backup has ended, only a cluster of that series can restore them.';
+    return { status: 'True', reason: 'AwaitingBackup', message };
+  }
   if (report.backupNeeded !== undefined) {
     const message =
       report.windows.length === 0
         ? 'The binlog is archived, but nothing can be restored until a backup has ended.'
-        : 'The binlog is archived. Until a backup has ended, a restore starts from a backup of the parent timeline.';
+        : 'The binlog is archived. Until a backup has ended, a restore starts from a backup of the parent timeline, or from one that precedes discarded transactions.';
     return { status: 'True', reason: 'AwaitingBackup', message };
   }
   const note = report.refusesDeletes

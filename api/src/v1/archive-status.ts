@@ -12,14 +12,14 @@ export const recoverableSchema = Type.Array(
   ),
   {
     ...listAtomic,
-    description: 'The periods of this timeline that can be restored to any moment, oldest first.',
+    description: 'The periods of this timeline that can be restored to any moment with the current MySQL series, oldest first.',
   },
 );
 
 /** `MysqlCluster.status.backupRequest`. */
 export const backupRequestSchema = Type.Object(
   {
-    reason: Type.String({ description: 'NoBackup, ArchiveGap or AppliersStopped.' }),
+    reason: Type.String({ description: 'NoBackup, ArchiveGap, Upgraded or AppliersStopped.' }),
     since: Type.String({ description: 'When the need arose (RFC 3339).' }),
   },
   { description: 'Set while new transactions cannot be restored without another backup.' },

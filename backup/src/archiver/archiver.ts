@@ -15,7 +15,7 @@ import {
 import { codeOf, messageOf } from '@radondb/runtime';
 import { ArchiveIndex, type IndexLimits } from './archive-index.ts';
 import { listSegments, readSpans } from './catalog.ts';
-import type { Archive } from './chain.ts';
+import type { Archive, BackupPoint } from './chain.ts';
 import { hasDiscarded, isDiscarded } from './discarded.ts';
 import { fillHole } from './fill.ts';
 import { foreignGtids, type History, Ledger } from './ledger.ts';
@@ -24,6 +24,7 @@ import { Merger } from './merger.ts';
 import type { ArchiverState } from './messages.ts';
 import { Tail, type Watermark } from './tail.ts';
 import type { ArchiveTarget, Uploaded } from './upload.ts';
+import { isNewerSeries } from '@radondb/api';
 
 const TIMES = Object.freeze({
   /** Between surveys, and between markers. */
@@ -36,6 +37,7 @@ const TIMES = Object.freeze({
 
 export interface ArchiverParts {
   readonly target: ArchiveTarget;
+  readonly series?: string | undefined;
   readHistory(archive: Archive): Promise<History>;
   onState(state: ArchiverState): void;
   readonly times?: Partial<Record<keyof typeof TIMES, number>>;
@@ -77,6 +79,24 @@ export class Archiver {
   async run(): Promise<void> {
     this.#parts.target.signal.addEventListener('abort', () => this.#wake(), { once: true });
     await Promise.all([this.#follow(), this.#keepUp()]);
+  }
+
+  /** Archives the first watermark and ends. Failures are retried until the target's signal aborts. */
+  async finish(): Promise<void> {
+    const work = async (): Promise<void> => {
+      this.#tail ??= await this.#openTail();
+      // The agent waits longer for a store that has answered.
+      this.#publish();
+      await this.#catchUp(this.#watermark);
+      await this.#survey();
+      if (!isEmptyGtids(this.#foreign)) return;
+      if (this.#watermark.atMs > 0) await this.#mark();
+      await this.#fill();
+    };
+    while (!(await this.#attempt('tail', work))) {
+      await this.#pause(this.#times.retryMs);
+      this.#parts.target.signal.throwIfAborted();
+    }
   }
 
   async #follow(): Promise<void> {
@@ -205,10 +225,18 @@ export class Archiver {
       const archive = await this.#index.read({ audit });
       this.#judge(archive);
       const { backups, ...history } = await this.#parts.readHistory(archive);
-      // A restore starts from the newest backup, so only a later one replaces a discarded one.
+      const starts = [...(history.inherited ?? []), ...backups].filter(
+        (it) => !hasDiscarded(it.gtids, writer) && !this.#isOfEarlierSeries(it),
+      );
+      // Retention counts a discarded backup, so a later one has to replace it.
       const discarded = backups.findLastIndex(({ gtids }) => hasDiscarded(gtids, writer));
-      return [archive, { ...history, backups: backups.slice(discarded + 1) }];
+      return [archive, { ...history, starts, backups: backups.slice(discarded + 1) }];
     });
+  }
+
+  /** Such a backup starts only on its own series, which may fail to replay the newer binlog. */
+  #isOfEarlierSeries(backup: BackupPoint | undefined): boolean {
+    return isNewerSeries(this.#parts.series, backup?.series);
   }
 
   /** A store with an object lock or a write-only policy still takes an archive. */
@@ -259,6 +287,7 @@ export class Archiver {
       unprotected: String(subtractGtids(missing, backups?.at(-1)?.gtids ?? EMPTY_GTIDS)),
       survey: backups && {
         hasBackup: backups.length > 0,
+        isUpgraded: this.#isOfEarlierSeries(backups.at(-1)),
         windows: open.map(({ fromMs, toMs }) => ({ fromMs, toMs })),
         failedReplay: windows.at(-1)?.stop?.gtid,
       },

@@ -74,8 +74,7 @@ export function followArchive(start: GtidSet, archive: Archive): Chain {
     .map((span) => ({ span, from: countGtids(span.before) }))
     .sort((a, b) => a.from - b.from || a.span.lastCommitMs - b.span.lastCommitMs)
     .map(({ span }) => span);
-  const writers = [archive.marker?.writer, ...blocked.map(({ writer }) => writer)];
-  const canContinue = !hasDiscarded(start, newestWriter(writers));
+  const canContinue = isContinued(start, archive);
   // Members log some transactions in different orders, so a later span can unblock an earlier one.
   for (let count = -1; canContinue && count !== blocked.length; ) {
     count = blocked.length;
@@ -106,10 +105,16 @@ export function followArchive(start: GtidSet, archive: Archive): Chain {
   };
 }
 
+/** False if `content` has transactions that the site has discarded since. */
+export function isContinued(content: GtidSet, { marker, spans }: Archive): boolean {
+  return !hasDiscarded(content, newestWriter([marker?.writer, ...spans.map((it) => it.writer)]));
+}
+
 export interface BackupPoint {
   readonly gtids: GtidSet;
   /** The earliest time that the backup can be restored to, in Unix milliseconds. */
   readonly consistentAtMs: number;
+  readonly series?: string | undefined;
 }
 
 /** Every time in [fromMs, toMs] can be restored. The window is empty while `toMs < fromMs`. */
@@ -130,6 +135,7 @@ export function windowsOf(
   const windows: RecoverableWindow[] = [];
   const failures = archive.replayFailures?.toSorted((a, b) => a.atMs - b.atMs) ?? [];
   for (const backup of backups.toSorted((a, b) => a.consistentAtMs - b.consistentAtMs)) {
+    if (!isContinued(backup.gtids, archive)) continue;
     const last = windows.at(-1);
     const stop = failures.find(({ gtid }) => !containsGtids(backup.gtids, parseGtidSet(gtid)));
     if (last !== undefined && last.stop === stop && containsGtids(last.reached, backup.gtids))

@@ -56,7 +56,8 @@ export class ArchiveHealth {
     const hasBackup = state.foreign !== '' || state.survey?.hasBackup !== false;
     const gap = hasBackup ? this.#gap(state, around) : null;
     const problem = this.#problem(state, { lagMs, gap, nowMs });
-    const backupNeeded = hasBackup ? gap && 'ArchiveGap' : 'NoBackup';
+    const outdated = state.survey?.isUpgraded === true ? 'Upgraded' : gap && 'ArchiveGap';
+    const backupNeeded = hasBackup ? outdated : 'NoBackup';
     return {
       archived: state.archived,
       missing: state.missing,

@@ -22,6 +22,8 @@ export interface History {
   readonly backups: readonly BackupPoint[];
   /** The fork point, if it can be restored through the parent timeline. */
   readonly inherited?: readonly BackupPoint[];
+  /** Those of both lists from which the cluster can be restored with a replay. The default is all. */
+  readonly starts?: readonly BackupPoint[];
   /** What retention has deleted from the archive. */
   readonly pruned?: GtidSet;
   readonly replayFailures?: readonly ReplayFailure[];
@@ -52,7 +54,7 @@ export class Ledger {
     );
     this.archived = archive.spans.reduce((all, it) => unionGtids(all, it.gtids), backedUp);
     this.backups = backups;
-    this.windows = windowsOf([...inherited, ...backups], { ...archive, replayFailures });
+    this.windows = windowsOf(history.starts ?? [...inherited, ...backups], { ...archive, replayFailures });
     for (const added of during) this.add(added);
   }
 

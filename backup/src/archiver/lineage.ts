@@ -1,5 +1,5 @@
 /** How the timelines of a store descend from each other (B3). Pure. */
-import { isEarlierIncarnation } from '@radondb/api';
+import { isEarlierIncarnation, seriesOf } from '@radondb/api';
 import type { BackupManifest } from '@radondb/api/backup';
 import {
   containsGtids,
@@ -64,8 +64,9 @@ export function startMsOf({ clusterId, origin }: TimelineContent, backup: Backup
   return Math.max(Date.parse(backup.consistentAt), forkMs);
 }
 
-export function pointOf({ gtids, consistentAt }: BackupManifest): BackupPoint {
-  return { gtids: parseGtidSet(gtids), consistentAtMs: Date.parse(consistentAt) };
+export function pointOf({ gtids, consistentAt, mysql }: BackupManifest): BackupPoint {
+  const series = seriesOf(mysql.version);
+  return { gtids: parseGtidSet(gtids), consistentAtMs: Date.parse(consistentAt), series };
 }
 
 /** The fork point as the start of a window; none unless it can be restored through the parent. */
@@ -81,7 +82,8 @@ export function forkPoints({
   const last = windowsOf(inherited.map(pointOf), archive).at(-1);
   const isStopped = last?.stop !== undefined && containsGtids(gtids, parseGtidSet(last.stop.gtid));
   const isReached = last !== undefined && !isStopped && containsGtids(last.reached, gtids);
-  return isReached ? [{ gtids, consistentAtMs: origin.atMs }] : [];
+  const series = seriesOf(inherited.at(-1)?.mysql.version);
+  return isReached ? [{ gtids, consistentAtMs: origin.atMs, series }] : [];
 }
 
 /**

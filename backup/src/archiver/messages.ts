@@ -13,6 +13,10 @@ export interface ArchiverInput {
   readonly writer: ArchiveWriter;
   /** With a hole, the process archives those transactions and ends. */
   readonly start: WatermarkMessage | HoleMessage;
+  /** No watermark follows `start`. The process ends when it has archived that one. */
+  readonly isLast?: boolean;
+  /** The cluster's MySQL series. */
+  readonly series?: string | undefined;
 }
 
 /** See `Hole`. */
@@ -43,6 +47,8 @@ export interface ArchiverState {
   /** Null until the first survey of the archive. */
   readonly survey: {
     readonly hasBackup: boolean;
+    /** The newest backup is of an earlier MySQL series. */
+    readonly isUpgraded?: boolean;
     readonly windows: readonly ArchiveWindow[];
     /** The GTID of a transaction after the newest backup that cannot be replayed. */
     readonly failedReplay?: string | undefined;

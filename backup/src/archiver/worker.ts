@@ -37,10 +37,12 @@ export const main: WorkerMain<ArchiverInput> = async (input, context) => {
   }
   const parts: ArchiverParts = {
     target,
+    series: input.series,
     onState: (state) => context.send(state),
     readHistory: historyReader(store, timeline, { signal }),
   };
   const archiver = new Archiver(parts, watermarkOf(start));
+  if (input.isLast === true) return await archiver.finish();
   context.onMessage((message: WatermarkMessage) => archiver.advance(watermarkOf(message)));
   return await archiver.run();
 };

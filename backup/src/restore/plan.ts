@@ -10,7 +10,7 @@ import {
   parseGtidSet,
   subtractGtids,
 } from '@radondb/api/gtid';
-import { type Chain, followArchive, type Span } from '../archiver/chain.ts';
+import { type Chain, followArchive, isContinued, type Span } from '../archiver/chain.ts';
 import { startMsOf, type TimelineContent } from '../archiver/lineage.ts';
 import { RestoreError } from './errors.ts';
 
@@ -81,10 +81,13 @@ function chainFrom({ archive, origin }: TimelineContent, backup: BackupManifest)
   return isEmptyGtids(chain.missing) ? { ...chain, missing: beforeFork } : chain;
 }
 
-/** It does not depend on the archive. @throws RestoreError */
+/** It needs only the summaries of the archive. @throws RestoreError */
 export function chooseBackup(content: TimelineContent, point: RestorePoint): BackupManifest {
   const { clusterId, backups, failed = [] } = content;
-  const backup = backups.findLast((it) => precedes(content, it, point));
+  const earlier = backups.filter((it) => precedes(content, it, point));
+  const leadsThere = ({ gtids }: BackupManifest): boolean =>
+    point.kind === 'backup-end' || isContinued(parseGtidSet(gtids), content.archive);
+  const backup = earlier.findLast(leadsThere) ?? earlier.at(-1);
   if (backup !== undefined) return backup;
   const problems = [...content.damaged, ...failed.map(describeFailed)];
   const [oldest] = point.kind === 'backup-end' ? [] : backups;

@@ -12,6 +12,7 @@ import { Merger } from '../../src/archiver/merger.ts';
 import { Tail } from '../../src/archiver/tail.ts';
 import { StoreError } from '../../src/store/store.ts';
 import { aMember, aStore, commitMsOf, download, FOLDER, gtids, WRITER } from './an-archive.ts';
+import { planRestore } from '../../src/restore/plan.ts';
 
 const TIMES = { upkeepMs: 40, eagerMs: 10, retryMs: 10 };
 const text = (numbers) => String(gtids(numbers));
@@ -35,6 +36,7 @@ async function running(member, store, options, work) {
       onState: (next) => (state = next),
       times: { ...TIMES, ...times },
       limits: options.limits,
+      series: options.series,
     },
     watermark(settled),
   );
@@ -298,10 +300,43 @@ test('a backup with discarded transactions is not continued, and a new one is ne
   await running(member, store, { writer: AFTER_DISCARD, backups }, async ({ until }) => {
     const state = await until((it) => it.survey !== null && it.archived === text('1-2:7-9'));
     assert.equal(state.survey.hasBackup, false);
+    assert.deepEqual(state.survey.windows, [{ fromMs: commitMsOf(1), toMs: commitMsOf(9) }]);
   });
   const archive = await readArchive(store, FOLDER);
+  const manifests = backups.map((it) => ({
+    gtids: String(it.gtids),
+    consistentAt: new Date(it.consistentAtMs).toISOString(),
+    timeline: { clusterId: 'c' },
+  }));
+  const content = { clusterId: 'c', backups: manifests, damaged: [], archive };
+  const point = { kind: 'time', unixUs: commitMsOf(8) * 1_000 };
+  assert.equal(planRestore(content, point).backup, manifests[0]);
   assert.deepEqual(followArchive(gtids('1'), archive).reached, gtids('1-2:7-9'));
   const { spans, missing } = followArchive(gtids('1-3'), archive);
   assert.deepEqual(spans, []);
   assert.notEqual(String(missing), '');
+});
+
+test('after an upgrade, the recoverable period begins with a backup of the new series', async (t) => {
+  const [store, member] = [aStore(t), aMember(t).commit(1, 2, 3)];
+  const backups = [{ ...backupOf('1', 1), series: '8.4' }];
+  const reportOf = (state) => new ArchiveHealth(0, 500).report(state, { nowMs: 0, purged: EMPTY_GTIDS });
+  await running(member, store, { backups, series: '9.7' }, async ({ until }) => {
+    const before = reportOf(await until((it) => it.survey && it.archived === text('1-3')));
+    assert.deepEqual([before.windows, before.backupNeeded], [[], 'Upgraded']);
+    backups.push({ ...backupOf('1-2', 2), series: '9.7' });
+    const after = reportOf(await until((it) => it.survey.windows.length > 0));
+    assert.deepEqual([after.windows[0].fromMs, after.backupNeeded], [commitMsOf(2), undefined]);
+  });
+});
+
+test('the last upload retries, takes older files, leaves out what is unsettled, and ends', async (t) => {
+  const [store, member] = [aStore(t), aMember(t).commit(1).rotate().commit(2, 3)];
+  t.mock.method(store, 'put', failing('STORE_UNAVAILABLE', 'down'), { times: 2 });
+  const target = member.target(store, { writer: WRITER, signal: t.signal });
+  const parts = { target, readHistory: async () => ({ backups: [] }), onState() {}, times: TIMES };
+  const last = { gtids: gtids('1-2'), purged: EMPTY_GTIDS, atMs: commitMsOf(50), monotonicMs: 0 };
+  await new Archiver(parts, last).finish();
+  const { reached, completeUntilMs } = await chainOf(store);
+  assert.deepEqual([reached, completeUntilMs], [last.gtids, last.atMs]);
 });

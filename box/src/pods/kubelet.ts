@@ -92,20 +92,12 @@ export class Kubelet {
     );
   }
 
-  /** Everything ends: replicas first, so that no primary is moved to one that is about to go. */
+  /** Everything ends at once: a primary can finish its archive only if it closes while it has its lease. */
   async stop(graceMs: { readonly replica: number; readonly primary: number }): Promise<void> {
     this.#stopping = true;
-    const all = [...this.#runners.values()];
-    const primaries = new Set(all.filter((it) => it.label(ROLE_LABEL) === 'primary'));
-    const replicas = all
-      .filter((it) => !primaries.has(it))
-      .map((it) => it.stop(graceMs.replica, 'SIGINT'));
-    // Not after the last one: a primary shuts down cleanly only while it has its lease.
-    if (replicas.length > 0) await Promise.race(replicas);
-    await Promise.all([
-      ...replicas,
-      ...[...primaries].map((it) => it.stop(graceMs.primary, 'SIGINT')),
-    ]);
+    const graceOf = (runner: PodRunner): number =>
+      runner.label(ROLE_LABEL) === 'primary' ? graceMs.primary : graceMs.replica;
+    await Promise.all([...this.#runners.values()].map((it) => it.stop(graceOf(it), 'SIGINT')));
     this.#end.abort();
   }
 

@@ -15,8 +15,9 @@ import {
 import { Command } from 'commander';
 import { type Context, type DataOption, layoutOf } from '../context.ts';
 import { EXIT, ExitError } from '../exit-codes.ts';
+import { archiveWarnings } from '../up/archive-warnings.ts';
 
-/** Agents stop in order: replicas, then the primary, each with its own deadline. */
+/** Longer than the deadline of any agent. */
 const STOPS_WITHIN_MS = 60_000;
 
 interface Options extends DataOption {
@@ -47,6 +48,7 @@ async function down(context: Context, layout: BoxLayout, options: Options): Prom
   if (stopped) terminal.out('Stopped.\n');
   else if (orphans.length > 0) terminal.out(`Stopped ${orphans.length} leftover processes.\n`);
   else terminal.out('Nothing was running.\n');
+  for (const warning of await archiveWarnings(layout)) terminal.err(`${warning}\n`);
   if (options.delete !== true) {
     terminal.out(`The data is kept in ${layout.root}: "${commandName()} up" starts it again.\n`);
     return;

@@ -7,6 +7,7 @@ import { mysqldErrors } from './mysqld-errors.ts';
 import { progressText } from './progress-text.ts';
 import { areReady, type Reporter } from './reporter.ts';
 import { onStopSignals } from './stop-signals.ts';
+import { archiveWarnings } from './archive-warnings.ts';
 
 /** The live table is a second's work for a person's eye. */
 const SHOW_EVERY_MS = 250;
@@ -83,6 +84,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     show.call();
     await stopped;
     await box.stop();
+    for (const warning of await archiveWarnings(layout)) reporter.note(warning);
     reporter.note(`Stopped. The data is kept: "${commandName()} up" starts it again.`);
     return isReady ? EXIT.ok : EXIT.interrupted;
   } catch (error) {

@@ -16,6 +16,7 @@ import { EVENT_REASONS } from './cluster/actions.ts';
 import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
 import type { Kind } from './kind.ts';
 import { backupsOf, changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
+import { reportIncompleteArchives } from './cluster/archive-events.ts';
 
 const CHILDREN: readonly Resource[] = [
   resources.STATEFUL_SETS,
@@ -60,8 +61,9 @@ export const mysqlClusterKind: Kind = {
       isDependent: true,
     }),
   ],
-  reconciler: (context, caches) =>
-    createMysqlClusterReconcile({
+  reconciler: (context, caches) => {
+    reportIncompleteArchives(caches.of(resources.PODS), context.events);
+    return createMysqlClusterReconcile({
       ...context,
       backups: new ClusterBackups({
         ...context,
@@ -78,7 +80,8 @@ export const mysqlClusterKind: Kind = {
           .store.byIndex('cluster', keyOf(metadata)) as unknown as Restore[],
       backupsOf: ({ metadata }) => backupsOf(caches.of(resources.BACKUPS).store, keyOf(metadata)),
       clusters: () => caches.of(resources.MYSQL_CLUSTERS).store.size,
-    }),
+    });
+  },
 };
 
 export function clusterKeys({ metadata }: KubeObject): readonly string[] {

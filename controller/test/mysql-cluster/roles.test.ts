@@ -114,11 +114,11 @@ test('only a switchover that names it moves the primary to a voter that differs'
   const world = await withSpec({});
   differ(world, 'demo-1', 'demo-2');
   ask(world, 'switchover', 's1');
-  ask(world, 'restart-member', 'id=r1,member=demo-0');
+  ask(world, 'restart-member', 'r1 member=demo-0');
   await pass(world, 3);
   const refusals = operations(world).map((it) => `${it.state} ${/same rows/.test(it.message)}`);
   assert.deepEqual(refusals, ['Refused true', 'Refused true']);
-  ask(world, 'switchover', 'id=s2,to=demo-2');
+  ask(world, 'switchover', 's2 to=demo-2');
   await pass(world, 3);
   assert.equal(world.primary, 'demo-2');
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterLabels } from '@radondb/api';
 import {
-  BACKUPS,
+  BACKUPS, MYSQL_CLUSTERS,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   CONFIG_MAPS,
   PODS,
@@ -17,6 +17,15 @@ import { dataOf, World } from '../mysql-cluster/world.ts';
 const ID = '20260101T000000Z-0000000a';
 const NAME = `demo-${ID.toLowerCase()}`;
 const store = { s3: { bucket: 'backups' } };
+
+const LATER = '2100-01-01T00:00:00Z';
+const DIFFERS = {
+  updatedAt: LATER,
+  notCompared: [],
+  differences: [{ member: 'demo-1', source: 'demo-0', object: 'a.t', detail: '', foundAt: LATER }],
+};
+const REBUILT = { operation: 'rebuild', member: 'demo-1', state: 'Done', finishedAt: LATER };
+const withStatus = (status) => (world) => world.edit(MYSQL_CLUSTERS, 'demo', { status });
 
 function addSnapshot(world, status = {}) {
   const at = new Date(world.nowMs).toISOString();
@@ -87,6 +96,8 @@ describe('new members', () => {
     ['has failed its verification', { verification: { outcome: 'Failed' } }],
     ['is of a volume that has been replaced', { startedAt: '1999-01-01T00:00:00Z' }],
     ['is of a member without a claim, which may be the new one', { donor: 'demo-reader-0' }],
+    ['is of a member that differs', {}, withStatus({ verify: DIFFERS })],
+    ['is of a member that was rebuilt later', {}, withStatus({ operations: [REBUILT] })],
     ['has been deleted', {}, (world) => world.remove(VOLUME_SNAPSHOTS, NAME)],
   ]) {
     it(`clone if the snapshot ${why}`, async () => {

@@ -117,6 +117,7 @@ function unmetRequest(
     return 'Upgraded';
   if (backupRequest === undefined) return stored.length === 0 ? R.noBackup : null;
   const { reason, since } = backupRequest;
+  if (reason === 'Upgraded' && status?.upgrade !== undefined) return null;
   // Any backup is a first one, but only one that started after a gap can close it.
   const time = reason === R.noBackup ? 'completedAt' : 'startedAt';
   return stored.some((it) => Date.parse(it.status?.[time] ?? '') >= Date.parse(since))

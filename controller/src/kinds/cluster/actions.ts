@@ -85,6 +85,8 @@ export const EVENT_REASONS = Object.freeze({
   /** A change waits for the maintenance window, or has stopped waiting. */
   maintenanceDeferred: 'MaintenanceDeferred',
   maintenanceStarted: 'MaintenanceStarted',
+  /** A primary has stopped before the archive had its last transactions. It regards the pod. */
+  archiveIncomplete: 'ArchiveIncomplete',
   /** A row comparison has found a difference. */
   membersDiffer: 'MembersDiffer',
   /** A non-promotable voter is the primary. */

@@ -1,0 +1,135 @@
+/** Finishes the binlog archive when a primary stops without a successor. See docs/design/binlog-archive.md. */
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  ARCHIVE_INCOMPLETE,
+  ARCHIVE_INCOMPLETE_FILE,
+  type ArchiveReport,
+} from '@radondb/api/agent-protocol';
+import { countGtids, type GtidSet, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
+import { type ArchiverInput, type ArchiverState, NO_STATE } from '@radondb/backup/archiver';
+import { messageOf } from '@radondb/runtime';
+import { lastOpened } from '../core/cluster-log.ts';
+import { archiverInput } from '../tasks/archive-input.ts';
+import { startWorker } from '../workers/start-worker.ts';
+import type { MemberContext } from './context.ts';
+
+/** How long to wait if only the marker is missing, if the store fails or is silent, and if it works. */
+const LIMITS_MS = { marker: 3_000, failing: 10_000, working: 40_000 };
+const LOOK_EVERY_MS = 100;
+/** The controller polls a cluster that is not ready every second. */
+const REPORT_MS = 3_000;
+const PRIMARY_CLOSES_MS = 10_000;
+const TEXT_LENGTH = 300;
+
+export class LastUpload {
+  readonly #context: MemberContext;
+  readonly #isInContainer: boolean;
+  /** Set once the upload has failed. */
+  report: ArchiveReport | undefined;
+
+  constructor(context: MemberContext, isInContainer: boolean) {
+    this.#isInContainer = isInContainer;
+    this.#context = context;
+  }
+
+  /**
+   * To be called when no further write can succeed on this member.
+   * @param archived what the running archiver last reported
+   */
+  async run(archived: string): Promise<void> {
+    const { config, cluster, memory, log } = this.#context;
+    const opened = lastOpened(cluster.state);
+    const input = archiverInput({ config, view: { cluster: () => cluster.state } }, opened);
+    if (opened === null || input === null) return;
+    if (opened.primary !== config.member) return await this.#awaitClosed(opened.primary);
+    const last = memory.primary.lastWatermark;
+    if (last?.epoch !== opened.epoch)
+      return await this.#fail(null, 'it had already lost its mysqld or the majority');
+    const wanted = subtractGtids(last.gtids, parseGtidSet(archived));
+    log.info({ gtids: String(wanted) }, 'finishing the binlog archive');
+    // The grace period can end first.
+    if (!isEmptyGtids(wanted))
+      await this.#leaveNote(this.#describe(wanted, 'it was killed during the last upload'));
+    const start = { gtids: String(last.gtids), purged: String(last.purged), atMs: last.atMs, monotonicMs: 0 };
+    const { missing, cause } = await this.#upload({ ...input, start, isLast: true }, wanted);
+    const isComplete = isEmptyGtids(missing);
+    if (!isComplete && !this.#hasSuccessor(opened.epoch)) return await this.#fail(missing, cause);
+    await this.#leaveNote(null);
+    if (isComplete) log.info({}, 'the binlog archive is complete');
+  }
+
+  async #upload(input: ArchiverInput, wanted: GtidSet): Promise<{ missing: GtidSet; cause: string }> {
+    const { clock } = this.#context;
+    const stop = new AbortController();
+    const beganMs = clock.monotonicMs();
+    let state = NO_STATE;
+    const timer = setInterval(() => {
+      const store = state === NO_STATE || state.error !== null ? 'failing' : 'working';
+      const limitMs = LIMITS_MS[isEmptyGtids(wanted) ? 'marker' : store];
+      if (clock.monotonicMs() - beganMs > limitMs || this.#hasSuccessor(input.writer.epoch))
+        stop.abort(new Error(`the upload did not end within ${limitMs / 1_000} s`));
+    }, LOOK_EVERY_MS);
+    const onMessage = (next: ArchiverState): void => void (state = next);
+    try {
+      await startWorker('archiver', input, { signal: stop.signal, onMessage }).done;
+      if (state.foreign !== '')
+        return { missing: wanted, cause: 'the store has the history of another cluster' };
+      const missing = state.caughtUpMs === null ? wanted : parseGtidSet(state.unprotected);
+      return { missing, cause: 'they cannot be read from its binlog' };
+    } catch (error) {
+      const missing = subtractGtids(wanted, parseGtidSet(state.archived));
+      return { missing, cause: state.error ?? messageOf(error) };
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  #hasSuccessor(epoch: number): boolean {
+    return lastOpened(this.#context.cluster.state)?.epoch !== epoch;
+  }
+
+  /** A primary that is stopping too needs its lease until it has shut its clients out (I7). */
+  async #awaitClosed(primary: string): Promise<void> {
+    const signal = AbortSignal.timeout(PRIMARY_CLOSES_MS);
+    while (!signal.aborted) {
+      const options = { timeoutMs: 2_000, signal };
+      const report = await this.#context.peers.status(primary, options).catch(() => null);
+      if (report?.leaving !== true || !['primary', 'fenced'].includes(report.state)) return;
+      await sleep(LOOK_EVERY_MS);
+    }
+  }
+
+  /** @param missing null if the last transactions are unknown */
+  async #fail(missing: GtidSet | null, cause: string): Promise<void> {
+    const message = this.#describe(missing, cause);
+    const problem = { reason: ARCHIVE_INCOMPLETE, message };
+    this.report = { archived: '', missing: '', lagMs: 0, problem };
+    const fields = { ...problem, gtids: missing?.toString() };
+    this.#context.log.error(fields, 'the binlog archive is incomplete');
+    await this.#leaveNote(message);
+    // A primary that has failed must not delay its own restart.
+    if (missing !== null) await sleep(REPORT_MS);
+  }
+
+  #describe(missing: GtidSet | null, cause: string): string {
+    const cut = (text: string): string =>
+      text.length > TEXT_LENGTH ? `${text.slice(0, TEXT_LENGTH)}...` : text;
+    const what =
+      missing === null
+        ? 'its last transactions'
+        : `${countGtids(missing)} transaction(s) (${cut(String(missing))})`;
+    return `The primary ${this.#context.config.member} has stopped, and the binlog archive may lack ${what}. Keep the members' volumes, which have them. Cause: ${cut(cause)}`;
+  }
+
+  /** For `radondb down`, and for the kubelet. */
+  async #leaveNote(message: string | null): Promise<void> {
+    const file = join(this.#context.config.directory, ARCHIVE_INCOMPLETE_FILE);
+    const forKubelet = message === null ? '' : `${ARCHIVE_INCOMPLETE}: ${message}`;
+    await Promise.allSettled([
+      message === null ? rm(file, { force: true }) : writeFile(file, message),
+      this.#isInContainer ? writeFile('/dev/termination-log', forKubelet) : Promise.resolve(),
+    ]);
+  }
+}

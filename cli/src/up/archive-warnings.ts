@@ -1,0 +1,10 @@
+import { glob, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ARCHIVE_INCOMPLETE_FILE } from '@radondb/api/agent-protocol';
+import type { BoxLayout } from '@radondb/box';
+
+/** What the primaries of stopped local clusters could not archive. */
+export async function archiveWarnings({ clusters }: BoxLayout): Promise<string[]> {
+  const files = glob(`*/members/*/${ARCHIVE_INCOMPLETE_FILE}`, { cwd: clusters });
+  return await Array.fromAsync(files, async (it) => `Warning: ${await readFile(join(clusters, it))}`);
+}

@@ -1,0 +1,20 @@
+/** Keeps a primary's last warning about the archive, which would be lost with its pod and its cluster. */
+import { recordOf } from '@radondb/api';
+import { ARCHIVE_INCOMPLETE } from '@radondb/api/agent-protocol';
+import type { EventRecorder, KubeObject, Source } from '@radondb/kube';
+import { EVENT_REASONS } from './actions.ts';
+
+const PREFIX = `${ARCHIVE_INCOMPLETE}: `;
+
+export function reportIncompleteArchives(pods: Source<KubeObject>, events: EventRecorder<string>): void {
+  pods.onEvent(({ type, object: pod }) => {
+    if (type !== 'deleted') return;
+    const { containerStatuses } = recordOf(pod['status']);
+    for (const status of Array.isArray(containerStatuses) ? containerStatuses : []) {
+      const { message } = recordOf(recordOf(recordOf(status)['state'])['terminated']);
+      if (typeof message !== 'string' || !message.startsWith(PREFIX)) continue;
+      const [reason, note] = [EVENT_REASONS.archiveIncomplete, message.slice(PREFIX.length)];
+      events.record({ regarding: pod, type: 'Warning', reason, action: 'Archive', note });
+    }
+  });
+}

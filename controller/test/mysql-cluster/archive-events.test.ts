@@ -1,0 +1,18 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PODS } from '@radondb/kube/resources';
+import { cachedPart } from '../../src/cached-objects.ts';
+import { reportIncompleteArchives } from '../../src/kinds/cluster/archive-events.ts';
+
+test('the warning of a deleted primary about its archive becomes one event', () => {
+  const notes = [];
+  const onEvent = (handle) => {
+    for (const message of [undefined, 'another failure', 'ArchiveIncomplete: 3 are missing']) {
+      const status = { containerStatuses: [{ name: 'mysql', state: { terminated: { message } } }] };
+      const object = cachedPart(PODS)({ kind: 'Pod', metadata: { name: 'demo-0' }, status });
+      for (const type of ['updated', 'deleted']) handle({ type, object });
+    }
+  };
+  reportIncompleteArchives({ onEvent }, { record: (it) => notes.push([it.reason, it.note]) });
+  assert.deepEqual(notes, [['ArchiveIncomplete', '3 are missing']]);
+});
