@@ -38,6 +38,7 @@ import { backlogField, sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
+import { LastUpload } from './member/last-upload.ts';
 import { Member } from './member/member.ts';
 import { Membership } from './member/membership.ts';
 import { MemberMemory } from './member/memory.ts';
@@ -64,7 +65,6 @@ import { BACKGROUND_TASKS } from './tasks/index.ts';
 import { TaskHost } from './tasks/task-host.ts';
 import type { InstalledSeries } from './upgrade/installed-series.ts';
 import { Verifier } from './verify/verifier.ts';
-import { LastUpload } from './member/last-upload.ts';
 
 export interface AgentParts {
   readonly config: AgentConfig;
@@ -107,12 +107,12 @@ export class Agent {
   readonly #monitor: Monitor;
   readonly #tlsReloader: TlsReloader;
   readonly #logins: LoginCheck;
-  readonly #lastUpload: LastUpload;
   readonly #loops: readonly Task[];
   /** Where clients are sent, as this agent sees it. */
   readonly #routes = new RouteTable();
   readonly #absence = new Absence();
   #proxies: Proxies | null = null;
+  #lastUpload: LastUpload | null = null;
   #isStopping = false;
 
   constructor(parts: AgentParts) {
@@ -138,7 +138,6 @@ export class Agent {
     );
     this.#health = health;
     this.#context = context;
-    this.#lastUpload = new LastUpload(context, Boolean(parts.identity && !parts.identity.isLocal));
     cluster.attach(raft, health);
     const member = new Member(context, () => this.#changed());
     this.#member = member;
@@ -197,7 +196,7 @@ export class Agent {
       tasks: () => this.#supervisor.statuses(),
       reported: () => ({
         ...this.#taskHost.reported(),
-        ...(this.#lastUpload.report && { archive: this.#lastUpload.report }),
+        ...(this.#lastUpload?.report && { archive: this.#lastUpload.report }),
         verify: this.#verifier.report(),
         tls: this.#tlsReloader.report,
       }),
@@ -277,7 +276,7 @@ export class Agent {
 
   /** Switches over if asked and possible, then stops mysqld without releasing a commit in doubt. */
   async stop(switchover: boolean): Promise<void> {
-    const { cluster, config } = this.#parts;
+    const { cluster, config, identity } = this.#parts;
     const { archived = '' } = this.#taskHost.reported().archive ?? {};
     this.#context.memory.leaving = true;
     if (switchover) await prepareToLeave(this.#context, this.#member);
@@ -289,12 +288,14 @@ export class Agent {
     const goesOn = config.failover.enabled && cluster.state.config.voters.length > 2;
     // Clients that are routed to a primary elsewhere are closed between two statements.
     const proxies = switchover ? Object.values(this.#proxies ?? {}) : [];
-    const closed = Promise.withResolvers<void>();
-    await Promise.all([
-      drainAll(proxies),
-      this.#member.stop(switchover && goesOn, closed.resolve),
-      closed.promise.then(() => this.#lastUpload.run(archived)),
-    ]);
+    const upload = new LastUpload(this.#context, Boolean(identity && !identity.isLocal));
+    this.#lastUpload = upload;
+    let uploaded = Promise.resolve();
+    const onClosed = (): void => {
+      uploaded = upload.run(archived);
+    };
+    await Promise.all([drainAll(proxies), this.#member.stop(switchover && goesOn, onClosed)]);
+    await uploaded;
   }
 
   /** The invariants depend on these loops, so the agent must not outlive any of them. */

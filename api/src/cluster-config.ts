@@ -203,6 +203,7 @@ const clusterConfigSchema = Type.Object({
   logs: Type.Optional(logSettingsSchema),
   binlogRetention: Type.Optional(binlogRetentionSchema),
   binlogEndpoint: Type.Optional(Type.Boolean()),
+  singleConsumerAccounts: Type.Optional(Type.Array(Type.String())),
   election: Type.Optional(electionSettingsSchema),
   autoscale: Type.Optional(autoscaleSettingsSchema),
   flowControl: Type.Optional(Type.Object({ maxCatchUpMs: Type.Integer({ minimum: 1 }) })),

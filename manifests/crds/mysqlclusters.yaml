@@ -565,6 +565,16 @@ spec:
                     endpoint:
                       type: boolean
                       description: Whether the primary serves its binary log through the Service NAME-binlog, to MysqlUsers with binlogAccess. Defaults to false. Changing it restarts nothing.
+                    singleConsumerAccounts:
+                      type: array
+                      x-kubernetes-list-type: atomic
+                      maxItems: 16
+                      description: Accounts that count as one consumer each, for clients that change their server ID. A new stream replaces the ended streams of its account.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                        description: A MySQL user name.
                     maxAge:
                       type: string
                       maxLength: 32
@@ -5432,7 +5442,7 @@ spec:
                 recoverable:
                   type: array
                   x-kubernetes-list-type: atomic
-                  description: The periods of this timeline that can be restored to any moment, oldest first.
+                  description: The periods of this timeline that can be restored to any moment with the current MySQL series, oldest first.
                   items:
                     type: object
                     required:
@@ -5455,7 +5465,7 @@ spec:
                   properties:
                     reason:
                       type: string
-                      description: NoBackup, ArchiveGap or AppliersStopped.
+                      description: NoBackup, ArchiveGap, Upgraded or AppliersStopped.
                     since:
                       type: string
                       description: When the need arose (RFC 3339).

@@ -337,7 +337,10 @@ describe('the binlog endpoint', { skip: 'reason' in found && found.reason }, () 
       new RegExp(`1236.*missing GTIDs are ${subtractGtids(purged, archived)}$`),
     );
     await rename(volumeDir, `${volumeDir}-away`);
-    assert.match(await refusal({ has: start }), /1053.*the archive cannot be read/);
+    assert.match(
+      await refusal({ has: start, stopsAtEnd: true }),
+      /1053.*the archive cannot be read/,
+    );
     await rename(`${volumeDir}-away`, volumeDir);
 
     await voter.server.sql.letReadersIn();
@@ -450,7 +453,19 @@ describe('the binlog endpoint', { skip: 'reason' in found && found.reason }, () 
     const member = { name: 'voter', ...voter.config.listen.mysql, isFollowing: false };
     await endpoint.tell({ members: [{ ...member, executed: '', purged: '' }] });
     t.after(() => endpoint.tell({ members: [] }));
-    assert.match(await (await consume(login(), { has })).ended, /1053/);
+    const [once, following] = await Promise.all([
+      refusal({ has, stopsAtEnd: true, serverId: 8 }),
+      refusal({ has }),
+    ]);
+    assert.match(once, /1053/);
+    assert.match(following, /closed|lost/i);
+    assert.doesNotMatch(following, /1053/);
+  });
+
+  it('does not take a library that sets @slave_uuid for a replica', async () => {
+    const has = parseGtidSet(`${await executed()},${crypto.randomUUID()}:1-50`);
+    const before = ['SET @slave_uuid = UUID()'];
+    assert.match(await refusal({ has, before, stopsAtEnd: true }), /1236.*cluster does not have/);
   });
 
   it('does not remember a consumer that can never be served', async () => {

@@ -46,6 +46,7 @@ describe('binlog access', { skip }, () => {
     assert.deepEqual(await grantsFor('writer'), [
       'GRANT REPLICATION CLIENT ON *.* TO `writer`@`%`',
       'GRANT SELECT ON `mysql`.`func` TO `writer`@`%`',
+      'GRANT SELECT ON `radondb`.`epoch` TO `writer`@`%`',
     ]);
     await settle(anAccount({ ...reader, binlogAccess: true }));
     await settle(anAccount(reader));

@@ -33,7 +33,7 @@ const SELECT_PURGED = /^select @@(global\.)?gtid_purged$/;
 const SELECT_SEMI_SYNC = /^select @@global\.(rpl_semi_sync_(?:source|master)_enabled)$/;
 
 const USE_GTIDS =
-  'A binlog file and position cannot be followed through a failover. Request the binlog by GTID and without a file name: SOURCE_AUTO_POSITION=1 for a replica, auto_position for mysql-replication, --gtid for gh-ost, or --read-from-remote-source=BINLOG-DUMP-GTIDS with the file name "" for mysqlbinlog';
+  'A binlog file and position cannot be followed through a failover. Request the binlog by GTID and without a file name: SOURCE_AUTO_POSITION=1 for a replica, auto_position for mysql-replication, --gtid for gh-ost, gtid_mode for Maxwell, canal.instance.master.gtid for Canal, or --read-from-remote-source=BINLOG-DUMP-GTIDS with the file name "" for mysqlbinlog';
 
 export function readCommand(payload: Buffer, capabilities: number): Command {
   switch (payload[0] ?? 0) {

@@ -34,6 +34,8 @@ export interface Connection {
 export interface Login {
   readonly account: EntitledAccount;
   readonly capabilities: number;
+  /** Whether the client is a MySQL server, which can have transactions of its own. */
+  readonly isReplica: boolean;
   /** The rows of SHOW GRANTS. */
   readonly grants: readonly Buffer[];
 }
@@ -47,6 +49,8 @@ const WITHHELD =
   CLIENT_OPTIONAL_RESULTSET_METADATA;
 /** For TLS 1.2. Like mysqld, it offers only forward secrecy and authenticated encryption. */
 const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
+/** Libraries imitate the other connection attributes of a replica, and its `@replica_uuid`. */
+const REPLICA_ATTRIBUTE = '_client_replication_channel_name';
 const USER_AT = 32;
 const FAST_AUTHENTICATION = 3;
 const LOOPBACK = /^127(?:\.\d+){3}$/;
@@ -94,7 +98,8 @@ export async function relayLogin(connection: Connection, endpoint: Endpoint): Pr
   const grants = await query(server, 'SHOW GRANTS', capabilities);
   send(connection.client, accepted.payload, accepted.sequence);
   connection.sequence = null;
-  return { account, capabilities, grants };
+  const isReplica = login.payload.includes(REPLICA_ATTRIBUTE, nameEnd);
+  return { account, capabilities, isReplica, grants };
 }
 
 /** @returns the capabilities that the consumer was offered */

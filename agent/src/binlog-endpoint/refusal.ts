@@ -12,6 +12,9 @@ export const ERRORS = Object.freeze({
   cannotReadBinlog: { errno: 1236, state: 'HY000' },
 });
 
+/** Besides our own, those of mysqld for a killed statement, offline_mode and a killed session. */
+export const TEMPORARY_ERRORS: readonly number[] = [ERRORS.tryAgain.errno, 1317, 3032, 3169];
+
 /** The longest message that clients of every version show, in bytes. */
 const MESSAGE_BYTES = 511;
 

@@ -10,7 +10,7 @@ import type { DumpRequest } from './commands.ts';
 import { Delivery } from './delivery.ts';
 import { type Connection, dial, isEntitled, type Login, relayLogin } from './login.ts';
 import type { EndpointInput, EntitledAccount, ToEndpoint } from './messages.ts';
-import { ERRORS, Refusal } from './refusal.ts';
+import { ERRORS, Refusal, TEMPORARY_ERRORS } from './refusal.ts';
 import { relayCommands } from './relay.ts';
 import { checkHistory, type Endpoint, runStream } from './stream.ts';
 import { checkRequest, readSettings, SELECT_SETTINGS } from './supply.ts';
@@ -58,6 +58,8 @@ class ConsumerSession {
   #account: EntitledAccount | null = null;
   /** Set from the request for the binlog on. */
   #serverId: number | undefined;
+  /** It has requested a stream without an end. */
+  #follows = false;
   /** Null unless it streams. */
   #place: number | null = null;
 
@@ -94,8 +96,8 @@ class ConsumerSession {
       else await this.#serve(request, login);
     } catch (thrown) {
       const error = this.#causeOf(thrown);
-      const { client, sequence, user, address } = connection;
-      if (sequence !== null && client.writable) send(client, refusalOf(error).payload, sequence);
+      const { sequence, user, address } = connection;
+      this.#refuse(refusalOf(error), sequence);
       const serverId = this.#serverId === undefined ? {} : { serverId: this.#serverId };
       if (error instanceof Refusal)
         agent.send({ kind: 'refused', user, address, ...serverId, error: error.message });
@@ -104,17 +106,19 @@ class ConsumerSession {
     setTimeout(() => connection.client.destroy(), GOODBYE_MS).unref();
   }
 
-  async #serve(request: DumpRequest, { account, capabilities }: Login): Promise<void> {
+  async #serve(request: DumpRequest, login: Login): Promise<void> {
+    const { account, capabilities, isReplica } = login;
     const connection = this.#connection;
     const { client, server, address } = connection;
     const { input, agent, signal } = this.#endpoint;
     const { serverId } = request;
     this.#serverId = serverId;
+    this.#follows = !request.stopsAtEnd;
     const [value = Buffer.alloc(0)] = await query(server, SELECT_SETTINGS, capabilities);
     quit(server);
     // Whatever else the consumer sends, such as an acknowledgement, is discarded.
     client.resume();
-    const settings = readSettings(value);
+    const settings = { ...readSettings(value), ...(!isReplica && { uuid: null }) };
     checkRequest(serverId, settings, input.serverId);
     const delivery = new Delivery(client, request.has, agent, signal);
     const stream = { ...this.#endpoint, request, settings, delivery };
@@ -139,13 +143,20 @@ class ConsumerSession {
       if (!delivery.hasFormat) throw thrown;
       const error = this.#causeOf(thrown);
       const hasLeft = !client.writable && !(error instanceof Refusal);
-      const { message, payload } = refusalOf(error);
-      if (isCurrent()) report({ error: hasLeft ? null : message });
-      if (delivery.sequence !== null && client.writable) send(client, payload, delivery.sequence);
+      const refusal = refusalOf(error);
+      if (isCurrent()) report({ error: hasLeft ? null : refusal.message });
+      this.#refuse(refusal, delivery.sequence);
     } finally {
       clearInterval(timer);
       this.#place = null;
     }
+  }
+
+  /** Libraries such as go-mysql resume a stream that was closed, but give up at any error packet. */
+  #refuse({ errno, payload }: Refusal, sequence: number | null): void {
+    const { client } = this.#connection;
+    if (this.#follows && TEMPORARY_ERRORS.includes(errno)) return;
+    if (sequence !== null && client.writable) send(client, payload, sequence);
   }
 
   /** As in MySQL, a consumer that connects again replaces its earlier stream. */

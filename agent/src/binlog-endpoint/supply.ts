@@ -17,7 +17,7 @@ export interface DumpSettings {
   /** Null: the consumer does not know of checksums. */
   readonly checksum: 'NONE' | 'CRC32' | null;
   readonly heartbeatNs: number;
-  /** Only replicas set it. */
+  /** Null unless the consumer is a MySQL replica. */
   readonly uuid: string | null;
   readonly wantsToAcknowledge: boolean;
 }

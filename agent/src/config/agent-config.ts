@@ -109,6 +109,7 @@ export interface AgentConfig {
   readonly warmReplicas?: boolean | undefined;
   /** `spec.binlog.endpoint`. It changes while the agent runs. */
   readonly binlogEndpoint?: boolean | undefined;
+  readonly singleConsumerAccounts?: readonly string[] | undefined;
   /** Of the member's container. Absent if it has none, and in a local cluster. */
   readonly memoryLimitBytes?: number | undefined;
   /** Absent: the cluster has no `spec.backup`. The mounts are named by RADONDB_STORE_*_DIR. */

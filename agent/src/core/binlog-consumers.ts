@@ -45,10 +45,29 @@ export function withProgress(known: Consumers, stream: StreamProgress, nowMs: nu
   };
   // After an idle period, the last commit is older than the time at which it was up to date.
   if (before?.position === position) consumer.currentAtMs = before.currentAtMs;
-  return [consumer, ...known.filter((it) => it !== before)]
-    .toSorted((a, b) => Number(b.connected) - Number(a.connected) || b.seenAtMs - a.seenAtMs)
-    .slice(0, MAX_BINLOG_CONSUMERS)
-    .toSorted((a, b) => a.user.localeCompare(b.user) || a.serverId - b.serverId);
+  return withinLimit([consumer, ...known.filter((it) => it !== before)]).toSorted(
+    (a, b) => a.user.localeCompare(b.user) || a.serverId - b.serverId,
+  );
+}
+
+/** An account that keeps changing its server ID displaces its own entries, and not those of others. */
+function withinLimit(known: Consumers): Consumers {
+  const entriesOf = ({ user }: Identity): number => known.filter((it) => it.user === user).length;
+  return known
+    .toSorted(
+      (a, b) =>
+        Number(b.connected) - Number(a.connected) ||
+        entriesOf(a) - entriesOf(b) ||
+        b.seenAtMs - a.seenAtMs,
+    )
+    .slice(0, MAX_BINLOG_CONSUMERS);
+}
+
+/** For each of these accounts, a later stream replaces those that have ended. */
+export function withoutReplaced(known: Consumers, accounts: readonly string[] = []): Consumers {
+  const isReplaced = ({ user, seenAtMs }: BinlogConsumerReport): boolean =>
+    accounts.includes(user) && known.some((it) => it.user === user && it.seenAtMs > seenAtMs);
+  return known.filter((it) => it.connected || !isReplaced(it));
 }
 
 export function withRefusal(known: Consumers, who: Identity, error: string): Consumers {

@@ -68,7 +68,9 @@ export async function checkBackup(
   const { member, election } = context.config;
   const differs = donor !== member && election?.differing?.includes(donor) === true;
   return {
-    verdict: differs ? 'void' : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
+    verdict: differs
+      ? 'void'
+      : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
     donorNeeded: donor === member && isBeingCloned(context),
   };
 }

@@ -7,7 +7,13 @@ import {
   ARCHIVE_INCOMPLETE_FILE,
   type ArchiveReport,
 } from '@radondb/api/agent-protocol';
-import { countGtids, type GtidSet, isEmptyGtids, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
+import {
+  countGtids,
+  type GtidSet,
+  isEmptyGtids,
+  parseGtidSet,
+  subtractGtids,
+} from '@radondb/api/gtid';
 import { type ArchiverInput, type ArchiverState, NO_STATE } from '@radondb/backup/archiver';
 import { messageOf } from '@radondb/runtime';
 import { lastOpened } from '../core/cluster-log.ts';
@@ -52,7 +58,12 @@ export class LastUpload {
     // The grace period can end first.
     if (!isEmptyGtids(wanted))
       await this.#leaveNote(this.#describe(wanted, 'it was killed during the last upload'));
-    const start = { gtids: String(last.gtids), purged: String(last.purged), atMs: last.atMs, monotonicMs: 0 };
+    const start = {
+      gtids: String(last.gtids),
+      purged: String(last.purged),
+      atMs: last.atMs,
+      monotonicMs: 0,
+    };
     const { missing, cause } = await this.#upload({ ...input, start, isLast: true }, wanted);
     const isComplete = isEmptyGtids(missing);
     if (!isComplete && !this.#hasSuccessor(opened.epoch)) return await this.#fail(missing, cause);
@@ -60,7 +71,10 @@ export class LastUpload {
     if (isComplete) log.info({}, 'the binlog archive is complete');
   }
 
-  async #upload(input: ArchiverInput, wanted: GtidSet): Promise<{ missing: GtidSet; cause: string }> {
+  async #upload(
+    input: ArchiverInput,
+    wanted: GtidSet,
+  ): Promise<{ missing: GtidSet; cause: string }> {
     const { clock } = this.#context;
     const stop = new AbortController();
     const beganMs = clock.monotonicMs();
@@ -71,7 +85,9 @@ export class LastUpload {
       if (clock.monotonicMs() - beganMs > limitMs || this.#hasSuccessor(input.writer.epoch))
         stop.abort(new Error(`the upload did not end within ${limitMs / 1_000} s`));
     }, LOOK_EVERY_MS);
-    const onMessage = (next: ArchiverState): void => void (state = next);
+    const onMessage = (next: ArchiverState): void => {
+      state = next;
+    };
     try {
       await startWorker('archiver', input, { signal: stop.signal, onMessage }).done;
       if (state.foreign !== '')

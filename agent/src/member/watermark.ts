@@ -1,7 +1,7 @@
 /** B1: the transactions that no failover can undo. Only these may leave the cluster. */
 import type { GtidSet } from '@radondb/api/gtid';
-import { holdsNow, type MemberContext, servingEpoch } from './context.ts';
 import { canBeReplaced } from '../core/pause.ts';
+import { holdsNow, type MemberContext, servingEpoch } from './context.ts';
 
 /**
  * Reads `gtid_executed` on the open primary. A commit that waits for its acknowledgement is not in

@@ -75,7 +75,7 @@ export class Settings {
 
   constructor(deps: SettingsDeps) {
     const { mysql, dynamicRevision, failover, maxLagMs, flowControl } = deps.cluster;
-    const { binlogRetention, logs, election, autoscale } = deps.cluster;
+    const { binlogRetention, logs, election, autoscale, singleConsumerAccounts } = deps.cluster;
     this.#deps = deps;
     this.sites = deps.cluster.sites;
     this.#restart = splitConfig(mysql.config).restart;
@@ -92,6 +92,7 @@ export class Settings {
       ...(deps.cluster.readOnly && { readOnly: true }),
       ...(deps.cluster.warmReplicas && { warmReplicas: true }),
       ...(deps.cluster.binlogEndpoint && { binlogEndpoint: true }),
+      ...(singleConsumerAccounts && { singleConsumerAccounts }),
     };
   }
 
@@ -215,6 +216,7 @@ export function withSettings(config: AgentConfig, settings: Settings): AgentConf
     flowControl: { enumerable: true, get: () => settings.ha.flowControl },
     warmReplicas: { enumerable: true, get: () => settings.ha.warmReplicas },
     binlogEndpoint: { enumerable: true, get: () => settings.ha.binlogEndpoint },
+    singleConsumerAccounts: { enumerable: true, get: () => settings.ha.singleConsumerAccounts },
     binlogRetention: { enumerable: true, get: () => settings.ha.binlogRetention },
     requireTls: { enumerable: true, get: () => settings.ha.requireTls },
     readOnly: { enumerable: true, get: () => settings.ha.readOnly },

@@ -19,6 +19,7 @@ import {
   type StreamProgress,
   stillRemembered,
   type Watermark,
+  withoutReplaced,
   withProgress,
   withRefusal,
 } from '../core/binlog-consumers.ts';
@@ -155,7 +156,8 @@ class EndpointRun {
     const gtids = await this.#readWatermark();
     if (gtids !== null) this.#watermarks.push({ gtids, atMs });
     const settled = this.#watermarks.length > SETTLED_ROUNDS ? this.#watermarks.shift() : undefined;
-    const known = stillRemembered(this.#consumers, accounts, atMs);
+    const current = withoutReplaced(this.#consumers, config.singleConsumerAccounts);
+    const known = stillRemembered(current, accounts, atMs);
     this.#consumers = settled === undefined ? known : measured(known, settled);
     this.#worker?.send({
       kind: 'situation',

@@ -5,6 +5,7 @@ import {
   disconnected,
   measured,
   stillRemembered,
+  withoutReplaced,
   withProgress,
   withRefusal,
 } from '../../src/core/binlog-consumers.ts';
@@ -44,4 +45,16 @@ test('a consumer is forgotten after a week, without its entitlement, or to make 
   for (let serverId = 100; serverId < 120; serverId += 1)
     known = withProgress(known, stream('1', { serverId, ending: { error: null } }), serverId);
   assert.deepEqual([known.length, known[0].serverId, known[1].serverId], [16, 7, 105]);
+});
+
+test('changing server IDs displace no other account, and can count as one consumer', () => {
+  const ended = (more) => stream('1', { ending: { error: null }, ...more });
+  let known = withProgress(withProgress([], ended({}), 0), ended({ serverId: 8 }), 1);
+  for (let serverId = 100; serverId < 120; serverId += 1)
+    known = withProgress(known, ended({ user: 'airbyte', serverId }), serverId);
+  assert.equal(withoutReplaced(known).length, 16);
+  assert.deepEqual(
+    withoutReplaced(known, ['airbyte']).map((it) => it.serverId),
+    [119, 7, 8],
+  );
 });

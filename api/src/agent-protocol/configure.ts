@@ -36,6 +36,7 @@ export interface HaSettings {
   readonly binlogRetention?: BinlogRetention;
   /** Absent: the primary does not serve its binlog to consumers. */
   readonly binlogEndpoint?: boolean;
+  readonly singleConsumerAccounts?: readonly string[];
   /** Absent: the cluster has no `spec.primary`. */
   readonly election?: ElectionSettings;
   /** Absent: the readers are not scaled by load. */
@@ -71,6 +72,7 @@ export const parseConfigureRequest: (value: unknown) => ConfigureRequest = makeP
         logs: Type.Optional(logSettingsSchema),
         binlogRetention: Type.Optional(binlogRetentionSchema),
         binlogEndpoint: Type.Optional(flag),
+        singleConsumerAccounts: Type.Optional(Type.Array(Type.String())),
         election: Type.Optional(electionSettingsSchema),
         autoscale: Type.Optional(autoscaleSettingsSchema),
         flowControl: Type.Optional(Type.Object({ maxCatchUpMs: count })),

@@ -30,7 +30,9 @@ export function archiveStatus(input: ArchiveStatusInput): ArchiveStatus {
   const { primary, reports, previous, now } = input;
   if (!input.isEnabled) return { conditions: [], fields: {} };
   const report = reports.get(primary ?? '')?.archive;
-  const conditions = [{ type: ARCHIVING, ...(incompleteStop(input) ?? conditionOf(primary, report)) }];
+  const conditions = [
+    { type: ARCHIVING, ...(incompleteStop(input) ?? conditionOf(primary, report)) },
+  ];
   // What is in the store stays there while no primary has read it.
   if (report?.windows === undefined) {
     const { recoverable, backupRequest } = previous ?? {};

@@ -12,7 +12,8 @@ export const recoverableSchema = Type.Array(
   ),
   {
     ...listAtomic,
-    description: 'The periods of this timeline that can be restored to any moment with the current MySQL series, oldest first.',
+    description:
+      'The periods of this timeline that can be restored to any moment with the current MySQL series, oldest first.',
   },
 );
 

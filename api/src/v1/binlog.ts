@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { closed, rules } from './structural.ts';
+import { closed, listAtomic, rules } from './structural.ts';
 import { DURATION_PATTERN } from './values.ts';
 
 /** `spec.binlog`. The defaults depend on the cluster's age, so the schema has none. */
@@ -9,6 +9,14 @@ export const binlogSchema = Type.Object(
       Type.Boolean({
         description:
           'Whether the primary serves its binary log through the Service NAME-binlog, to MysqlUsers with binlogAccess. Defaults to false. Changing it restarts nothing.',
+      }),
+    ),
+    singleConsumerAccounts: Type.Optional(
+      Type.Array(Type.String({ minLength: 1, maxLength: 32, description: 'A MySQL user name.' }), {
+        ...listAtomic,
+        maxItems: 16,
+        description:
+          'Accounts that count as one consumer each, for clients that change their server ID. A new stream replaces the ended streams of its account.',
       }),
     ),
     maxAge: Type.Optional(

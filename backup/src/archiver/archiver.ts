@@ -3,6 +3,7 @@
  * time to time, writes markers, fills holes and merges segments, and never delays the first.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isNewerSeries } from '@radondb/api';
 import {
   containsGtids,
   countGtids,
@@ -24,7 +25,6 @@ import { Merger } from './merger.ts';
 import type { ArchiverState } from './messages.ts';
 import { Tail, type Watermark } from './tail.ts';
 import type { ArchiveTarget, Uploaded } from './upload.ts';
-import { isNewerSeries } from '@radondb/api';
 
 const TIMES = Object.freeze({
   /** Between surveys, and between markers. */

@@ -54,7 +54,10 @@ export class Ledger {
     );
     this.archived = archive.spans.reduce((all, it) => unionGtids(all, it.gtids), backedUp);
     this.backups = backups;
-    this.windows = windowsOf(history.starts ?? [...inherited, ...backups], { ...archive, replayFailures });
+    this.windows = windowsOf(history.starts ?? [...inherited, ...backups], {
+      ...archive,
+      replayFailures,
+    });
     for (const added of during) this.add(added);
   }
 

@@ -58,7 +58,9 @@ export async function recordSnapshot(
   );
   // B1: the donor may have had transactions that were never acknowledged.
   if (!(await isSettled(job, { source, manifest })))
-    throw unusable('it contains transactions that a failover has discarded, or its donor differs from the primary');
+    throw unusable(
+      'it contains transactions that a failover has discarded, or its donor differs from the primary',
+    );
   await store.put(snapshotKey(timeline, task.id), asJson(manifest), { signal });
   return manifest;
 }

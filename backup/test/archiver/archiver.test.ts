@@ -10,9 +10,9 @@ import { ArchiveHealth, NO_STATE } from '../../src/archiver/health.ts';
 import { writeMarker } from '../../src/archiver/markers.ts';
 import { Merger } from '../../src/archiver/merger.ts';
 import { Tail } from '../../src/archiver/tail.ts';
+import { planRestore } from '../../src/restore/plan.ts';
 import { StoreError } from '../../src/store/store.ts';
 import { aMember, aStore, commitMsOf, download, FOLDER, gtids, WRITER } from './an-archive.ts';
-import { planRestore } from '../../src/restore/plan.ts';
 
 const TIMES = { upkeepMs: 40, eagerMs: 10, retryMs: 10 };
 const text = (numbers) => String(gtids(numbers));
@@ -320,7 +320,8 @@ test('a backup with discarded transactions is not continued, and a new one is ne
 test('after an upgrade, the recoverable period begins with a backup of the new series', async (t) => {
   const [store, member] = [aStore(t), aMember(t).commit(1, 2, 3)];
   const backups = [{ ...backupOf('1', 1), series: '8.4' }];
-  const reportOf = (state) => new ArchiveHealth(0, 500).report(state, { nowMs: 0, purged: EMPTY_GTIDS });
+  const reportOf = (state) =>
+    new ArchiveHealth(0, 500).report(state, { nowMs: 0, purged: EMPTY_GTIDS });
   await running(member, store, { backups, series: '9.7' }, async ({ until }) => {
     const before = reportOf(await until((it) => it.survey && it.archived === text('1-3')));
     assert.deepEqual([before.windows, before.backupNeeded], [[], 'Upgraded']);

@@ -6,5 +6,8 @@ import type { BoxLayout } from '@radondb/box';
 /** What the primaries of stopped local clusters could not archive. */
 export async function archiveWarnings({ clusters }: BoxLayout): Promise<string[]> {
   const files = glob(`*/members/*/${ARCHIVE_INCOMPLETE_FILE}`, { cwd: clusters });
-  return await Array.fromAsync(files, async (it) => `Warning: ${await readFile(join(clusters, it))}`);
+  const warnings: string[] = [];
+  for await (const file of files)
+    warnings.push(`Warning: ${await readFile(join(clusters, file), 'utf8')}`);
+  return warnings;
 }

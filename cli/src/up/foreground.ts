@@ -2,12 +2,12 @@ import type { Manifest, MysqlCluster } from '@radondb/api';
 import { type Box, type BoxLayout, commandName, reasonsNotReady, startBox } from '@radondb/box';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
+import { archiveWarnings } from './archive-warnings.ts';
 import { createFailureMemory } from './failure-memory.ts';
 import { mysqldErrors } from './mysqld-errors.ts';
 import { progressText } from './progress-text.ts';
 import { areReady, type Reporter } from './reporter.ts';
 import { onStopSignals } from './stop-signals.ts';
-import { archiveWarnings } from './archive-warnings.ts';
 
 /** The live table is a second's work for a person's eye. */
 const SHOW_EVERY_MS = 250;

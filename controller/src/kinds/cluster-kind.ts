@@ -13,10 +13,10 @@ import { SWEEP_EVENT_REASONS } from './accounts/sweep/describe.ts';
 import { AccountSweeps } from './accounts/sweep/sweeps.ts';
 import { ClusterBackups } from './backup/cluster-backups.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';
+import { reportIncompleteArchives } from './cluster/archive-events.ts';
 import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
 import type { Kind } from './kind.ts';
 import { backupsOf, changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
-import { reportIncompleteArchives } from './cluster/archive-events.ts';
 
 const CHILDREN: readonly Resource[] = [
   resources.STATEFUL_SETS,

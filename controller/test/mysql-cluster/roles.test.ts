@@ -68,7 +68,11 @@ test('elections avoid a voter for as long as its rows are known to differ', asyn
   assert.deepEqual(told(world), { preferred: [], nonPromotable: ['demo-2'], differing });
   failOver(world, 'demo-2');
   await pass(world, 3);
-  assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [], differing }, 'it may be right');
+  assert.deepEqual(
+    told(world),
+    { preferred: ['demo-2'], nonPromotable: [], differing },
+    'it may be right',
+  );
   found([]);
   await pass(world, 3);
   assert.deepEqual(told(world), { preferred: ['demo-2'], nonPromotable: [] });

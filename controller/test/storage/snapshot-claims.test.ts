@@ -2,9 +2,10 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { clusterLabels } from '@radondb/api';
 import {
-  BACKUPS, MYSQL_CLUSTERS,
+  BACKUPS,
   PERSISTENT_VOLUME_CLAIMS as CLAIMS,
   CONFIG_MAPS,
+  MYSQL_CLUSTERS,
   PODS,
   SECRETS,
   STATEFUL_SETS,

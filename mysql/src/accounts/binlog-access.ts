@@ -5,6 +5,7 @@
  * because it would let a consumer acknowledge commits.
  */
 
+import { OPERATOR_SCHEMA } from '@radondb/api/v1';
 import { isMigratedFor } from './migrated-owner.ts';
 import { observeAccounts, type WriteSession } from './observe.ts';
 import { nameOf, parseListed } from './parse-rows.ts';
@@ -30,6 +31,12 @@ export function binlogGrants(declared: readonly Grant[]): readonly Grant[] {
   const readsAll = declared.some((it) => it.scope.kind === 'global' && it.privilege === 'SELECT');
   return [
     { scope: { kind: 'global' }, privilege: 'REPLICATION CLIENT', column: null },
+    // Every change of primary logs a row of it, and Maxwell stops at a table that it cannot see.
+    {
+      scope: { kind: 'table', schema: OPERATOR_SCHEMA, table: 'epoch' },
+      privilege: 'SELECT',
+      column: null,
+    },
     ...(readsAll ? GRANT_TABLES : [ENTITLEMENT]).map(
       (table): Grant => ({
         scope: { kind: 'table', schema: 'mysql', table },
@@ -45,16 +52,17 @@ export function binlogGrants(declared: readonly Grant[]): readonly Grant[] {
  * interrupted withdrawal is repeated. REPLICATION CLIENT stays, since it may have been declared.
  */
 export function planBinlogWithdrawal({ name, grants }: ObservedAccount): readonly Statement[] {
-  const on = (table: string): readonly Grant[] =>
+  const on = (table: string, schema = 'mysql'): readonly Grant[] =>
     grants.filter(
       ({ scope, privilege }) =>
         scope.kind === 'table' &&
-        scope.schema === 'mysql' &&
+        scope.schema === schema &&
         scope.table === table &&
         privilege === 'SELECT',
     );
   if (on(ENTITLEMENT).length === 0) return [];
-  return GRANT_TABLES.flatMap(on).map(({ scope, ...privilege }) => ({
+  const added = [...on('epoch', OPERATOR_SCHEMA), ...GRANT_TABLES.flatMap((it) => on(it))];
+  return added.map(({ scope, ...privilege }) => ({
     do: 'revoke',
     account: name,
     scope,

@@ -4,8 +4,9 @@ import { rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
-import { EMPTY_GTIDS, parseGtidSet, subtractGtids, unionGtids } from '@radondb/api/gtid';
-import { readArchive } from '../../../backup/src/archiver/catalog.ts';
+import { EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
+import { followArchive } from '../../../backup/src/archiver/chain.ts';
+import { TimelineReader } from '../../../backup/src/archiver/timeline-reader.ts';
 import { openStore } from '../../../backup/src/store/open-store.ts';
 import { kubectlOf } from '../../support/demo-kubectl.ts';
 import { findRealMysqld } from '../../support/mysqld-sandbox.ts';
@@ -22,7 +23,8 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
   const up = () => demo.ok('up', '--detach', '--timeout', '180s');
   const scale = (replicas: number) => kubectl('scale', 'myc/demo', `--replicas=${replicas}`);
   const stored = async () => JSON.parse(await kubectl('get', 'myc/demo', '-o=json')).status;
-  const condition = async (type: string) => (await stored()).conditions.find((it) => it.type === type);
+  const condition = async (type: string) =>
+    (await stored()).conditions.find((it) => it.type === type);
   async function hibernate() {
     await scale(0);
     const isOver = async () => (await condition('Ready')).reason === 'Hibernated';
@@ -55,8 +57,14 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     await writer.writes(20);
     await stop();
     await writer.close();
-    const { spans } = await readArchive(await openStore(store, { volumeDir }), `default/demo/${clusterId}/`);
-    assert.equal(String(subtractGtids(seen, unionGtids(...spans.map((it) => it.gtids)))), '');
+    const reader = new TimelineReader(await openStore(store, { volumeDir }));
+    const { backups, archive } = await reader.own({
+      namespace: 'default',
+      name: 'demo',
+      clusterId,
+    });
+    const { reached } = followArchive(parseGtidSet(backups[0].gtids), archive);
+    assert.equal(String(subtractGtids(seen, reached)), '');
   }
 
   /** @returns a GTID that cannot be archived, and the result of `stop` */

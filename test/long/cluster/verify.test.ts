@@ -146,7 +146,10 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     const kubectl = await kubectlOf(demo);
     const donorOfBackup = async () => {
       await demo.ok('backup', 'create', 'demo', '--no-verify');
-      const newest = ['--sort-by=.metadata.creationTimestamp', '-o=jsonpath={.items[-1].status.donor}'];
+      const newest = [
+        '--sort-by=.metadata.creationTimestamp',
+        '-o=jsonpath={.items[-1].status.donor}',
+      ];
       return await kubectl('get', 'backups', ...newest);
     };
     const restart = async () =>

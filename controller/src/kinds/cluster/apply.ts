@@ -305,7 +305,11 @@ async function switchover(
   if (target === null) return;
   try {
     // Without a goal it is the last step of a rollout, which an upgrade has allowed.
-    const order = { to: goal?.to ?? to ?? null, timeoutMs: SWITCHOVER_MS, allowsNewerSeries: !goal };
+    const order = {
+      to: goal?.to ?? to ?? null,
+      timeoutMs: SWITCHOVER_MS,
+      allowsNewerSeries: !goal,
+    };
     await deps.members.switchover(target, order, { signal, timeoutMs: SWITCHOVER_MS + 2_000 });
   } catch (error) {
     signal.throwIfAborted();

@@ -6,7 +6,10 @@ import { EVENT_REASONS } from './actions.ts';
 
 const PREFIX = `${ARCHIVE_INCOMPLETE}: `;
 
-export function reportIncompleteArchives(pods: Source<KubeObject>, events: EventRecorder<string>): void {
+export function reportIncompleteArchives(
+  pods: Source<KubeObject>,
+  events: EventRecorder<string>,
+): void {
   pods.onEvent(({ type, object: pod }) => {
     if (type !== 'deleted') return;
     const { containerStatuses } = recordOf(pod['status']);

@@ -1,6 +1,7 @@
 /** Which pod is restarted next, of voters and readers together. Pure. */
 
 import type { MysqlCluster } from '@radondb/api';
+import { matchesPrimary, rankOf } from '@radondb/api/agent-protocol';
 import { type ClusterView, refusesLogins, viewCluster } from '@radondb/api/status';
 import { type Kept, namesOf } from './kept.ts';
 import { awaitsCopy } from './migration/plan.ts';
@@ -9,9 +10,8 @@ import type { ObjectsPlan } from './plan-objects.ts';
 import type { PodFacts } from './pod-facts.ts';
 import type { ClusterModel } from './resources/model.ts';
 import { nextReaderStep, nextRolloutStep, type RolloutStep } from './rollout.ts';
-import { coldTargets, describeWarming, WARM_LIMIT_MS } from './warm-target.ts';
-import { matchesPrimary, rankOf } from '@radondb/api/agent-protocol';
 import { whyNoneMatches } from './verify/differing.ts';
+import { coldTargets, describeWarming, WARM_LIMIT_MS } from './warm-target.ts';
 
 /** Readers first: what does not start shows where no write depends on it. Then voters, whatever readers do. */
 export function planRollout(options: {

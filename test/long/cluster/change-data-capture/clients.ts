@@ -117,6 +117,18 @@ export async function startPython({ folder, block }, position: string) {
   return consume(folder, 'mysql-replication', command, { env });
 }
 
+export async function startGoMysql({ folder, block, run }, position: string) {
+  const settings = `package main
+import ("crypto/tls"; "crypto/x509"; "time"; "github.com/go-mysql-org/go-mysql/replication")
+func settings(ca *x509.CertPool) replication.BinlogSyncerConfig {
+${block('go-mysql', 'go')}return config
+}`;
+  await writeFile(join(folder, 'guide.go'), settings);
+  const env = { FROM: join(import.meta.dirname, 'go-mysql'), CGO_ENABLED: '0' };
+  succeeded(await run('cp "$FROM"/* .; go build -buildvcs=false -o follow', env));
+  return consume(folder, 'go-mysql', ['./follow', position]);
+}
+
 /** A mysqld without an agent that loads a dump and then replicates from the endpoint. */
 export async function startReplica({ folder, installation, block, run }, options: string[] = []) {
   const settings = [...block('MySQL replica', 'ini').matchAll(/^(\w+) = (.+)$/gm)];

@@ -10,7 +10,9 @@ import { guide } from './clients.ts';
 
 /** Writes the guide's manifests to a file in `folder`, after `change` has seen the cluster's spec. */
 export async function writeManifests(folder: string, change, schema = 'shop'): Promise<string> {
-  const text = `${guide('Enable the endpoint', 'yaml')}---\n${guide('gh-ost', 'yaml')}`;
+  const text = ['Enable the endpoint', 'gh-ost', 'Maxwell']
+    .map((it) => guide(it, 'yaml'))
+    .join('---\n');
   const objects = parseAllDocuments(text.replaceAll('shop', schema)).map((it) => it.toJS());
   change(objects[0].spec);
   const file = join(folder, 'cluster.yaml');

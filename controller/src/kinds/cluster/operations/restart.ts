@@ -1,10 +1,10 @@
 /** Restarts of all members or of one. The rollout performs them; these operations track it. Pure. */
 import type { MysqlCluster, OperationRequest, OperationStatus } from '@radondb/api';
 import { describeStep } from '../rollout.ts';
+import { whyNoneMatches } from '../verify/differing.ts';
 import { commonRefusal, mayChangePrimary, suspended } from './checks.ts';
 import type { Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
-import { whyNoneMatches } from '../verify/differing.ts';
 
 export const restart: Operation<RequestOf<'restart'>> = {
   action: 'Restart',

@@ -7,11 +7,11 @@ import { MemberError } from '@radondb/agent-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
 import { loginsRefused, refusesLogins } from '@radondb/api/status';
 import { storedStatus } from '../status/part.ts';
+import { whyNoneMatches } from '../verify/differing.ts';
 import { coldTargets, describeWarming } from '../warm-target.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
 import { ended, saying } from './record.ts';
-import { whyNoneMatches } from '../verify/differing.ts';
 
 type Request = RequestOf<'switchover'>;
 

@@ -90,6 +90,7 @@ export function haSettings(model: ClusterModel): HaSettings {
     ...(model.readOnly && { readOnly: true }),
     ...(binlogRetention && { binlogRetention }),
     ...(model.binlogEndpoint && { binlogEndpoint: true }),
+    ...(model.singleConsumerAccounts && { singleConsumerAccounts: model.singleConsumerAccounts }),
     ...(election && { election }),
     ...(autoscale && { autoscale }),
   };
@@ -118,6 +119,7 @@ export function restartConfig(model: ClusterModel): unknown {
     readOnly: _readOnly,
     binlogRetention: _p,
     binlogEndpoint: _endpoint,
+    singleConsumerAccounts: _single,
     election: _e,
     autoscale: _a,
     sites: _s,

@@ -108,6 +108,7 @@ export function modelOf(options: {
     warmReplicas: spec.ha.warmReplicas ?? versionedDefaults(kept.defaultsVersion).warmReplicas,
     binlogRetention: binlogRetentionOf(spec, kept.defaultsVersion),
     binlogEndpoint: spec.binlog?.endpoint === true,
+    singleConsumerAccounts: spec.binlog?.singleConsumerAccounts,
     routing: spec.routing,
     networkPolicy: spec.networkPolicy,
     initSql: spec.initSql,

@@ -73,6 +73,7 @@ export interface ClusterModel {
   /** Null: binlogs are never purged. */
   readonly binlogRetention: BinlogRetention | null;
   readonly binlogEndpoint?: boolean;
+  readonly singleConsumerAccounts?: readonly string[] | undefined;
   readonly election?: ElectionSettings | undefined;
   readonly autoscale?: AutoscaleSettings | undefined;
   readonly routing: CompleteMysqlClusterSpec['routing'];

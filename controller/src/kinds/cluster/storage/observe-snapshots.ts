@@ -9,6 +9,7 @@ import {
   seriesOf,
   statefulSetName,
 } from '@radondb/api';
+import { matchesPrimary } from '@radondb/api/agent-protocol';
 import { snapshotName } from '@radondb/api/backup';
 import { type Backup, DEFAULT_BACKUP_MAX_AGE, DEFAULT_STORAGE_SIZE } from '@radondb/api/v1';
 import {
@@ -24,10 +25,9 @@ import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, VOLUME_SNAPSHOTS } from '@radondb/kube/resources';
 import { isUsable, type StoredBackup } from '../../stored-backups.ts';
 import type { Observation } from '../observation.ts';
+import { differingMembers } from '../verify/differing.ts';
 import { roomFor } from './fit.ts';
 import { bytesOf, sizeText } from './volume.ts';
-import { matchesPrimary } from '@radondb/api/agent-protocol';
-import { differingMembers } from '../verify/differing.ts';
 
 interface Readers {
   readonly read: (resource: Resource, name: ObjectName) => KubeObject | undefined;
