@@ -67,7 +67,7 @@ test('consumers get every row through switchovers and a crash', { skip }, async 
   for (const step of [switchover, switchover, crash]) {
     await step();
     await delivered();
-    await demo.whole();
+    await demo.eventually('all members', async () => (await demo.status()).readyMembers === '3/3');
   }
   await writer.close();
   await demo.sql('INSERT INTO steady VALUES (-1)');

@@ -86,16 +86,19 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     assert.equal(String(subtractGtids(parseGtidSet(gtid), parseGtidSet(named))), '', message);
   }
 
-  before(async () => {
+  async function start(spec: object) {
     demo = new DemoCluster();
     volumeDir = join(demo.data, 'backups');
     await startWithBackup(demo, {
-      replicas: 3,
       storage: { reclaimPolicy: 'Delete' },
       backup: { automatic: false, store, archive: { interval: '1m' } },
-      bootstrap: { restore: { optional: true } },
+      ...spec,
     });
     kubectl = await kubectlOf(demo);
+  }
+
+  before(async () => {
+ await start({ replicas: 3, bootstrap: { restore: { optional: true } } });
     await demo.whole();
   });
   afterEach(async (t) => {
@@ -142,5 +145,11 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     await demo.eventually('the restore', isRestored, 120_000);
     await demo.whole();
     writer.assertStored(await demo.sql('SELECT n FROM steady'));
+  });
+
+  it('of a single member finishes the archive', async (t) => {
+    await demo.close();
+    await start({ replicas: 1 });
+    await assertArchivedBy(t, hibernate);
   });
 });

@@ -41,6 +41,10 @@ test('an upgrade waits for its precheck and a backup, and costs one switchover',
     `switchover: ${after.failovers[0].unavailableMs} ms, longest stall: ${longestStallMs} ms`,
   );
   await assert.rejects(patch(version('8.4')), /cannot be downgraded/);
+  const isRequested = (status) => status.backupRequest?.reason === 'Upgraded';
+  assert.deepEqual((await until('a request for a backup', isRequested)).recoverable, []);
+  await demo.ok('backup', 'create', 'demo', '--no-verify');
+  await until('a recoverable period', (it) => it.recoverable.length === 1 && !isRequested(it));
   await cluster.checkWrites();
 });
 
