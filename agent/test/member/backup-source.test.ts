@@ -6,7 +6,11 @@ import { checkBackup } from '../../src/member/backup-source.ts';
 test('a copy is not published if its donor has been found to differ meanwhile', async () => {
   const context = {
     config: { clusterId: 'c', member: 'a', peers: [], election: { differing: ['a', 'b'] } },
-    server: { state: 'up', generation: 1, sql: { content: async () => ({ executed: gtids('1') }) } },
+    server: {
+      state: 'up',
+      generation: 1,
+      sql: { content: async () => ({ executed: gtids('1') }) },
+    },
     memory: { primary: { serving: { epoch: 1, generation: 1 }, waitsFor: 0 } },
     cluster: { state: { epoch: 1, phase: 'open', lineage: [{ epoch: 1, primary: 'a' }] } },
     lease: { valid: true },

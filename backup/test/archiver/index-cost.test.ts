@@ -159,7 +159,9 @@ test('a timeline is restored and searched through the summaries of its parent', 
     const archive = await new ArchiveIndex(store, target.timeline, { limits }).read();
     return (await historyReader(store, child, {})(archive)).inherited;
   };
-  assert.deepEqual(await inherited(), [{ gtids: upTo(155), consistentAtMs: commitMsOf(501), series: '9.7' }]);
+  assert.deepEqual(await inherited(), [
+    { gtids: upTo(155), consistentAtMs: commitMsOf(501), series: '9.7' },
+  ]);
   await store.delete(keyOf(77));
   assert.deepEqual(await inherited(), []);
 });

@@ -98,7 +98,7 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
   }
 
   before(async () => {
- await start({ replicas: 3, bootstrap: { restore: { optional: true } } });
+    await start({ replicas: 3, bootstrap: { restore: { optional: true } } });
     await demo.whole();
   });
   afterEach(async (t) => {

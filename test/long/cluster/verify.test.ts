@@ -155,7 +155,12 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     const restart = async () =>
       (await demo.status()).operations.find(({ operation }) => operation === 'restart');
     const { primary } = await demo.status();
-    const rows = await demo.sql('SELECT * FROM tag ORDER BY id');
+    const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
+    await admin.query('SET sql_log_bin = 0');
+    await admin.query('UPDATE ledger.account SET flag = 9 WHERE id = 150');
+    admin.destroy();
+    await demo.run('verify', 'demo', '--load', '100');
+    await becomes('RowsDiffer');
     assert.equal(await donorOfBackup(), primary);
 
     await kubectl('annotate', 'myc', 'demo', 'radondb.com/restart=r1');
@@ -166,7 +171,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await demo.ok('rebuild', 'demo', rebuilt);
     await demo.eventually('the restart', async () => (await restart()).state === 'Done', 180_000);
     assert.equal((await demo.status()).primary, rebuilt);
-    assert.equal(await demo.sql('SELECT * FROM tag ORDER BY id'), rows);
+    assert.equal(await demo.sql('SELECT flag FROM ledger.account WHERE id = 150'), '9');
     assert.equal(await donorOfBackup(), primary);
   });
 });

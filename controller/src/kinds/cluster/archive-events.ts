@@ -17,7 +17,7 @@ export function reportIncompleteArchives(
       const { message } = recordOf(recordOf(recordOf(status)['state'])['terminated']);
       if (typeof message !== 'string' || !message.startsWith(PREFIX)) continue;
       const [reason, note] = [EVENT_REASONS.archiveIncomplete, message.slice(PREFIX.length)];
-      events.record({ regarding: pod, type: 'Warning', reason, action: 'Archive', note });
+      events.record({ regarding: pod, type: 'Warning', reason, action: 'Backup', note });
     }
   });
 }
