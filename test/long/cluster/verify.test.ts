@@ -15,7 +15,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
   let demo: DemoCluster;
   let connect: () => Promise<mysql.Connection>;
   before(async () => {
-    demo = new DemoCluster();
+    demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
     await demo.ok('up', '--detach', '--timeout', '180s');
     const { host, port, user, password, database } = await demo.login();
     connect = async () =>
