@@ -4,7 +4,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createPeerClient, type PeerClient, type TlsFiles } from '@radondb/agent-client';
 import type { Finding } from '@radondb/api';
-import { drainTimeMs } from '@radondb/api/agent-protocol';
+import { ARCHIVE_INCOMPLETE_FILE, drainTimeMs } from '@radondb/api/agent-protocol';
 import type { Raft } from '@radondb/raft';
 import { type Clock, type Logger, Supervisor, type Task } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
@@ -38,6 +38,7 @@ import { backlogField, sampleBacklog } from './member/backlog-sampler.ts';
 import { holdsNow, type MemberContext } from './member/context.ts';
 import { describeHealth } from './member/describe.ts';
 import { prepareToLeave } from './member/hand-over.ts';
+import { LastUpload } from './member/last-upload.ts';
 import { Member } from './member/member.ts';
 import { Membership } from './member/membership.ts';
 import { MemberMemory } from './member/memory.ts';
@@ -111,6 +112,7 @@ export class Agent {
   readonly #routes = new RouteTable();
   readonly #absence = new Absence();
   #proxies: Proxies | null = null;
+  #lastUpload: LastUpload | null = null;
   #isStopping = false;
 
   constructor(parts: AgentParts) {
@@ -194,6 +196,7 @@ export class Agent {
       tasks: () => this.#supervisor.statuses(),
       reported: () => ({
         ...this.#taskHost.reported(),
+        ...(this.#lastUpload?.report && { archive: this.#lastUpload.report }),
         verify: this.#verifier.report(),
         tls: this.#tlsReloader.report,
       }),
@@ -245,6 +248,7 @@ export class Agent {
     const proxies = await startProxies(context, { routes: this.#routes, hosts });
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
+    await rm(join(config.directory, ARCHIVE_INCOMPLETE_FILE), { force: true });
     log.info({ pid: process.pid, raftId: config.raftId }, 'agent started');
     const standstills = watchStandstills(log);
     const refresh = setInterval(() => this.#refresh(), REFRESH_MS);
@@ -272,8 +276,11 @@ export class Agent {
 
   /** Switches over if asked and possible, then stops mysqld without releasing a commit in doubt. */
   async stop(switchover: boolean): Promise<void> {
-    const { cluster, config } = this.#parts;
+    const { cluster, config, identity } = this.#parts;
+    const { archived = '' } = this.#taskHost.reported().archive ?? {};
+    this.#context.memory.leaving = true;
     if (switchover) await prepareToLeave(this.#context, this.#member);
+    else this.#coordinator.retire();
     // The connections of background tasks would delay a clean shutdown of mysqld.
     this.#isStopping = true;
     this.#supervisor.roleChanged();
@@ -281,7 +288,14 @@ export class Agent {
     const goesOn = config.failover.enabled && cluster.state.config.voters.length > 2;
     // Clients that are routed to a primary elsewhere are closed between two statements.
     const proxies = switchover ? Object.values(this.#proxies ?? {}) : [];
-    await Promise.all([drainAll(proxies), this.#member.stop(switchover && goesOn)]);
+    const upload = new LastUpload(this.#context, Boolean(identity && !identity.isLocal));
+    this.#lastUpload = upload;
+    let uploaded = Promise.resolve();
+    const onClosed = (): void => {
+      uploaded = upload.run(archived);
+    };
+    await Promise.all([drainAll(proxies), this.#member.stop(switchover && goesOn, onClosed)]);
+    await uploaded;
   }
 
   /** The invariants depend on these loops, so the agent must not outlive any of them. */

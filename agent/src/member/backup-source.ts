@@ -6,6 +6,7 @@ import {
   type BackupDonor,
   type BackupDonorRequest,
   DONOR_WAIT_MS,
+  matchesPrimary,
 } from '@radondb/api/agent-protocol';
 import {
   EMPTY_GTIDS,
@@ -47,8 +48,10 @@ export async function offerDonor(
     const cause = 'some members have not reported that they can read format 2';
     context.log.warn({ members }, `the backup uses format 1 and cannot resume, because ${cause}`);
   }
+  const differing = config.election?.differing ?? [];
+  const matching = voters.filter((it) => matchesPrimary(differing, config.member, it));
   const replica = chooseDonor(
-    withoutNoOps(context, healthOf(context, voters)),
+    withoutNoOps(context, healthOf(context, matching)),
     cluster.state.series,
   );
   if (replica !== null) {
@@ -73,9 +76,14 @@ export async function checkBackup(
   const primaryship = requirePrimary(context, clusterId);
   const watermark = await readWatermark(context);
   const isSameEpoch = requirePrimary(context, clusterId).epoch === primaryship.epoch;
+  // A comparison can end while the donor is being copied.
+  const { member, election } = context.config;
+  const differs = donor !== member && election?.differing?.includes(donor) === true;
   return {
-    verdict: settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
-    donorNeeded: donor === context.config.member && isBeingCloned(context),
+    verdict: differs
+      ? 'void'
+      : settlement(parseGtidSet(gtids), isSameEpoch ? watermark : null, primaryship),
+    donorNeeded: donor === member && isBeingCloned(context),
   };
 }
 

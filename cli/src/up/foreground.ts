@@ -2,6 +2,7 @@ import type { Manifest, MysqlCluster } from '@radondb/api';
 import { type Box, type BoxLayout, commandName, reasonsNotReady, startBox } from '@radondb/box';
 import type { Context } from '../context.ts';
 import { EXIT } from '../exit-codes.ts';
+import { archiveWarnings } from './archive-warnings.ts';
 import { createFailureMemory } from './failure-memory.ts';
 import { mysqldErrors } from './mysqld-errors.ts';
 import { progressText } from './progress-text.ts';
@@ -83,6 +84,7 @@ export async function runForeground(context: Context, options: RunOptions): Prom
     show.call();
     await stopped;
     await box.stop();
+    for (const warning of await archiveWarnings(layout)) reporter.note(warning);
     reporter.note(`Stopped. The data is kept: "${commandName()} up" starts it again.`);
     return isReady ? EXIT.ok : EXIT.interrupted;
   } catch (error) {

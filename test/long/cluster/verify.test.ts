@@ -15,7 +15,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
   let demo: DemoCluster;
   let connect: () => Promise<mysql.Connection>;
   before(async () => {
-    demo = new DemoCluster();
+    demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
     await demo.ok('up', '--detach', '--timeout', '180s');
     const { host, port, user, password, database } = await demo.login();
     connect = async () =>
@@ -140,5 +140,38 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
       (await differences()).map(({ member, object }) => `${member} ${object}`),
       (await demo.replicas()).map((member) => `${member} app.tag`),
     );
+  });
+
+  it('backs up the primary and holds its restart, until a replica is rebuilt', async () => {
+    const kubectl = await kubectlOf(demo);
+    const donorOfBackup = async () => {
+      await demo.ok('backup', 'create', 'demo', '--no-verify');
+      const newest = [
+        '--sort-by=.metadata.creationTimestamp',
+        '-o=jsonpath={.items[-1].status.donor}',
+      ];
+      return await kubectl('get', 'backups', ...newest);
+    };
+    const restart = async () =>
+      (await demo.status()).operations.find(({ operation }) => operation === 'restart');
+    const { primary } = await demo.status();
+    const admin = await adminOf(demo, primary, (await demo.member(primary)).local.mysqlAddress);
+    await admin.query('SET sql_log_bin = 0');
+    await admin.query('UPDATE ledger.account SET flag = 9 WHERE id = 150');
+    admin.destroy();
+    await demo.run('verify', 'demo', '--load', '100');
+    await becomes('RowsDiffer');
+    assert.equal(await donorOfBackup(), primary);
+
+    await kubectl('annotate', 'myc', 'demo', 'radondb.com/restart=r1');
+    const waits = async () => /radondb rebuild demo/.test((await restart())?.message);
+    await demo.eventually('the restart waits', waits, 180_000);
+    assert.equal((await demo.status()).primary, primary);
+    const [, rebuilt] = await demo.replicas();
+    await demo.ok('rebuild', 'demo', rebuilt);
+    await demo.eventually('the restart', async () => (await restart()).state === 'Done', 180_000);
+    assert.equal((await demo.status()).primary, rebuilt);
+    assert.equal(await demo.sql('SELECT flag FROM ledger.account WHERE id = 150'), '9');
+    assert.equal(await donorOfBackup(), primary);
   });
 });

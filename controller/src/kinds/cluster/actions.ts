@@ -85,6 +85,8 @@ export const EVENT_REASONS = Object.freeze({
   /** A change waits for the maintenance window, or has stopped waiting. */
   maintenanceDeferred: 'MaintenanceDeferred',
   maintenanceStarted: 'MaintenanceStarted',
+  /** A primary has stopped before the archive had its last transactions. It regards the pod. */
+  archiveIncomplete: 'ArchiveIncomplete',
   /** A row comparison has found a difference. */
   membersDiffer: 'MembersDiffer',
   /** A non-promotable voter is the primary. */
@@ -187,6 +189,8 @@ export type Action =
   | {
       readonly do: 'switchover';
       readonly from: string;
+      /** Without a goal: the target, if some voters must not take over. */
+      readonly to?: string;
       /** Absent: to any member, so that `from` can be restarted. A null `to` is the best one. */
       readonly goal?: { readonly to: string | null; readonly why: string };
     }

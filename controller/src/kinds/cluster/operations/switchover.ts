@@ -7,6 +7,7 @@ import { MemberError } from '@radondb/agent-client';
 import type { FailoverRecord, OperationStatus } from '@radondb/api';
 import { loginsRefused, refusesLogins } from '@radondb/api/status';
 import { storedStatus } from '../status/part.ts';
+import { whyNoneMatches } from '../verify/differing.ts';
 import { coldTargets, describeWarming } from '../warm-target.ts';
 import { again, commonRefusal, mayChangePrimary } from './checks.ts';
 import type { CallContext, Operation, OperationsInput, RequestOf } from './operation.ts';
@@ -97,7 +98,8 @@ function refusal(member: string | null, input: OperationsInput): string | null {
   // The primary's agent may be an earlier version, which does not check this.
   if (targets.every((name) => refusesLogins(view, name)))
     return `Cannot switch over: ${loginsRefused(view, targets)?.message}`;
-  return null;
+  const differs = member === null ? whyNoneMatches(input, log.primary, view.readyVoters) : null;
+  return differs && `Cannot choose a member: ${differs}.`;
 }
 
 async function send(

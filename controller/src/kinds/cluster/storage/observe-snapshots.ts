@@ -2,12 +2,14 @@
 import {
   claimName,
   type MysqlCluster,
+  type MysqlClusterStatus,
   parseDurationMs,
   readersSetName,
   recordOf,
   seriesOf,
   statefulSetName,
 } from '@radondb/api';
+import { matchesPrimary } from '@radondb/api/agent-protocol';
 import { snapshotName } from '@radondb/api/backup';
 import { type Backup, DEFAULT_BACKUP_MAX_AGE, DEFAULT_STORAGE_SIZE } from '@radondb/api/v1';
 import {
@@ -23,6 +25,7 @@ import { objectKey } from '@radondb/kube/clusters';
 import { BACKUPS, VOLUME_SNAPSHOTS } from '@radondb/kube/resources';
 import { isUsable, type StoredBackup } from '../../stored-backups.ts';
 import type { Observation } from '../observation.ts';
+import { differingMembers } from '../verify/differing.ts';
 import { roomFor } from './fit.ts';
 import { bytesOf, sizeText } from './volume.ts';
 
@@ -88,13 +91,15 @@ export async function readSnapshotStatus(
 const SEED_MAX_AGE_MS = parseDurationMs(DEFAULT_BACKUP_MAX_AGE);
 
 function seedOf({ cluster, objects, nowMs }: Observation, backups: readonly StoredBackup[]): Found {
-  const { clusterId, mysqlVersion, upgrade } = (cluster as unknown as MysqlCluster).status ?? {};
+  const stored = (cluster as unknown as MysqlCluster).status ?? {};
+  const { clusterId, mysqlVersion, upgrade } = stored;
   const { status } =
     backups.findLast(
       (it) =>
         isUsable(it) &&
         it.status?.snapshot !== undefined &&
         it.status.timeline === clusterId &&
+        !mayDiffer(it.status, stored) &&
         seriesOf(it.status.mysqlVersion) === mysqlVersion &&
         nowMs - Date.parse(it.status.consistentAt ?? '') < SEED_MAX_AGE_MS,
     ) ?? {};
@@ -103,4 +108,16 @@ function seedOf({ cluster, objects, nowMs }: Observation, backups: readonly Stor
   // A claim that has been replaced since says nothing about the snapshot's class and size.
   const isSame = Date.parse(claim?.metadata.creationTimestamp ?? '') <= Date.parse(startedAt);
   return snapshot && isSame && upgrade === undefined ? { seed: { ...snapshot, donor } } : {};
+}
+
+/** A rebuild clears the donor's differences, but its earlier snapshots still have them. */
+function mayDiffer(
+  { donor = '', startedAt = '' }: NonNullable<Backup['status']>,
+  status: MysqlClusterStatus,
+): boolean {
+  const wasRebuilt = (status.operations ?? []).some(
+    ({ operation, member, finishedAt = '' }) =>
+      operation === 'rebuild' && member === donor && Date.parse(finishedAt) > Date.parse(startedAt),
+  );
+  return wasRebuilt || !matchesPrimary(differingMembers(status), status.primary ?? '', donor);
 }
