@@ -9,16 +9,22 @@ import { stoppedCluster } from './stopped-cluster.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 /** Runs `radondb switchover` where the agents would accept it and the controller refuses it. */
-async function switchOver(t, { spec = {}, status = {} }) {
+async function switchOver(t, { spec = {}, status = {}, state = 'Refused', isKube = false }) {
   const data = temporaryFolder(t);
   await stoppedCluster(data);
   const layout = boxLayout(data);
   const metadata = { name: 'demo', namespace: 'default', uid: 'u', resourceVersion: '1' };
   const cluster = { apiVersion: 'radondb.com/v1', kind: 'MysqlCluster', metadata, spec, status };
   const asked = [];
+  // The status shows a switchover only at the third look after it.
+  let staleLooks = 3;
+  const progress = () =>
+    asked.length > 0 && --staleLooks <= 0
+      ? { primary: 'demo-1', epoch: 2 }
+      : { primary: 'demo-0', epoch: 1 };
   const control = await serveControl(layout, {
     info: () => ({}),
-    clusters: () => [cluster],
+    clusters: () => [{ ...cluster, status: { ...status, ...progress() } }],
     switchover: () => {
       asked.push('agents');
       return { from: 'demo-0', to: 'demo-1', epoch: 2, writesShutMs: 50 };
@@ -29,13 +35,14 @@ async function switchOver(t, { spec = {}, status = {} }) {
     if (method === 'PATCH') {
       asked.push('controller');
       const id = /\d{4}-[\dT:.-]+Z-[\da-f]{6}/.exec(body)[0];
-      operations = [{ operation: 'switchover', id, state: 'Refused', message: 'Not now.' }];
+      operations = [{ operation: 'switchover', id, state, epoch: 2, message: 'Not now.' }];
     }
-    return [200, { ...cluster, status: { operations } }];
+    return [200, { ...cluster, status: { operations, ...(isKube && progress()) } }];
   });
   copyFileSync(kubeconfig, layout.kubeconfig);
   try {
-    return { ...(await runCli(['switchover', 'demo', '--data', data])), asked };
+    const place = isKube ? ['--kubeconfig', kubeconfig] : ['--data', data];
+    return { ...(await runCli(['switchover', 'demo', ...place])), asked, staleLooks };
   } finally {
     await control.close();
   }
@@ -66,5 +73,17 @@ for (const [when, cluster] of Object.entries({
     assert.deepEqual(asked, ['controller']);
     assert.match(err, /refused, nothing was changed. Not now/);
     assert.notEqual(code, 0);
+  });
+}
+
+for (const [how, cluster] of Object.entries({
+  'by the agents': {},
+  'by the local controller': { spec: { primary: {} }, state: 'Done' },
+  'in Kubernetes': { isKube: true, state: 'Done' },
+})) {
+  test(`a switchover ${how} returns when the status shows the new primary`, async (t) => {
+    const { code, err, staleLooks } = await switchOver(t, cluster);
+    assert.equal(code, 0, err);
+    assert.equal(staleLooks, 0);
   });
 }

@@ -1,8 +1,10 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { MysqlCluster } from '@radondb/api';
 import { Command } from 'commander';
 import { type Context, layoutOf } from '../context.ts';
 import { durationOption } from '../duration-option.ts';
 import { conditionOf } from '../kube/await-spec.ts';
+import { getCluster } from '../kube/clusters.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
 import { newRequestId, operate } from '../kube/operation.ts';
 import { withAccess } from '../kube/with-access.ts';
@@ -16,6 +18,10 @@ interface Options extends KubeOptions {
 
 /** A controller prepares, and may be in the middle of something else. Milliseconds. */
 const GRACE_MS = 50_000;
+const STATUS_WITHIN_MS = 10_000;
+const LOOK_EVERY_MS = 50;
+
+type ReadCluster = () => Promise<MysqlCluster | undefined>;
 
 export function switchoverCommand(context: Context): Command {
   return withKubeOptions(
@@ -40,25 +46,53 @@ export function switchoverCommand(context: Context): Command {
   });
 }
 
-async function byController(context: Context, name: string, options: Options): Promise<string> {
+/** @param read reads the status that users see, if that is not the one in the Kubernetes API */
+async function byController(
+  context: Context,
+  name: string,
+  options: Options,
+  read?: ReadCluster,
+): Promise<string> {
   const { to = null, timeout: timeoutMs } = options;
   return await withAccess(context, options, async (access) => {
     const request = { operation: 'switchover', id: newRequestId(), to, timeoutMs } as const;
     const waitMs = 2 * timeoutMs + GRACE_MS;
-    return (await operate(access, context.terminal, { name, request, waitMs })).message;
+    const { message, epoch = 0 } = await operate(access, context.terminal, {
+      name,
+      request,
+      waitMs,
+    });
+    await statusReaches(epoch, read ?? (() => getCluster(access, name)));
+    return message;
   });
 }
 
-/** On this machine the members are asked themselves: it works while the Kubernetes API does not. */
+/** Calls the agents of a local cluster directly, which works without the Kubernetes API. */
 async function byAgent(context: Context, name: string, options: Options): Promise<string> {
   const layout = layoutOf(context, options);
   await requireCluster(layout, name);
   const client = await requireBox(layout);
-  const cluster = (await client.clusters()).find(({ metadata }) => metadata.name === name);
-  if (cluster && needsController(cluster)) return await byController(context, name, options);
+  const read: ReadCluster = async () =>
+    (await client.clusters()).find(({ metadata }) => metadata.name === name);
+  const cluster = await read();
+  if (cluster && needsController(cluster)) return await byController(context, name, options, read);
   const order = { to: options.to ?? null, timeoutMs: options.timeout };
   const { from, to, epoch, writesShutMs } = await client.switchover(name, order);
+  await statusReaches(epoch, read);
   return `${from} → ${to}, epoch ${epoch}, writes were paused for ${Math.round(writesShutMs)} ms`;
+}
+
+/**
+ * Waits until the status shows the new primary, because a script's next command may read it.
+ * The switchover has succeeded, so a late or unreadable status is not an error.
+ */
+async function statusReaches(epoch: number, read: ReadCluster): Promise<void> {
+  const untilMs = performance.now() + STATUS_WITHIN_MS;
+  while (performance.now() < untilMs) {
+    const status = (await read().catch(() => undefined))?.status;
+    if (status === undefined || (status.primary && (status.epoch ?? 0) >= epoch)) return;
+    await sleep(LOOK_EVERY_MS);
+  }
 }
 
 /** The agents know nothing of preferred members, a pause, an invalid spec or other operations, and do not wait for a warm replica. */
