@@ -179,7 +179,8 @@ function chooseAmong(
   const [first] = judged;
   const found = judged.find(({ complete }) => complete.length > 0);
   if (found === undefined && floor !== null) return noFloor(state, voters);
-  if (found === undefined) return incomparable(state, voters, first?.void_ ?? new Map());
+  if (found === undefined)
+    return chooseWithoutDiverged(state, { voters, void_: first?.void_ ?? new Map() }, preferences);
   const { void_, complete } = found;
   // Without a server_uuid nobody could tell later what its epoch wrote (a data folder that was never started).
   const eligible = complete.filter(
@@ -195,6 +196,40 @@ function chooseAmong(
   }
   const best = order(eligible, voters, { state, preferences })[0] as Promised;
   return { kind: 'elect', member: best.member, uuid: best.uuid, base: best.content, void_ };
+}
+
+/**
+ * X15: a diverged voter can be the only one with the newest transactions, and cannot pass them on.
+ * It is treated as if it had not answered, because any quorum has every acknowledged write (I2).
+ */
+function chooseWithoutDiverged(
+  state: ClusterState,
+  {
+    voters,
+    void_,
+  }: { readonly voters: readonly Promised[]; readonly void_: ReadonlyMap<string, GtidSet> },
+  preferences: ChoosePreferences,
+): Choice {
+  const voidOf = (p: Promised): GtidSet => void_.get(p.member) ?? EMPTY_GTIDS;
+  const clean = voters.filter((p) => isEmptyGtids(voidOf(p)));
+  const available = unionGtids(noOpsOf(state), ...clean.map((p) => p.content));
+  const ahead = voters.filter((p) => !containsGtids(unionGtids(available, voidOf(p)), p.content));
+  if (ahead.length === 0 || clean.length === 0) return incomparable(state, voters, void_);
+  const choice = chooseAmong(
+    state,
+    voters.filter((p) => !ahead.includes(p)),
+    preferences,
+  );
+  if (choice.kind === 'elect') return choice;
+  const missing = missingOf(state, voters);
+  const hasOwnWrites = ahead.some((p) => !isEmptyGtids(gtidsOfUuid(voidOf(p), p.uuid)));
+  if (choice.kind === 'stop' || missing === '' || hasOwnWrites)
+    return incomparable(state, voters, void_);
+  return {
+    kind: 'wait',
+    reason: 'NoDataQuorum',
+    message: `the newest transactions are only on ${ahead.map((p) => p.member).join(', ')}, together with diverged transactions of a former primary; missing: ${missing}. Start the missing members.`,
+  };
 }
 
 /** Who holds all that is valid and nothing else, if this is the history that counts. */

@@ -155,6 +155,29 @@ suite('the choice among promises (I4)', () => {
     assert.equal(reason(choosePrimary(opened, promises)), 'Incomparable');
   });
 
+  test('a voter that received writes after diverged ones does not block a majority of the others (X15)', () => {
+    const state = aCluster(
+      found('A', 'B', 'C', 'D', 'E'),
+      ...[revoke(1), elect(1, 'A', ''), open(1)],
+      ...[revoke(2), elect(2, 'B', '1:1-4'), open(2, '2:1'), revoke(3)],
+    );
+    const promises = [
+      aPromise('C', '1:1-4 2:1'),
+      aPromise('D', '1:1-4 2:1'),
+      aPromise('E', '1:1-5 2:1-2'),
+    ];
+    // B is gone for good. Without A's acknowledgement, 2:2 cannot have been committed.
+    const choice = choosePrimary(state, [...promises, aPromise('A', '1:1-4')]);
+    assert.equal(elected(choice), 'C');
+    assert.equal(elected(choosePrimary(state, [...promises, aPromise('A', '1:1-4 2:1-2')])), 'A');
+    // It may have been committed if A is missing or has lost its relay log.
+    for (const more of [[], [aPromise('A', '1:1-4', { whole: false })]]) {
+      const waiting = choosePrimary(state, [...promises, ...more]);
+      assert.equal(reason(waiting), 'NoDataQuorum');
+      assert.match(waiting.message, /only on E, .* diverged .* missing: .*B/);
+    }
+  });
+
   test('when nobody holds everything it stops, says who is missing and touches nothing', () => {
     const choice = choosePrimary(revoked, [aPromise('B', '1:1-3 1:5'), aPromise('C', '1:1-4')]);
     assert.equal(reason(choice), 'Incomparable');
@@ -296,10 +319,15 @@ suite('properties of the choice', () => {
         const choice = choosePrimary(state, answers);
         assert.deepEqual(choosePrimary(state, [...answers].reverse()).kind, choice.kind);
         if (choice.kind !== 'elect') return;
+        // X15: only a diverged voter is left out, and only if the others are a quorum.
+        const counted = answers.filter(({ member }) => choice.void_.has(member));
+        assert.ok(counted.length >= 2);
+        for (const { content } of answers.filter((it) => !counted.includes(it)))
+          assert.ok(!isEmptyGtids(voidContent(content, historyOf(state, answers))));
         // The lineage begins with the last opened epoch: by each of its histories nothing that was acknowledged is void.
         const isWholeBy = (history: Primaryship): boolean =>
           isEmptyGtids(voidContent(choice.base, history)) &&
-          answers.every(({ content }) =>
+          counted.every(({ content }) =>
             containsGtids(choice.base, subtractGtids(content, voidContent(content, history))),
           );
         assert.ok(state.lineage.some(isWholeBy));
