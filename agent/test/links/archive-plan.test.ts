@@ -30,3 +30,10 @@ test('nothing is applied beyond a gap, and the gap is named', () => {
   const { spans: applied, missing } = plan(`${A}:1`, second);
   assert.deepEqual([applied, String(missing)], [[], `${A}:2-3`]);
 });
+
+test("a no-op under a replica's GTID is applied with the segment of the known writer", () => {
+  const archive = { spans: [span(first, `${A}:1-3`, `${A}:4-9,${B}:1`)], marker: null };
+  const executed = parseGtidSet(`${A}:1-3`);
+  assert.deepEqual(planCatchUp(archive, executed, first).spans, archive.spans);
+  assert.deepEqual(planCatchUp(archive, executed, { ...first, epoch: 0 }).spans, []);
+});
