@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
 import { aMysql, PASSWORD, USER } from '../../agent/test/proxy/fake-mysql.ts';
 import { until } from '../../agent/test/proxy/fakes.ts';
@@ -19,4 +21,28 @@ test('what was asked of a mysqld that has ended fails at once, not at its deadli
   // Its end is heard of before the connection's: the driver then says nothing of that.
   sessions.reset();
   await isRejected;
+});
+
+test('a login that mysqld ends at connect_timeout is repeated', async (t) => {
+  const server = await aMysql('one');
+  let logins = 0;
+  const front = createServer((socket) => {
+    socket.on('error', () => {});
+    const error = Buffer.from(
+      '\xff\x87\x04#08S01Got timeout reading communication packets',
+      'latin1',
+    );
+    if (++logins === 1) socket.end(Buffer.from([error.length, 0, 0, 0, ...error]));
+    else socket.pipe(connect(server.target).on('error', () => {})).pipe(socket);
+  }).listen(0, '127.0.0.1');
+  await once(front, 'listening');
+  const { port } = front.address();
+  const sessions = new Sessions({ host: '127.0.0.1', port, user: USER, password: PASSWORD });
+  t.after(async () => {
+    sessions.close();
+    front.close();
+    await server.close();
+  });
+  await sessions.warm(60_000);
+  assert.equal(logins, 2);
 });

@@ -16,7 +16,8 @@ const MOST_DIALS = 4;
 const ER_SECURE_TRANSPORT_REQUIRED = 3159;
 /** Traffic that never leaves the pod needs no verification, and so no CA is loaded. */
 const LOOPBACK_TLS = { ca: [], rejectUnauthorized: false };
-const CUT_OFF = ['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'EPIPE'];
+/** The last is the error of a login that has exceeded connect_timeout. */
+const CUT_OFF = ['PROTOCOL_CONNECTION_LOST', 'ECONNRESET', 'EPIPE', 'ER_NET_READ_INTERRUPTED'];
 
 /**
  * What a person's my.cnf may have made of the defaults of a new session: then texts are quoted in another way, nothing can be written, or a wait ends early, and
