@@ -10,6 +10,8 @@ export function memberView(context: MemberContext): MemberView {
   const { config, cluster, file, server, memory, lease } = context;
   const { primary, replica, rebuild } = memory;
   const { record } = file;
+  const isNoWorseThanPrimary =
+    rebuild.deferredInEpoch === cluster.state.epoch && rebuild.errant === null;
   return {
     self: config.member,
     state: cluster.state,
@@ -29,7 +31,7 @@ export function memberView(context: MemberContext): MemberView {
     refused: primary.refused?.epoch ?? null,
     leaseValid: lease.valid,
     reseed: rebuild.reason ?? (record.outdated === true ? 'the cluster was restored' : null),
-    unsound: rebuild.deferredInEpoch === cluster.state.epoch ? null : (record.unsound ?? null),
+    unsound: isNoWorseThanPrimary ? null : (record.unsound ?? null),
     mayRewind: rebuild.mayRewind,
     phaseForMs: cluster.phaseForMs,
   };

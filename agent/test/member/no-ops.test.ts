@@ -4,6 +4,8 @@ import { CAPABILITIES } from '@radondb/api/agent-protocol';
 import { firstGtids } from '@radondb/api/gtid';
 import { noOpsOf } from '../../src/core/cluster-log.ts';
 import { changeSite } from '../../src/core/site.ts';
+import { tolerate } from '../../src/member/errant.ts';
+import { memberView } from '../../src/member/member-view.ts';
 import { noOpsDue } from '../../src/member/no-ops.ts';
 import { isNoOp } from '../../src/mysqld/no-op-finder.ts';
 import { elect, gtids, open, revoke, uuid } from '../core/builders.ts';
@@ -78,4 +80,14 @@ test('a no-op in the final history of a site does not make it diverged', () => {
 test('a batch has the first GTIDs, however large the set is', () => {
   const expected = ['1:1', '1:3', '1:4', '2:1'].map((it) => String(gtids(it)));
   assert.deepEqual(firstGtids(gtids('1:1 1:3-4 2:1-9000000000 3:1'), 4), expected);
+});
+
+test('a replica with writes of its own serves no reads while its rebuild is deferred', async (t) => {
+  const { rests, server, context, cluster } = await aMember(t);
+  await rests('following');
+  server.executed = gtids('1:1-9 2:1');
+  const held = { executed: server.executed, serverUuid: uuid(2) };
+  await tolerate(context, cluster.state.lineage.at(-1), held);
+  context.memory.rebuild.deferredInEpoch = cluster.state.epoch;
+  assert.match(memberView(context).unsound ?? '', /has errant transactions/);
 });
