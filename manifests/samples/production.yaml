@@ -21,6 +21,8 @@ spec:
     version: "9.7"
     config:
       max_connections: 500
+      # Without this, a REPLACE can leave different child rows on the replicas. Remove it for 8.4.
+      innodb_native_foreign_keys: true
     # The InnoDB buffer pool gets half of the memory limit.
     resources:
       requests:

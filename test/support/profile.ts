@@ -30,9 +30,10 @@ function merged(base, own) {
   return Object.fromEntries(keys.map((key) => [key, merged(base[key], own[key])]));
 }
 
-function productionSpec() {
+function productionSpec(version?: string) {
   const { spec } = objectsIn(PRODUCTION).find(({ kind }) => kind === 'MysqlCluster');
   delete spec.mysql.version;
+  if (version === '8.4') delete spec.mysql.config.innodb_native_foreign_keys;
   return Object.fromEntries(Object.entries(spec).filter(([key]) => !OMITTED.test(key)));
 }
 
@@ -62,9 +63,9 @@ export class Profile {
   }
 
   /** The spec of a MysqlCluster. The fields of `own` win. */
-  spec(own: object = {}) {
+  spec(own: object = {}, version = own.mysql?.version) {
     if (this.settings !== 'production') return own;
-    const { tls, ...rest } = productionSpec();
+    const { tls, ...rest } = productionSpec(version);
     return merged(this.#allowsPlaintext ? rest : { tls, ...rest }, own);
   }
 
@@ -75,7 +76,7 @@ export class Profile {
 
   /** For a cluster from a sample, whose fields are not a test's choice: the profile wins. */
   over(sample: object) {
-    return merged(sample, { spec: this.spec() });
+    return merged(sample, { spec: this.spec({}, sample.spec?.mysql?.version) });
   }
 
   /** The arguments and the environment of `radondb up`. The files that they name are put in `folder`. */
