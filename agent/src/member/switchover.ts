@@ -12,7 +12,7 @@ import {
   type SwitchoverAnswer,
   type SwitchoverRequest,
 } from '@radondb/api';
-import { coldnessOf, rankOf } from '@radondb/api/agent-protocol';
+import { coldnessOf, matchesPrimary, rankOf } from '@radondb/api/agent-protocol';
 import { everyOne } from '@radondb/runtime';
 import { currentPrimaryship } from '../core/cluster-log.ts';
 import { isElected, type MemberContext, servingEpoch, staysReadOnly } from './context.ts';
@@ -100,7 +100,7 @@ export async function planSwitchover(
   // A role counts only while the member is near enough to take over in time.
   const rank = (report: MemberReport | null): number =>
     lagOf(report) > ROLE_LAG_MS ? LAGGING_RANK : rankOf(config.election, report?.member ?? '');
-  const byLag = [...fit].sort(
+  const byLag = (request.to === null ? withSameRows(context, fit) : fit).toSorted(
     (a, b) =>
       lacksRows(a) - lacksRows(b) ||
       rank(a) - rank(b) ||
@@ -110,6 +110,20 @@ export async function planSwitchover(
   const to = request.to ?? byLag[0]?.member ?? others[0] ?? '';
   await prepareWhileOpen(context, to, Math.min(PREPARE_DEADLINE_MS, request.timeoutMs / 2));
   return to;
+}
+
+/** A stopping primary takes any member if none matches, as a failover would. @throws SwitchoverRefusedError */
+function withSameRows(
+  { config, memory }: MemberContext,
+  fit: readonly (MemberReport | null)[],
+): readonly (MemberReport | null)[] {
+  const { differing = [] } = config.election ?? {};
+  const matching = fit.filter((it) => matchesPrimary(differing, config.member, it?.member ?? ''));
+  if (matching.length > 0) return matching;
+  if (memory.leaving) return fit;
+  throw new SwitchoverRefusedError(
+    `no available replica is known to have the same rows as ${config.member}: see the condition DataConsistent, or name a member with --to`,
+  );
 }
 
 /** A sort key: 1 for a member whose tables a clone has emptied. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { suite, test } from 'node:test';
 import type { SwitchoverAnswer } from '@radondb/api';
+import { planSwitchover } from '../../src/member/switchover.ts';
 import { elect, gtids, open, revoke } from '../core/builders.ts';
 import { aMember, eventually, type Harness, OPEN_UNDER_A } from './fakes/a-member.ts';
 
@@ -291,4 +292,23 @@ suite('a switchover', () => {
       assert.ok(!server.offline);
     });
   }
+});
+
+test('a member that differs takes over only by name, or from a stopping primary without a choice', async (t) => {
+  const { context, reports } = await aPrimaryWithAReplica(t);
+  const near = reports.get('C');
+  reports.set('A', { ...near, member: 'A' });
+  const target = (nonPromotable: string[], to: string | null = null) => {
+    const election = { preferred: [], nonPromotable, differing: ['A'] };
+    const config = { ...context.config, election };
+    return planSwitchover({ ...context, config }, { to, timeoutMs: 20_000 });
+  };
+  assert.equal(await target(['A', 'C']), 'C');
+  reports.set('C', { ...near, mysql: { ...near.mysql, lagMs: 3_000 } });
+  assert.equal(await target(['A']), 'C');
+  reports.delete('C');
+  await assert.rejects(target(['A']), /same rows as B/);
+  assert.equal(await target(['A'], 'A'), 'A');
+  context.memory.leaving = true;
+  assert.equal(await target(['A']), 'A');
 });

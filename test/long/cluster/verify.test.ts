@@ -162,6 +162,7 @@ describe('the row comparison between members', { skip: 'reason' in found && foun
     await demo.run('verify', 'demo', '--load', '100');
     await becomes('RowsDiffer');
     assert.equal(await donorOfBackup(), primary);
+    assert.match((await demo.run('switchover', 'demo')).err, /same rows as/);
 
     await kubectl('annotate', 'myc', 'demo', 'radondb.com/restart=r1');
     const waits = async () => /radondb rebuild demo/.test((await restart())?.message);

@@ -42,9 +42,9 @@ export function planRollout(options: {
   const why = whyNoneMatches(observation, voter.from, targets, differing);
   // A primary that refuses logins is an outage, which is ended as in a failover.
   if (why !== null && !refusesLogins(view, voter.from)) return { kind: 'wait', why, isHeld: true };
-  // The agent would prefer a voter that differs to one that lags.
-  const [to = null] = targets
-    .filter((it) => differing.length > 0 && matchesPrimary(differing, voter.from, it))
+  // An earlier agent may choose a voter that differs, and a current one takes it only by name.
+  const [to = null] = (differing.length > 0 ? targets : [])
+    .filter((it) => why !== null || matchesPrimary(differing, voter.from, it))
     .toSorted((a, b) => rankOf(election, a) - rankOf(election, b));
   const cold = coldTargets(view, { to, election, limitMs: WARM_LIMIT_MS });
   if (cold.length > 0) return { kind: 'wait', why: describeWarming(view, cold) };
