@@ -7,6 +7,7 @@ import { choosePrimary, type Promised } from '../core/choose.ts';
 import {
   type ClusterEntry,
   currentPrimaryship,
+  quorumOf,
   type RecoveredHistory,
 } from '../core/cluster-log.ts';
 import {
@@ -24,6 +25,7 @@ import type { Peers, RaftNode, RaftStatus } from '../ports.ts';
 import type { Cluster } from './cluster.ts';
 import type { HealthTable } from './health-table.ts';
 
+const RETIRED_MS = 1_000;
 const TICK_MS = 20;
 /** Two ticks further apart than this: the event loop stood still, and what the others sent meanwhile is not read yet. */
 const STALL_MS = 200;
@@ -63,7 +65,8 @@ export class Coordinator {
   #choosableSinceMs: number | null = null;
   #collection: Collection | null = null;
   #acting = false;
-  #isRetired = false;
+  /** Null unless it has retired: when to ask next whether the other voters are stopping too. */
+  #retiredUntilMs: number | null = null;
   #clonedAtMs = Number.NEGATIVE_INFINITY;
   #drainedAtMs = Number.NEGATIVE_INFINITY;
   #transferredAtMs = Number.NEGATIVE_INFINITY;
@@ -101,9 +104,24 @@ export class Coordinator {
     this.#collection?.abort.abort();
   }
 
-  /** The whole cluster is stopping, so the end of the primary calls for no election. */
+  /** If the whole cluster is stopping, the end of the primary calls for no election. */
   retire(): void {
-    this.#isRetired = true;
+    this.#retiredUntilMs = this.#deps.clock.monotonicMs() + RETIRED_MS;
+  }
+
+  /** No other member can start an election while this one is the raft leader. */
+  async #resumeIfMajorityStays(): Promise<void> {
+    const { cluster, config, peers, clock } = this.#deps;
+    if (this.#retiredUntilMs === null || clock.monotonicMs() < this.#retiredUntilMs) return;
+    this.retire();
+    const { voters } = cluster.state.config;
+    const reports = await Promise.all(
+      voters
+        .filter((name) => name !== config.member)
+        .map((name) => peers.status(name, { timeoutMs: RETIRED_MS }).catch(() => null)),
+    );
+    const staying = reports.filter((it) => it !== null && it.leaving !== true);
+    if (staying.length >= quorumOf(voters.length)) this.#retiredUntilMs = null;
   }
 
   tick(): void {
@@ -114,7 +132,8 @@ export class Coordinator {
     for (const peer of config.peers)
       health.disconnectedMs(peer.name, connected.get(peer.raftId) ?? false);
     this.#noteIsolation(status.peers);
-    if (status.role !== 'leader' || !cluster.caughtUp || this.#isRetired) {
+    if (status.role !== 'leader' || !cluster.caughtUp || this.#retiredUntilMs !== null) {
+      void this.#resumeIfMajorityStays();
       this.#rest();
       return;
     }

@@ -38,6 +38,8 @@ function anAnswer(member: string, epoch: number, content = '1:1-9'): PromiseAnsw
 }
 
 interface Led {
+  readonly coordinator: Coordinator;
+  readonly leaving: Set<string>;
   readonly raft: FakeRaft;
   readonly cluster: Cluster;
   readonly health: HealthTable;
@@ -72,10 +74,12 @@ function aLeader(
     if (give === undefined) throw new Error('does not answer');
     return await give(epoch);
   };
+  const leaving = new Set<string>();
   const deps: CoordinatorDeps = {
     config: aConfig('B'),
     peers: {
       promise: async (member: string, { epoch }: { epoch: number }) => await answer(member, epoch),
+      status: async (member: string) => ({ leaving: leaving.has(member) }),
     } as unknown as Peers,
     recovered: null,
     promiseHere: async (epoch) => await answer('B', epoch),
@@ -93,7 +97,7 @@ function aLeader(
   });
   const proposed = (kind: ClusterEntry['kind']): number =>
     raft.proposed.filter((e) => e.kind === kind).length;
-  return { raft, cluster, health, answers, asked, proposed };
+  return { coordinator, leaving, raft, cluster, health, answers, asked, proposed };
 }
 
 suite('the raft leader', () => {
@@ -233,6 +237,20 @@ suite('the raft leader', () => {
     const before = proposed('revoke');
     await afterSomeTicks(raft);
     assert.equal(proposed('revoke'), before, 'epoch 2 is revoked: there is nothing to repeat');
+  });
+
+  test('starts no election while the whole cluster stops, but does if a majority stays', async (t) => {
+    let aheadMs = 0;
+    const clock = { ...CLOCK, monotonicMs: () => performance.now() + aheadMs };
+    const { coordinator, leaving, health, raft, proposed } = aLeader(t, OPEN_UNDER_A, clock);
+    leaving.add('C');
+    coordinator.retire();
+    health.hear(aHealth({ sequence: 2, mysqld: 'exited' }));
+    for (; aheadMs < 3_000; aheadMs += 50) coordinator.tick();
+    await afterSomeTicks(raft);
+    assert.equal(proposed('revoke'), 0);
+    leaving.clear();
+    await eventually('revoked', () => proposed('revoke') > 0);
   });
 
   test('founds a cluster that nobody has founded', async (t) => {
