@@ -20,9 +20,8 @@ import { lastOpened } from '../core/cluster-log.ts';
 import { archiverInput } from '../tasks/archive-input.ts';
 import { startWorker } from '../workers/start-worker.ts';
 import type { MemberContext } from './context.ts';
+import { UploadLimit } from './upload-limit.ts';
 
-/** How long to wait if only the marker is missing, if the store fails or is silent, and if it works. */
-const LIMITS_MS = { marker: 3_000, failing: 10_000, working: 40_000 };
 const LOOK_EVERY_MS = 100;
 /** The controller polls a cluster that is not ready every second. */
 const REPORT_MS = 3_000;
@@ -51,13 +50,16 @@ export class LastUpload {
     if (opened === null || input === null) return;
     if (opened.primary !== config.member) return await this.#awaitClosed(opened.primary);
     const last = memory.primary.lastWatermark;
+    // A primary that has failed must not delay its own restart.
     if (last?.epoch !== opened.epoch)
-      return await this.#fail(null, 'it had already lost its mysqld or the majority');
+      return await this.#fail(null, 'its mysqld did not respond, or it had lost the majority');
     const wanted = subtractGtids(last.gtids, parseGtidSet(archived));
     log.info({ gtids: String(wanted) }, 'finishing the binlog archive');
     // The grace period can end first.
-    if (!isEmptyGtids(wanted))
-      await this.#leaveNote(this.#describe(wanted, 'it was killed during the last upload'));
+    if (!isEmptyGtids(wanted) || !last.isFinal)
+      await this.#leaveNote(
+        this.#describe(last.isFinal ? wanted : null, 'it was killed during the last upload'),
+      );
     const start = {
       gtids: String(last.gtids),
       purged: String(last.purged),
@@ -65,28 +67,32 @@ export class LastUpload {
       monotonicMs: 0,
     };
     const { missing, cause } = await this.#upload({ ...input, start, isLast: true }, wanted);
-    const isComplete = isEmptyGtids(missing);
-    if (!isComplete && !this.#hasSuccessor(opened.epoch)) return await this.#fail(missing, cause);
+    const isComplete = isEmptyGtids(missing) && last.isFinal;
+    if (!isComplete && !this.#hasSuccessor(opened.epoch)) {
+      const why = isEmptyGtids(missing) ? 'its clients could not be disconnected in time' : cause;
+      await this.#fail(last.isFinal ? missing : null, why);
+      return await sleep(REPORT_MS);
+    }
     await this.#leaveNote(null);
-    if (isComplete) log.info({}, 'the binlog archive is complete');
+    if (isComplete) log.info({}, 'the binlog archive has every transaction');
   }
 
   async #upload(
     input: ArchiverInput,
     wanted: GtidSet,
   ): Promise<{ missing: GtidSet; cause: string }> {
-    const { clock } = this.#context;
+    const { clock, log } = this.#context;
     const stop = new AbortController();
     const beganMs = clock.monotonicMs();
+    const limit = new UploadLimit(!isEmptyGtids(wanted));
     let state = NO_STATE;
     const timer = setInterval(() => {
-      const store = state === NO_STATE || state.error !== null ? 'failing' : 'working';
-      const limitMs = LIMITS_MS[isEmptyGtids(wanted) ? 'marker' : store];
-      if (clock.monotonicMs() - beganMs > limitMs || this.#hasSuccessor(input.writer.epoch))
-        stop.abort(new Error(`the upload did not end within ${limitMs / 1_000} s`));
+      if (clock.monotonicMs() - beganMs > limit.ms || this.#hasSuccessor(input.writer.epoch))
+        stop.abort(new Error(`the upload did not end within ${Math.round(limit.ms / 1_000)} s`));
     }, LOOK_EVERY_MS);
     const onMessage = (next: ArchiverState): void => {
       state = next;
+      limit.note(next, clock.monotonicMs() - beganMs);
     };
     try {
       await startWorker('archiver', input, { signal: stop.signal, onMessage }).done;
@@ -96,7 +102,10 @@ export class LastUpload {
       return { missing, cause: 'they cannot be read from its binlog' };
     } catch (error) {
       const missing = subtractGtids(wanted, parseGtidSet(state.archived));
-      return { missing, cause: state.error ?? messageOf(error) };
+      const cause = state.error ?? messageOf(error);
+      if (isEmptyGtids(missing) && !this.#hasSuccessor(input.writer.epoch))
+        log.warn({ cause }, 'the recoverable period may end at the last commit, before this stop');
+      return { missing, cause };
     } finally {
       clearInterval(timer);
     }
@@ -125,8 +134,6 @@ export class LastUpload {
     const fields = { ...problem, gtids: missing?.toString() };
     this.#context.log.error(fields, 'the binlog archive is incomplete');
     await this.#leaveNote(message);
-    // A primary that has failed must not delay its own restart.
-    if (missing !== null) await sleep(REPORT_MS);
   }
 
   #describe(missing: GtidSet | null, cause: string): string {
@@ -136,7 +143,7 @@ export class LastUpload {
       missing === null
         ? 'its last transactions'
         : `${countGtids(missing)} transaction(s) (${cut(String(missing))})`;
-    return `The primary ${this.#context.config.member} has stopped, and the binlog archive may lack ${what}. Keep the members' volumes, which have them. Cause: ${cut(cause)}`;
+    return `The primary ${this.#context.config.member} has stopped, and the binlog archive may lack ${what}. The members' volumes have them, unless those were deleted with the cluster (reclaimPolicy: Delete). Cause: ${cut(cause)}`;
   }
 
   /** For `radondb down`, and for the kubelet. */

@@ -42,7 +42,7 @@ import type { SpaceGuard } from './space-guard.ts';
 import { type Stopwatch, stopwatch } from './stopwatch.ts';
 import { SupersededError } from './superseded-error.ts';
 import { answerSwitchover, handOver, planSwitchover } from './switchover.ts';
-import { recordLastWatermark } from './watermark.ts';
+import { recordLastWatermark, retryLastWatermark } from './watermark.ts';
 
 const IDLE_MS = 250;
 /** Milliseconds for a switchover away from a full disk. */
@@ -473,6 +473,7 @@ async function quietPrimary(context: MemberContext): Promise<boolean> {
     await recordLastWatermark(context);
     return isDenied;
   } catch {
+    await retryLastWatermark(context);
     return false;
   }
 }

@@ -56,7 +56,14 @@ class PrimaryMemory {
   /** The `serving` whose writes are stopped for the cutover of a restore. */
   drained: ForThisStart | null = null;
   /** What the archive must have before the agent exits. `atMs` is 0 if later writes may exist. */
-  lastWatermark: { epoch: number; gtids: GtidSet; purged: GtidSet; atMs: number } | null = null;
+  lastWatermark: {
+    epoch: number;
+    gtids: GtidSet;
+    purged: GtidSet;
+    atMs: number;
+    /** False if clients were still connected. */
+    isFinal: boolean;
+  } | null = null;
   /** The highest version of the voters that this member has proposed. */
   proposedVersion = 0;
   /** The `serving` that a switchover is about to end, so that proxies begin nothing new here. No write's safety depends on it. */

@@ -1,7 +1,12 @@
 /** B1: the transactions that no failover can undo. Only these may leave the cluster. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { GtidSet } from '@radondb/api/gtid';
 import { canBeReplaced } from '../core/pause.ts';
 import { holdsNow, type MemberContext, servingEpoch } from './context.ts';
+import { shutOut } from './disconnect.ts';
+
+const SECOND_ATTEMPT_MS = 4_000;
+const LOOK_EVERY_MS = 5;
 
 /**
  * Reads `gtid_executed` on the open primary. A commit that waits for its acknowledgement is not in
@@ -26,23 +31,51 @@ export async function readWatermark(context: MemberContext): Promise<GtidSet | n
 /**
  * For a primary that is stopping and has shut its clients out: remembers the last watermark, which
  * has every write that a client saw succeed. It never rejects.
+ * @param isFinal false if clients may still be connected
  */
-export async function recordLastWatermark(context: MemberContext): Promise<void> {
-  const { server, memory, lease, cluster, clock, config } = context;
+export async function recordLastWatermark(context: MemberContext, isFinal = true): Promise<void> {
+  const { server, memory, cluster, clock, config } = context;
   const { epoch, phase } = cluster.state;
-  const { waitsFor, proposedVersion } = memory.primary;
+  const { waitsFor } = memory.primary;
   const isSame = (): boolean => holdsNow(memory.primary.prepared, context) === epoch;
   if (config.backup?.archive.enabled !== true || phase !== 'open' || !isSame()) return;
   // The set is settled without the lease too, but another primary may then have later writes.
-  const isLatest = lease.valid || !canBeReplaced({ state: cluster.state, proposedVersion });
-  const atMs = isLatest ? clock.unixMs() : 0;
+  const atMs = isLatest(context) ? clock.unixMs() : 0;
   try {
     const { executed, purged } = await server.sql.content();
     if ((waitsFor === 0 || (await hasAlwaysWaited(context))) && isSame())
-      memory.primary.lastWatermark = { epoch, gtids: executed, purged, atMs };
+      memory.primary.lastWatermark = { epoch, gtids: executed, purged, atMs, isFinal };
   } catch (error) {
     context.log.warn({ error: String(error) }, 'cannot read the last committed transactions');
   }
+}
+
+/**
+ * For a stopping primary that has failed to shut its clients out, before its mysqld is killed.
+ * Clients may still read, so the wait ends with the lease or the epoch (I7). It never rejects.
+ */
+export async function retryLastWatermark(context: MemberContext): Promise<void> {
+  const { cluster, clock, config, memory } = context;
+  const untilMs = clock.monotonicMs() + SECOND_ATTEMPT_MS;
+  const mayWait = (): boolean =>
+    holdsNow(memory.primary.prepared, context) === cluster.state.epoch &&
+    isLatest(context) &&
+    clock.monotonicMs() < untilMs;
+  const isRecorded = memory.primary.lastWatermark?.epoch === cluster.state.epoch;
+  if (config.backup?.archive.enabled !== true || isRecorded || !mayWait()) return;
+  const attempt = async (): Promise<boolean> => {
+    await recordLastWatermark(context, false);
+    await shutOut(context, 'Shutdown', SECOND_ATTEMPT_MS);
+    await recordLastWatermark(context);
+    return true;
+  };
+  const hasEnded = attempt().catch(() => true);
+  while (mayWait()) if (await Promise.race([hasEnded, sleep(LOOK_EVERY_MS, false)])) return;
+}
+
+function isLatest({ lease, cluster, memory }: MemberContext): boolean {
+  const { proposedVersion } = memory.primary;
+  return lease.valid || !canBeReplaced({ state: cluster.state, proposedVersion });
 }
 
 async function hasAlwaysWaited({ server, memory }: MemberContext): Promise<boolean> {

@@ -88,10 +88,11 @@ export class Archiver {
       // The agent waits longer for a store that has answered.
       this.#publish();
       await this.#catchUp(this.#watermark);
+      // The survey of a large store can take longer than the agent waits.
+      this.#publish();
+      if (isEmptyGtids(this.#foreign) && this.#watermark.atMs > 0) await this.#mark();
       await this.#survey();
-      if (!isEmptyGtids(this.#foreign)) return;
-      if (this.#watermark.atMs > 0) await this.#mark();
-      await this.#fill();
+      if (isEmptyGtids(this.#foreign)) await this.#fill();
     };
     while (!(await this.#attempt('tail', work))) {
       await this.#pause(this.#times.retryMs);

@@ -341,3 +341,16 @@ test('the last upload retries, takes older files, leaves out what is unsettled, 
   const { reached, completeUntilMs } = await chainOf(store);
   assert.deepEqual([reached, completeUntilMs], [last.gtids, last.atMs]);
 });
+
+test('the last upload writes its marker and reports its segments before it reads the backups', async (t) => {
+  const [store, member] = [aStore(t), aMember(t).commit(1, 2)];
+  const target = member.target(store, { writer: WRITER, signal: t.signal });
+  let [state, before] = Array.of();
+  const readHistory = async () => {
+    before ??= [state.archived, (await chainOf(store)).completeUntilMs];
+    return { backups: [] };
+  };
+  const last = { gtids: gtids('1-2'), purged: EMPTY_GTIDS, atMs: commitMsOf(50), monotonicMs: 0 };
+  await new Archiver({ target, readHistory, onState: (it) => (state = it) }, last).finish();
+  assert.deepEqual(before, [text('1-2'), last.atMs]);
+});
