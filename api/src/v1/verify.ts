@@ -44,6 +44,11 @@ export const verifyStatusSchema = Type.Object(
   {
     updatedAt: text('When the last comparison of any tables finished (RFC 3339).'),
     comparedAt: Type.Optional(text('When the last comparison of all tables finished (RFC 3339).')),
+    clearedAt: Type.Optional(
+      text(
+        'When a member last stopped differing (RFC 3339). New members do not start from an earlier volume snapshot.',
+      ),
+    ),
     differences: Type.Array(differenceSchema, {
       ...listAtomic,
       description:

@@ -224,3 +224,16 @@ test('sites are compared only by a linked standby whose agent can do it', async 
     assert.deepEqual(calls, []);
   }
 });
+
+test('the status keeps the time at which a member stopped differing', async () => {
+  const { world, finish } = await comparing();
+  const clearedAfter = async (result) => {
+    await finish({ 'demo-1': result, 'demo-2': EQUAL }, ['shop.tag']);
+    return statusOf(world).verify.clearedAt;
+  };
+  assert.equal(await clearedAfter(differing('shop.tag')), undefined);
+  const repairedMs = world.nowMs;
+  const clearedAt = await clearedAfter(EQUAL);
+  assert.ok(Date.parse(clearedAt) >= repairedMs);
+  assert.equal(await clearedAfter(EQUAL), clearedAt);
+});

@@ -25,6 +25,7 @@ const DIFFERS = {
   notCompared: [],
   differences: [{ member: 'demo-1', source: 'demo-0', object: 'a.t', detail: '', foundAt: LATER }],
 };
+const CLEARED = { ...DIFFERS, differences: [], clearedAt: LATER };
 const REBUILT = { operation: 'rebuild', member: 'demo-1', state: 'Done', finishedAt: LATER };
 const withStatus = (status) => (world) => world.edit(MYSQL_CLUSTERS, 'demo', { status });
 
@@ -99,6 +100,7 @@ describe('new members', () => {
     ['is of a member without a claim, which may be the new one', { donor: 'demo-reader-0' }],
     ['is of a member that differs', {}, withStatus({ verify: DIFFERS })],
     ['is of a member that was rebuilt later', {}, withStatus({ operations: [REBUILT] })],
+    ['was taken before a difference was cleared', {}, withStatus({ verify: CLEARED })],
     ['has been deleted', {}, (world) => world.remove(VOLUME_SNAPSHOTS, NAME)],
   ]) {
     it(`clone if the snapshot ${why}`, async () => {

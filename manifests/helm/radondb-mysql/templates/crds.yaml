@@ -5637,6 +5637,9 @@ spec:
                     comparedAt:
                       type: string
                       description: When the last comparison of all tables finished (RFC 3339).
+                    clearedAt:
+                      type: string
+                      description: When a member last stopped differing (RFC 3339). New members do not start from an earlier volume snapshot.
                     differences:
                       type: array
                       x-kubernetes-list-type: atomic

@@ -110,11 +110,12 @@ function seedOf({ cluster, objects, nowMs }: Observation, backups: readonly Stor
   return snapshot && isSame && upgrade === undefined ? { seed: { ...snapshot, donor } } : {};
 }
 
-/** A rebuild clears the donor's differences, but its earlier snapshots still have them. */
+/** A rebuild or a repair clears the donor's differences, but its earlier snapshots still have them. */
 function mayDiffer(
   { donor = '', startedAt = '' }: NonNullable<Backup['status']>,
   status: MysqlClusterStatus,
 ): boolean {
+  if (Date.parse(startedAt) <= Date.parse(status.verify?.clearedAt ?? '')) return true;
   const wasRebuilt = (status.operations ?? []).some(
     ({ operation, member, finishedAt = '' }) =>
       operation === 'rebuild' && member === donor && Date.parse(finishedAt) > Date.parse(startedAt),

@@ -45,7 +45,13 @@ export function verifyStatus(observation: Observation, members: readonly string[
   const differences = current.differences.filter(
     (it) => exists(it.member) && !wasRebuilt(it, stored),
   );
-  const verify = { ...current, differences };
+  const isCleared = [...(stored.verify?.differences ?? []), ...merged.differences].some(
+    ({ member }) => differences.every((it) => it.member !== member),
+  );
+  const clearedAt = isCleared
+    ? new Date(observation.nowMs).toISOString()
+    : stored.verify?.clearedAt;
+  const verify = { ...current, differences, ...(clearedAt && { clearedAt }) };
   const { name, namespace } = observation.cluster.metadata;
   const conditions = conditionsOf(verify, { name, namespace, primary: stored.primary });
   const isNews = differences.some(({ foundAt }) => Date.parse(foundAt) > sinceMs);
