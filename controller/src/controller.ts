@@ -47,7 +47,15 @@ export async function runControllers(options: ControllersOptions): Promise<void>
   });
   const over = new AbortController();
   const telling = events.run(AbortSignal.any([over.signal, fence]));
-  const context = { client, members, events, operator, read: sources.read, now: () => Date.now() };
+  const context = {
+    client,
+    members,
+    events,
+    logger,
+    operator,
+    read: sources.read,
+    now: () => Date.now(),
+  };
   const common = { workers: WORKERS, stop, fence, logger, observer: metrics.controllers };
   const running = KINDS.map(async (kind) => {
     const name = kind.resource.kind.toLowerCase();

@@ -1,6 +1,9 @@
 /** One container of a pod: its process is kept running and probed. */
 
+import { readFile } from 'node:fs/promises';
+import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { ARCHIVE_INCOMPLETE, ARCHIVE_INCOMPLETE_FILE } from '@radondb/api/agent-protocol';
 import type { Container, HttpProbe } from '../kube/pod-spec.ts';
 import { type AgentState, AgentSupervisor } from '../kubelet/agent-supervisor.ts';
 import { EX_CONFIG } from '../kubelet/fatal.ts';
@@ -28,6 +31,8 @@ export class ContainerRunner {
   readonly #ended = new AbortController();
   #since = '';
   #refusal: ContainerView['refusal'];
+  /** Set if the pod was deleted and its agent has left a warning. */
+  #terminated: ContainerView['state'] | undefined;
   #startup: ProbeState = UNPROBED;
   #liveness: ProbeState = UNPROBED;
   #readiness: ProbeState = UNPROBED;
@@ -82,7 +87,7 @@ export class ContainerRunner {
       image,
       state: isRunning
         ? { phase: 'running', pid: state.pid, since: this.#since }
-        : { phase: 'waiting', ...whyWaiting(state) },
+        : (this.#terminated ?? { phase: 'waiting', ...whyWaiting(state) }),
       ...(this.#refusal && { refusal: this.#refusal }),
       restarts: state.phase === 'stopped' ? 0 : state.restarts,
       started: isRunning && this.#isStarted,
@@ -93,6 +98,17 @@ export class ContainerRunner {
   async stop(graceMs: number, signal: 'SIGINT' | 'SIGTERM'): Promise<void> {
     this.#ended.abort();
     await this.#supervisor.stop(graceMs, signal);
+    if (signal === 'SIGINT') return;
+    // A local agent has no /dev/termination-log, and its folder may be deleted with the cluster.
+    const file = join(dirname(this.#options.lastWordsFile), basename(ARCHIVE_INCOMPLETE_FILE));
+    const note = await readFile(file, 'utf8').catch(() => null);
+    if (note === null) return;
+    this.#terminated = {
+      phase: 'terminated',
+      exitCode: 0,
+      message: `${ARCHIVE_INCOMPLETE}: ${note}`,
+    };
+    this.#options.onChange();
   }
 
   kill(): void {

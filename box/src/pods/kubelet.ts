@@ -169,6 +169,8 @@ export class Kubelet {
     const seconds = asked ?? podSpecOf(pod).terminationGracePeriodSeconds ?? 30;
     this.#inTurn(key, async () => {
       await runner.stop(seconds * 1_000, 'SIGTERM');
+      // The controller reads the termination message from the deleted object.
+      await this.#writing.get(key);
       if (this.#runners.get(key) === runner) this.#runners.delete(key);
       await rm(runner.folder, { recursive: true, force: true });
       if (runsOnce(pod)) {

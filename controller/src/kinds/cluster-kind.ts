@@ -62,7 +62,7 @@ export const mysqlClusterKind: Kind = {
     }),
   ],
   reconciler: (context, caches) => {
-    reportIncompleteArchives(caches.of(resources.PODS), context.events);
+    reportIncompleteArchives(caches.of(resources.PODS), context);
     return createMysqlClusterReconcile({
       ...context,
       backups: new ClusterBackups({

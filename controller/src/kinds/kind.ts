@@ -10,6 +10,7 @@ import type {
   Resource,
   Source,
 } from '@radondb/kube';
+import type { Logger } from '@radondb/runtime';
 import type { ReadObject } from './cluster/observe.ts';
 import type { OperatorSettings } from './cluster/resources/model-of.ts';
 
@@ -37,6 +38,7 @@ export interface KindContext {
   readonly client: KubeClient;
   readonly members: MemberClient;
   readonly events: EventRecorder<string>;
+  readonly logger: Logger;
   readonly read: ReadObject;
   readonly operator: OperatorSettings;
   /** Milliseconds since 1970. */

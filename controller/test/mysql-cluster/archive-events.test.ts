@@ -4,7 +4,7 @@ import { PODS } from '@radondb/kube/resources';
 import { cachedPart } from '../../src/cached-objects.ts';
 import { reportIncompleteArchives } from '../../src/kinds/cluster/archive-events.ts';
 
-test('the warning of a deleted primary about its archive becomes one event', () => {
+test('the warning of a deleted primary about its archive becomes one event and one log line', () => {
   const notes = [];
   const onEvent = (handle) => {
     for (const message of [undefined, 'another failure', 'ArchiveIncomplete: 3 are missing']) {
@@ -13,6 +13,8 @@ test('the warning of a deleted primary about its archive becomes one event', () 
       for (const type of ['updated', 'deleted']) handle({ type, object });
     }
   };
-  reportIncompleteArchives({ onEvent }, { record: (it) => notes.push([it.reason, it.note]) });
-  assert.deepEqual(notes, [['ArchiveIncomplete', '3 are missing']]);
+  const record = (it) => notes.push([it.reason, it.note]);
+  reportIncompleteArchives({ onEvent }, { events: { record }, logger: { error: record } });
+  const told = ['ArchiveIncomplete', '3 are missing'];
+  assert.deepEqual(notes, [told, told]);
 });
