@@ -78,3 +78,14 @@ test('wrong options are named', async (t) => {
   ])
     assert.match((await runCli(['backup', ...args], { RADONDB_DATA: folder })).err, message);
 });
+
+test('the list says which times need the series from before an upgrade', async (t) => {
+  const { job, run } = await aStore(t);
+  const list = async () => (await run('list', '-n', 'shop')).out;
+  assert.doesNotMatch(await list(), /Upgraded/);
+  const old = aManifest(3, 5);
+  await storeBackup(t, job, { ...old, mysql: { ...old.mysql, version: '8.4.6' } });
+  assert.match(await list(), /Upgraded: .* before \S+Z needs a cluster of MySQL 8.4, .* 9.7 wrote/);
+  for (const last of [1, 2]) await markFailed(job.store, aManifest(last), 'corrupt', {});
+  assert.match(await list(), /Every restore needs a cluster of MySQL 8.4/);
+});

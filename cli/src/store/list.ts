@@ -1,5 +1,5 @@
 /** `radondb backup list --store`. */
-import { formatBytes } from '@radondb/api';
+import { formatBytes, seriesOf } from '@radondb/api';
 import { describeTimelines, type TimelineDescription } from '@radondb/backup/restore';
 import type { Store } from '@radondb/backup/store';
 import { NotFoundError } from '@radondb/box';
@@ -103,10 +103,23 @@ function describeTimeline(timeline: TimelineDescription): readonly string[] {
     ...(period === null ? [] : [`Written:      ${period.from} to ${period.to}`]),
     `Recoverable:  ${windows[0] ?? 'no period'}`,
     ...windows.slice(1).map((window) => `              ${window}`),
+    ...describeUpgrade(timeline),
     `Archive:      ${formatBytes(archiveBytes)}`,
     ...(rows.length > 0 ? renderTable(HEADER, rows) : ['No backups']),
     ...[...backups, ...unreadable].flatMap(({ id, problem }) =>
       problem ? `${id}: ${problem}` : [],
     ),
+  ];
+}
+
+/** The archive does not record when the series changed, so the periods cannot be split there. */
+function describeUpgrade({ backups }: TimelineDescription): readonly string[] {
+  const usable = backups.filter(({ verification }) => verification !== 'Failed');
+  const [earlier, current] = [usable[0], backups.at(-1)].map((it) => seriesOf(it?.mysqlVersion));
+  if (usable.length === 0 || earlier === current) return [];
+  const first = usable.find((it) => seriesOf(it.mysqlVersion) === current);
+  const which = first ? `A restore to a time before ${first.consistentAt}` : 'Every restore';
+  return [
+    `Upgraded:     ${which} needs a cluster of MySQL ${earlier}, and can fail at a transaction that ${current} wrote.`,
   ];
 }
