@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { containsGtids, parseGtidSet } from '@radondb/api/gtid';
 import { MysqlConnection } from '../../chaos/mysql-connection.ts';
 import { untilTrue } from '../../nodes/cluster.ts';
 import { applyTo } from '../../nodes/control-plane.ts';
@@ -27,7 +28,9 @@ export const BACKUP_SCENARIOS: readonly Scenario[] = [
       const minio = await startMinio({ host: HOST_ADDRESS, tls });
       try {
         await backUp(stage, minio, tls.cert);
-        await restore(stage, await dropTableAfterNewKeys(stage, minio));
+        const restored = await restore(stage, await dropTableAfterNewKeys(stage, minio));
+        await deleteAndRestore(stage, restored);
+        await deleteWithoutStore(stage, restored, minio);
       } finally {
         await minio.stop();
       }
@@ -89,22 +92,83 @@ async function dropTableAfterNewKeys(stage: Stage, minio: Minio): Promise<string
   return time;
 }
 
-async function restore({ nodes, mysql, say, signal }: Stage, time: string): Promise<void> {
+async function restore(stage: Stage, time: string): Promise<DeployedCluster> {
+  const { nodes, mysql, say } = stage;
   const restored = new DeployedCluster(nodes, mysql.namespace, 'restored');
   const from = { cluster: { name: mysql.name } };
-  await restored.create({ replicas: 1, bootstrap: { restore: { from, to: { time } } } });
-  const ready = ['wait', 'myc/restored', '--for=condition=Ready', `--timeout=${WITHIN_MS}ms`];
-  await restored.kubectl(ready, WITHIN_MS + 10_000);
-  // The Service gets its endpoint a little later, after the pod's next readiness probe.
-  const answers = async () => (await sql(restored, 'SELECT 1').catch(() => null)) !== null;
-  await untilTrue('the restored cluster answers', signal, answers);
-  const rows = await sql(restored, 'SELECT id FROM app.kept ORDER BY id');
-  assert.deepEqual(
-    rows.map(({ id }) => id),
-    [1, 2],
-  );
+  assert.deepEqual(await idsAfterRestore(stage, restored, 3, { from, to: { time } }), [1, 2]);
   say('a new cluster has the table with both rows');
-  await mysql.kubectl(['delete', 'myc/restored']);
+  return restored;
+}
+
+/** With an interval of a minute, the last row depends on the upload of the stopping primary. */
+async function deleteAndRestore(stage: Stage, cluster: DeployedCluster): Promise<void> {
+  const { say, signal } = stage;
+  const isRecoverable = async () =>
+    (await get(cluster, 'myc', cluster.name)).status.recoverable?.length > 0;
+  await untilTrue('the new cluster can be restored', signal, isRecoverable, WITHIN_MS);
+  await sql(cluster, 'INSERT INTO app.kept VALUES (3)');
+  await remove(stage, cluster);
+  assert.deepEqual(await archiveWarnings(cluster), []);
+  assert.deepEqual(await idsAfterRestore(stage, cluster, 1, { optional: true }), [1, 2, 3]);
+  say('the row that was written just before the deletion is back');
+}
+
+async function deleteWithoutStore(stage: Stage, cluster: DeployedCluster, minio: Minio) {
+  await minio.kill();
+  const [{ gtid }] = await sql(
+    cluster,
+    'SET @before = @@gtid_executed',
+    'INSERT INTO app.kept VALUES (4)',
+    'SELECT GTID_SUBTRACT(@@gtid_executed, @before) gtid',
+  );
+  await remove(stage, cluster);
+  const isTold = async () => (await archiveWarnings(cluster)).length > 0;
+  await untilTrue('an event names what is lost', stage.signal, isTold);
+  const [warning] = await archiveWarnings(cluster);
+  const named = /transaction\(s\) \(([^)]+)\)/.exec(warning)?.[1] ?? '';
+  assert.ok(containsGtids(parseGtidSet(named), parseGtidSet(String(gtid))), warning);
+  stage.say(warning);
+}
+
+async function idsAfterRestore(
+  { mysql, signal }: Stage,
+  cluster: DeployedCluster,
+  replicas: number,
+  restore: object,
+): Promise<number[]> {
+  const { store, encryption } = (await get(mysql, 'myc', mysql.name)).spec.backup;
+  await cluster.create({
+    replicas,
+    storage: { reclaimPolicy: 'Delete' },
+    backup: { store, encryption, automatic: false, archive: { interval: '1m' } },
+    bootstrap: { restore },
+  });
+  const ready = [
+    'wait',
+    `myc/${cluster.name}`,
+    '--for=condition=Ready',
+    `--timeout=${WITHIN_MS}ms`,
+  ];
+  await cluster.kubectl(ready, WITHIN_MS + 10_000);
+  // The Service gets its endpoint a little later, after the pod's next readiness probe.
+  const answers = async () => (await sql(cluster, 'SELECT 1').catch(() => null)) !== null;
+  await untilTrue('the restored cluster answers', signal, answers);
+  return (await sql(cluster, 'SELECT id FROM app.kept ORDER BY id')).map(({ id }) => id);
+}
+
+async function remove({ say, signal }: Stage, cluster: DeployedCluster): Promise<void> {
+  say(`deleting ${cluster.name}`);
+  await cluster.kubectl(['delete', 'myc', cluster.name]);
+  const isGone = async () =>
+    !(await cluster.kubectl(['get', 'pods,pvc,secrets', '-o', 'name'])).includes(cluster.name);
+  await untilTrue('its pods and volumes are gone', signal, isGone, WITHIN_MS);
+  say('its pods and volumes are gone');
+}
+
+async function archiveWarnings(cluster: DeployedCluster): Promise<string[]> {
+  const { items } = await get(cluster, 'events', '--field-selector', 'reason=ArchiveIncomplete');
+  return items.map(({ message }) => message);
 }
 
 async function get(mysql: DeployedCluster, ...what: readonly string[]) {

@@ -1,8 +1,9 @@
 /** With a long archive interval, every orderly stop still archives each acknowledged write. */
 import assert from 'node:assert/strict';
-import { rename, rm, writeFile } from 'node:fs/promises';
+import { glob, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, afterEach, before, describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { LOCAL_STORE_CLAIM } from '@radondb/api';
 import { EMPTY_GTIDS, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
 import { followArchive } from '../../../backup/src/archiver/chain.ts';
@@ -86,6 +87,11 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     assert.equal(String(subtractGtids(parseGtidSet(gtid), parseGtidSet(named))), '', message);
   }
 
+  async function timesLogged(member: string, text: string) {
+    const [file] = await Array.fromAsync(glob(join(demo.data, '**', member, '**/agent.log')));
+    return (await readFile(file, 'utf8')).split(text).length - 1;
+  }
+
   async function start(spec: object) {
     demo = new DemoCluster();
     volumeDir = join(demo.data, 'backups');
@@ -127,6 +133,22 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     await wake();
   });
 
+  it('of only the primary does not hold up the failover for its upload', async (t) => {
+    const { primary } = await demo.status();
+    const { local } = await demo.member(primary);
+    const warnings = () => timesLogged(primary, 'archive is incomplete');
+    const before = await warnings();
+    await withoutStore(async () => {
+      const beganMs = performance.now();
+      process.kill(local.agentPid, 'SIGINT');
+      const hasMoved = async () => ((await demo.status()).primary ?? primary) !== primary;
+      await demo.eventually('a new primary', hasMoved);
+      t.diagnostic(`a new primary after ${Math.round(performance.now() - beganMs)} ms`);
+    });
+    await demo.whole();
+    assert.equal(await warnings(), before, 'the successor ends the upload');
+  });
+
   it('by an in-place restore finishes the archive of the old timeline', async (t) => {
     await assertArchivedBy(t, () => demo.ok('restore', 'demo', '--in-place', '--yes'));
     await demo.ok('restore', 'demo', '--confirm', '--yes');
@@ -151,5 +173,34 @@ describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
     await demo.close();
     await start({ replicas: 1 });
     await assertArchivedBy(t, hibernate);
+    await scale(1);
+    await kubectl('wait', 'myc/demo', '--for=condition=Ready', '--timeout=90s');
+  });
+
+  it('finishes the archive although mysqld stalls while its clients are disconnected', async (t) => {
+    const { mysqldPid } = (await demo.member('demo-0')).local;
+    const stops = () => timesLogged('demo-0', 'agent is shutting down');
+    const before = await stops();
+    await assertArchivedBy(t, async () => {
+      process.kill(mysqldPid, 'SIGSTOP');
+      const down = demo.run('down');
+      await demo.eventually('the stop', async () => (await stops()) > before);
+      await sleep(1_500);
+      process.kill(mysqldPid, 'SIGCONT');
+      assert.equal((await down).err, '');
+    });
+    await up();
+  });
+
+  it('by deletion without the store leaves an event that names what is lost', async () => {
+    const warning = async () =>
+      JSON.parse(
+        await kubectl('get', 'events', '--field-selector=reason=ArchiveIncomplete', '-o=json'),
+      ).items[0]?.message;
+    const [gtid] = await withoutStore(async () => {
+      await kubectl('delete', 'myc/demo');
+      await demo.eventually('the event', async () => (await warning()) !== undefined, 60_000);
+    });
+    assertNames(gtid, await warning());
   });
 });
