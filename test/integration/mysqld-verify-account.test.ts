@@ -55,6 +55,20 @@ test('a member can be compared without writing to its binlog', {
   await server.sql('ALTER TABLE more.draft ADD id SERIAL PRIMARY KEY');
   await server.sql('RENAME TABLE more.draft TO more.final');
   assert.deepEqual(await gained(), ['final']);
+  // This table appears in the middle of a check.
+  const meanwhile = await sql.write(use, (session) =>
+    gainedKeys.check({
+      rows: async (query) => {
+        const rows = await session.rows(query);
+        if (query.includes('has_key')) {
+          await server.sql('CREATE TABLE more.raced SELECT 1 AS a');
+          await server.sql('ALTER TABLE more.raced ADD id SERIAL PRIMARY KEY');
+        }
+        return rows;
+      },
+    }),
+  );
+  assert.deepEqual([meanwhile.gainedKey, await gained()], [[], ['raced']]);
   await server.sql('DO SLEEP(1)');
   await server.sql('RENAME TABLE more.filled TO more.moved');
   assert.deepEqual(await changed('dropped'), []);
@@ -63,6 +77,7 @@ test('a member can be compared without writing to its binlog', {
     'final',
     'later',
     'moved',
+    'raced',
     'sbtest',
     'vacant',
   ]);

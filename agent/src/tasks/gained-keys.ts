@@ -35,14 +35,19 @@ export class GainedKeys {
   readonly #alters = new NumberingAlters();
   /** Null before the first check. */
   #known: ReadonlyMap<string, Table> | null = null;
+  /** Altered while the last check listed the tables, so its list may not have had them yet. */
+  #alteredMeanwhile: ReadonlySet<string> | null = new Set();
 
   async check(session: Session): Promise<TableChanges> {
     const known = this.#known;
+    const periods = [this.#alteredMeanwhile, await this.#alters.check(session)];
     const tables = await readTables(session);
-    const altered = await this.#alters.check(session);
+    this.#alteredMeanwhile = await this.#alters.check(session);
+    periods.push(this.#alteredMeanwhile);
+    const altered = new Set(periods.flatMap((it) => [...(it ?? [])]));
     const names = new Set([...tables.values()].map(({ name }) => name.toLowerCase()));
     // An altered table that is gone may have been renamed.
-    const isAny = altered === null || [...altered].some((name) => !names.has(name));
+    const isAny = periods.includes(null) || [...altered].some((name) => !names.has(name));
     // A table can be created and altered between two checks, or just before a change of primary.
     const mayBeAltered = ({ name, isNumbered, isRecent }: Table): boolean =>
       isNumbered && (known !== null || isRecent) && (isAny || altered.has(name.toLowerCase()));

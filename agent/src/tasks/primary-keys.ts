@@ -15,7 +15,7 @@ import type { BackgroundTask } from './task.ts';
 const INTERVAL_MS = 10_000;
 /** The counters miss DDL in prepared statements and stored routines. */
 const RECHECK_MS = 600_000;
-/** The pause after a check is at least this many times its duration. */
+/** In the long run, the pauses are this many times as long as the checks. */
 const PAUSE_FACTOR = 100;
 const QUERY_MS = 120_000;
 
@@ -39,6 +39,7 @@ export const primaryKeys: BackgroundTask = {
     const gainedKeys = new GainedKeys();
     const use = { what: 'find tables without a primary key', deadlineMs: QUERY_MS, signal };
     let checked = { ddlCount: '', atMs: Number.NEGATIVE_INFINITY };
+    const pauseAfter = pacer();
     while (!signal.aborted) {
       const beganAtMs = clock.monotonicMs();
       await sql.use(use, async (session) => {
@@ -50,11 +51,24 @@ export const primaryKeys: BackgroundTask = {
         verifier.compareGainedKeys(changes.gainedKey);
         checked = { ddlCount, atMs: beganAtMs };
       });
-      const pauseMs = PAUSE_FACTOR * (clock.monotonicMs() - beganAtMs);
-      await delay(Math.min(RECHECK_MS, Math.max(INTERVAL_MS, pauseMs)), undefined, { signal });
+      await delay(pauseAfter(clock.monotonicMs() - beganAtMs), undefined, { signal });
     }
   },
 };
+
+/**
+ * Gives the pause after each check. Up to RECHECK_MS of pauses can be owed, so that a check that
+ * has waited for a lock or a processor for a few seconds does not delay the next one by minutes.
+ */
+export function pacer(): (tookMs: number) => number {
+  let owedMs = 0;
+  return (tookMs) => {
+    owedMs = Math.min(2 * RECHECK_MS, owedMs + PAUSE_FACTOR * tookMs);
+    const pauseMs = Math.max(INTERVAL_MS, owedMs - RECHECK_MS);
+    owedMs = Math.max(0, owedMs - pauseMs);
+    return pauseMs;
+  };
+}
 
 export async function tablesWithoutKey(session: Session): Promise<readonly string[]> {
   await session.execute('SET SESSION show_gipk_in_create_table_and_information_schema=ON');
