@@ -179,6 +179,10 @@ it('uses a scratch cluster again only for the same data', () => {
   assert.ok(!isReusable(kept(point), spec(point), 'b'));
   assert.ok(!isReusable(kept(point), spec(point, { backup: 'other' }), 'a'));
   assert.ok(!isReusable(kept(point, 'Failed'), spec(point), 'a'));
+  const lenient = { bootstrap: { restore: { from: {}, to: point, ignoreConflicts: true } } };
+  assert.ok(!isReusable({ ...kept(point), spec: lenient }, spec(point), 'a'));
+  assert.ok(isReusable({ ...kept(point), spec: lenient }, lenient, 'a'));
+  assert.ok(isReusable(kept(point), lenient, 'a'));
 });
 
 it('finds what a table computes in the time zone of the session', () => {

@@ -132,6 +132,61 @@ describe('a table restore', { skip: 'reason' in found && found.reason }, () => {
     assert.deepEqual(await live('SELECT n FROM shop2.v'), [['2']]);
   });
 
+  it('does not run the functions that a view calls', async () => {
+    await scratch(
+      ...PLAIN,
+      'CREATE TABLE seen (who VARCHAR(100) PRIMARY KEY)',
+      'CREATE FUNCTION f() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER BEGIN REPLACE INTO seen VALUES (CURRENT_USER()); RETURN 1; END',
+      ...['INVOKER', 'DEFINER'].map(
+        (it) =>
+          `CREATE SQL SECURITY ${it} VIEW v_${it} AS SELECT * FROM (SELECT id FROM t WHERE id = f() LIMIT 1) d`,
+      ),
+    );
+    await restore(DATABASE);
+    assert.deepEqual(await both('TABLE shop.seen'), [[], []]);
+  });
+
+  it('leaves no view with the privileges of its readers, or names it', async () => {
+    await both(...PLAIN, "CREATE USER revoked IDENTIFIED BY 'x'");
+    await scratch(
+      'USE shop',
+      'GRANT SELECT ON shop.* TO revoked',
+      ...['alone AS TABLE t', 'base AS TABLE t', 'top AS TABLE base'].map(
+        (it) => `CREATE DEFINER = revoked VIEW ${it}`,
+      ),
+    );
+    const invokers = () =>
+      live(
+        "SELECT TABLE_NAME FROM information_schema.VIEWS WHERE TABLE_SCHEMA = 'shop' AND SECURITY_TYPE = 'INVOKER'",
+      );
+    let timeouts = 0;
+    const locked = (sql) =>
+      /^CREATE OR REPLACE .*DEFINER VIEW `base`/.test(sql) && timeouts++ === 0
+        ? "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1205"
+        : sql;
+    await restore(DATABASE, { spy: locked });
+    assert.deepEqual([timeouts, await invokers()], [2, []]);
+    const cut = (sql, session) => {
+      if (/^CREATE .*VIEW `top`/.test(sql)) session.close();
+      return sql;
+    };
+    await assert.rejects(restore(DATABASE, { spy: cut }), /SQL SECURITY INVOKER.*: `base`\./);
+    assert.deepEqual(await invokers(), [['base']]);
+    await restore(DATABASE);
+    assert.deepEqual(await invokers(), []);
+  });
+
+  it('does not put a dropped trigger beside its successor', async () => {
+    await both(...PLAIN);
+    await scratch(trigger('v1', 'SET NEW.v = NEW.v + 1'));
+    await live(trigger('v2', 'SET NEW.v = NEW.v + 1'));
+    await assert.rejects(restore(TABLE), /lost the trigger `v1` and gained `v2`/);
+    await live('DROP TRIGGER shop.v2');
+    assert.match(await restore(TABLE), /`v1` had been dropped since that point, and is back/);
+    await live('INSERT INTO shop.t VALUES (3, 10)');
+    assert.deepEqual(await live('SELECT MAX(v) FROM shop.t'), [['11']]);
+  });
+
   it('reports what the settings of the cluster change in a table', async (t) => {
     await scratch(
       'CREATE TABLESPACE gone',

@@ -13,6 +13,8 @@ export interface Definition extends Named {
   readonly program: Awaited<ReturnType<typeof showProgram>>;
   /** A view that refers to something that no longer exists. Its `sql` is commented out. */
   readonly isInvalid?: boolean;
+  /** Whether another view selects from this view. */
+  readonly hasDependents?: boolean;
 }
 
 export interface Schema {
@@ -50,13 +52,15 @@ export async function readProgram(
 
 /** The views, each after those that it selects from. */
 export async function readViews(connection: ByteConnection, views: readonly Named[]) {
-  const definitions = new Map<string, Definition>();
-  for (const view of views)
-    definitions.set(quoteName(view.schema, view.name), await readView(connection, view));
   const usage = await connection.rows(
     'SELECT VIEW_SCHEMA, VIEW_NAME, TABLE_SCHEMA, TABLE_NAME FROM information_schema.VIEW_TABLE_USAGE',
   );
-
+  const used = new Set(usage.map((row) => quoteName(...row.slice(2))));
+  const definitions = new Map<string, Definition>();
+  for (const view of views) {
+    const name = quoteName(view.schema, view.name);
+    definitions.set(name, { ...(await readView(connection, view)), hasDependents: used.has(name) });
+  }
   return inDependencyOrder([...definitions.values()], ({ schema, name }) =>
     usage
       .filter((row) => row[0] === schema && row[1] === name)

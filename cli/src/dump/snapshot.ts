@@ -39,7 +39,8 @@ export async function openSnapshot(
     selection.has(name) ? { name, collation } : [],
   );
   const corrections = await findCorrections(connection, selection);
-  await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY');
+  // With READ ONLY, SHOW CREATE VIEW fails for a view that calls a function that writes.
+  await connection.run('START TRANSACTION WITH CONSISTENT SNAPSHOT');
   const listed = await listTables(connection, selection);
   const tables = listed.tables.map((table, at) => ({
     ...table,

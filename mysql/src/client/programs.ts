@@ -5,6 +5,7 @@ import { isSelectedSql, type SchemaSelection } from '../sql/schema-selection.ts'
 import { type ByteConnection, SqlError } from './connection.ts';
 
 export const VIEW_INVALID = 1356;
+const TOO_MANY_PREPARED = 1461;
 
 /** The default collation of each user schema, sorted by name. */
 export async function listSchemas(
@@ -63,13 +64,20 @@ export async function showView(connection: ByteConnection, view: Named) {
   return { create, charset, collation, errno: await viewError(connection, view) };
 }
 
-/** The error number that a query of a view or table fails with, or null if it succeeds. */
+/**
+ * The error number that a query of a view or table fails with, or null if none is known. The query
+ * is only prepared: even with LIMIT 0, it would run the view's functions with this session's privileges.
+ */
 export async function viewError(connection: ByteConnection, { schema, name }: Named) {
   try {
-    await connection.rows(`SELECT 1 FROM ${quoteName(schema, name)} LIMIT 0`);
+    await connection.rows(
+      `SET @radondb_query = ${textLiteral(`SELECT 1 FROM ${quoteName(schema, name)}`)}`,
+    );
+    await connection.run('PREPARE radondb_query FROM @radondb_query');
+    await connection.run('DEALLOCATE PREPARE radondb_query');
     return null;
   } catch (error) {
-    if (error instanceof SqlError && error.errno !== null) return error.errno;
-    throw error;
+    if (!(error instanceof SqlError) || error.errno === null) throw error;
+    return error.errno === TOO_MANY_PREPARED ? null : error.errno;
   }
 }

@@ -63,10 +63,14 @@ export function isRejection(error: unknown): error is SqlError {
 
 /** Runs a statement that needs metadata locks on tables that are in use. */
 export async function patiently(live: ByteConnection, sql: string, signal?: AbortSignal) {
+  return await retryLocked(() => live.rows(sql), signal);
+}
+
+export async function retryLocked<T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> {
   for (let attempt = 0; attempt < LOCK_ATTEMPTS; attempt += 1) {
     signal?.throwIfAborted();
     try {
-      return await live.rows(sql);
+      return await work();
     } catch (error) {
       if (!isRejection(error) || !LOCK_ERRORS.includes(error.errno ?? 0)) throw error;
       await sleep(LOCK_PAUSE_MS);

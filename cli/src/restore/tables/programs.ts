@@ -1,12 +1,14 @@
 /** Creates the routines, views and events, once the tables are in place. */
 import { isDeepStrictEqual } from 'node:util';
 import { type ByteConnection, listSchemas, showProgram, viewError } from '@radondb/mysql/client';
-import { type ObjectKind, quoteName } from '@radondb/mysql/sql';
+import { type ObjectKind, printable, quoteName } from '@radondb/mysql/sql';
+import { messageOf } from '@radondb/runtime';
 import type { Definition } from '../../dump/definitions.ts';
+import { NotDoneError } from '../../exit-codes.ts';
 import type { Catalog } from '../../import/catalog.ts';
 import type { Report } from '../../import/report.ts';
 import { nameOf } from './foreign-keys.ts';
-import { cannotCreate, createProgram, isRejection, patiently } from './live.ts';
+import { cannotCreate, createProgram, isRejection, patiently, retryLocked } from './live.ts';
 import { textOf } from './triggers.ts';
 import type { Wanted } from './wanted.ts';
 
@@ -36,17 +38,21 @@ export async function createPrograms(
       await patiently(live, `ALTER DATABASE ${quoteName(schema)} COLLATE ${to}`);
     current = to;
   };
-  const unreadable: Definition[] = [];
-  for (const definition of programs) {
+  const invokers: Definition[] = [];
+  const create = async (definition: Definition): Promise<void> => {
     const object = { ...definition, kind: definition.kind as ObjectKind, schema };
     try {
       // Parameters and variables without a character set take the database's at creation.
       await collate(object.program.schemaCollation || collation);
       warnings.push(...(await put(live, object, overwrite && before.find(object) !== undefined)));
       report.created(object);
-      if (object.kind !== 'VIEW' || (await viewError(live, object)) === null) continue;
+      if (object.kind !== 'VIEW' || (await viewError(live, object)) === null) return;
+      warnings.push(
+        `The view ${quoteName(object.name)} cannot be read until its definer has privileges on what it selects from.`,
+      );
+      if (!object.hasDependents) return;
       // MySQL creates no view on top of one that cannot be read.
-      unreadable.unshift(object);
+      invokers.unshift(object);
       await put(live, asInvoker(object), true);
     } catch (error) {
       if (!isRejection(error)) throw error;
@@ -57,14 +63,30 @@ export async function createPrograms(
         );
       else failures.push(cannotCreate(object, error));
     }
-  }
-  for (const view of unreadable) {
-    await put(live, view, true);
-    warnings.push(
-      `The view ${quoteName(view.name)} cannot be read until its definer has privileges on what it selects from.`,
-    );
+  };
+  try {
+    for (const definition of programs) await create(definition);
+  } finally {
+    await putBack(live, invokers);
   }
   await collate(collation);
+}
+
+/** @throws NotDoneError with the views that still run with the privileges of their readers */
+async function putBack(live: ByteConnection, views: readonly Definition[]): Promise<void> {
+  const left: string[] = [];
+  let cause = '';
+  for (const view of views)
+    await retryLocked(() => put(live, view, true)).catch((error: unknown) => {
+      left.push(quoteName(view.name));
+      cause ||= messageOf(error);
+    });
+  if (left.length > 0)
+    throw new NotDoneError(
+      printable(
+        `These views may be left with SQL SECURITY INVOKER instead of DEFINER: ${left.join(', ')}. ${cause}`,
+      ),
+    );
 }
 
 /** Resolves to warnings. */

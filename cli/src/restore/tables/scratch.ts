@@ -58,6 +58,7 @@ export function isReusable(
   if (found.metadata.deletionTimestamp !== undefined || phase !== 'Restored') return false;
   if (conditionOf(found, 'Ready')?.status !== 'True') return false;
   if (restored?.timeline !== timeline || !isDeepStrictEqual(had?.from, wanted?.from)) return false;
+  if (had?.ignoreConflicts && !wanted?.ignoreConflicts) return false;
   return isDeepStrictEqual(
     wanted?.to,
     had?.to?.end === 'archive' ? { time: restored?.time } : had?.to,

@@ -39,6 +39,15 @@ export async function fitTriggers(
   current: readonly Definition[],
 ): Promise<MergedTriggers> {
   const merged = mergeTriggers(triggers, current);
+  for (const { name, table = '' } of merged.later) {
+    const earlier = merged.dropped.find((it) => it.table === table);
+    if (earlier !== undefined)
+      throw new NotDoneError(
+        printable(
+          `Since that point, ${quoteName(table)} has lost the trigger ${quoteName(earlier.name)} and gained ${quoteName(name)}, which may do the same work. Drop the first in the scratch cluster or the second in this cluster, or pass --as NEW`,
+        ),
+      );
+  }
   const advice = '. It is newer than the restored table. Drop that trigger, or pass --as NEW';
   for (const trigger of merged.later) await tryProgram(live, staging, trigger, advice);
   return merged;
@@ -105,6 +114,10 @@ export async function swapTables(live: ByteConnection, swap: Swap): Promise<read
       warnings.push(...(await createProgram(live, schema, trigger)));
     swap.onRisk([]);
     warnings.push(...triggers.warnings);
+    for (const { name } of triggers.dropped.filter(({ table = '' }) => replaced.includes(table)))
+      warnings.push(
+        `The trigger ${quoteName(name)} had been dropped since that point, and is back.`,
+      );
   } finally {
     await live.run('UNLOCK TABLES');
   }

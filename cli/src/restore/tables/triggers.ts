@@ -7,6 +7,8 @@ export interface MergedTriggers {
   /** In the order of their creation, which is the order in which they fire. */
   readonly all: readonly Definition[];
   readonly later: readonly Definition[];
+  /** Restored triggers that do not exist now. */
+  readonly dropped: readonly Definition[];
   readonly warnings: readonly string[];
 }
 
@@ -46,7 +48,9 @@ export function mergeTriggers(
         `${what} had changed since that point. The replaced one was: ${textOf(trigger)}`,
       );
   }
-  return { all, later: current.filter((it) => namesake(it) === undefined), warnings };
+  const later = current.filter((it) => namesake(it) === undefined);
+  const kept = current.map(namesake);
+  return { all, later, dropped: restored.filter((it) => !kept.includes(it)), warnings };
 }
 
 export function textOf({ program }: Definition): string {
