@@ -126,7 +126,7 @@ for (const series of ['8.4', '9.7'] as const) {
 
     before(async () => {
       server = await openUndoServer(installation, [
-        'default-time-zone=+05:30',
+        'default_time_zone = +05:30',
         'character-set-server=latin1',
         'innodb-strict-mode=OFF',
         'log-bin-trust-function-creators=ON',
@@ -193,6 +193,31 @@ for (const series of ['8.4', '9.7'] as const) {
       }
       t.diagnostic(`${undone} of ${RUNS} undone`);
       assert.ok(undone >= RUNS / 3);
+    });
+
+    it('with stored columns that depend on the time zone', async () => {
+      for (const zone of ['+05:30', '+00:00', '-08:00'])
+        for (const change of ['DELETE FROM t', 'UPDATE t SET at = at + INTERVAL 1 DAY, n = 9']) {
+          await empty();
+          // NOW() has the session's zone logged, without which a replica differs from the start.
+          await server.run(
+            `SET time_zone = '${zone}'`,
+            'CREATE TABLE t (id INT PRIMARY KEY, at TIMESTAMP, n INT, day DATE AS (DATE(at)) STORED, wall DATETIME AS (FROM_UNIXTIME(n)) STORED)',
+            "INSERT INTO t (id, at, n) SELECT 1, '2026-04-01 00:00', 86400 WHERE NOW()",
+          );
+          const earlier = await contentOf(observer);
+          const gtid = await server.run(`${change} WHERE NOW()`);
+          const later = await contentOf(observer);
+          // The replica's applier is left in a third zone.
+          await server.run(
+            "SET time_zone = '-11:00'",
+            'UPDATE radondb.epoch SET written_at = NOW(6)',
+          );
+          await assertContent(later, 'before the undo');
+          const { outcome, cause = outcome } = await server.undo(gtid);
+          assert.match(cause, zone === '+05:30' ? /^undone/ : /the server would store/);
+          await assertContent(outcome === 'undone' ? earlier : later, `${change} in ${zone}`);
+        }
     });
 
     it('of the SQL that applications run', async (t) => {

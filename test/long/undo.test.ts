@@ -170,6 +170,51 @@ for (const series of ['8.4', '9.7'] as const) {
       await refused(gtid, /has dropped a constraint/);
     });
 
+    it('does not miss the cascade of a foreign key that is gone', async () => {
+      await run('ALTER TABLE t ADD n INT');
+      const outcomes = [];
+      for (const [accident, ...later] of [
+        ['UPDATE t SET n = 1', 'ALTER TABLE child DROP FOREIGN KEY fk'],
+        ['UPDATE t SET id = id + 10', 'ALTER TABLE child DROP FOREIGN KEY fk'],
+        [
+          'DELETE FROM t',
+          'CREATE TABLE c LIKE child',
+          'DROP TABLE child',
+          'RENAME TABLE c TO child',
+        ],
+      ]) {
+        await run(
+          'DROP TABLE IF EXISTS child',
+          `${CHILD} ON DELETE CASCADE ON UPDATE CASCADE)`,
+          'INSERT INTO child SELECT id, id FROM t',
+        );
+        const gtid = await run(accident);
+        await run(...later);
+        outcomes.push((await server.undo(gtid)).outcome);
+      }
+      assert.deepEqual(outcomes, ['undone', 'refused', 'refused']);
+    });
+
+    it('finds a generated primary key that the server hides', async (t) => {
+      const show = 'SET GLOBAL show_gipk_in_create_table_and_information_schema';
+      t.after(() => run(`${show} = DEFAULT`, 'SET sql_generate_invisible_primary_key = 0'));
+      await run(
+        `${show} = 0`,
+        'SET sql_generate_invisible_primary_key = 1',
+        'CREATE TABLE u (a INT)',
+      );
+      await undone(await run('INSERT INTO u VALUES (1)'));
+      assert.equal(await rows('u'), '');
+    });
+
+    it('commits its working tables in parts, so that no start waits for their rollback', async () => {
+      await run('CREATE TABLE u (id SERIAL, v MEDIUMBLOB)');
+      const gtid = await run("INSERT INTO u (v) SELECT REPEAT('x', 500000) FROM t, t b, t c");
+      const report = (progress) => assert.doesNotMatch(progress, /Decoding the rows: 9\d/);
+      await assert.rejects(server.undo(gtid, { report }), /Decoding/);
+      assert.ok((await server.sql.value('SELECT COUNT(*) FROM radondb.undo_rows_after_0')) > 13);
+    });
+
     it('does not store another value in a generated column', async () => {
       await run(
         'CREATE TABLE u (id INT PRIMARY KEY, at TIMESTAMP, day DATE AS (DATE(at)) STORED)',

@@ -9,6 +9,10 @@ import { restoreSourceSchema } from './restore.ts';
 /** The working tables of an undo are in the schema `radondb` of one member, outside the binlog. */
 export const UNDO_TABLE_PREFIX = 'undo_rows_';
 
+/** The cause of a refusal that a request with `source` would have avoided. */
+export const UNDO_NEEDS_ARCHIVE =
+  "it is no longer in the primary's binary log, and the cluster has no archive";
+
 /** The caller repeats the request until it gets a result. If it goes away, the work stops. */
 const requestSchema = Type.Object({
   id: Type.String({ minLength: 1, maxLength: 63 }),

@@ -1,5 +1,5 @@
 /** The undo runs without foreign key checks, so that no cascade reaches a later row. These replace them. */
-import { EVENT_TYPE } from '@radondb/mysql/binlog';
+import { EVENT_TYPE, TABLE_FLAG } from '@radondb/mysql/binlog';
 import { type ByteConnection, SqlError } from '@radondb/mysql/client';
 import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { sameKey } from './compare.ts';
@@ -71,6 +71,16 @@ export function hidesCascade(
   );
 }
 
+/** The same for a foreign key that no longer exists, and that can have referred to any index. */
+export function mayHideCascade(table: StagedTable): boolean {
+  const { layout, unloggedCascades, indexed } = table;
+  return (
+    (layout.flags & TABLE_FLAG.IS_REFERENCED) !== 0 &&
+    (unloggedCascades.has(EVENT_TYPE.DELETE_ROWS) ||
+      (unloggedCascades.has(EVENT_TYPE.UPDATE_ROWS) && isUpdated(table, { columns: indexed })))
+  );
+}
+
 export function describeKey({ name, child }: ForeignKey): string {
   return `the foreign key ${quoteName(name)} of ${nameOf(child)}`;
 }
@@ -126,7 +136,7 @@ function orphansSql(
     LEFT JOIN ${nameOf(parent)} p ON (${list('p', parent)}) = (${values}) FOR SHARE OF p`;
 }
 
-function isUpdated(table: StagedTable, { columns }: End): boolean {
+function isUpdated(table: StagedTable, { columns }: Pick<End, 'columns'>): boolean {
   const names = columns.map((it) => it.toLowerCase());
   return table.columns.some(
     ({ name }, at) => table.updatedColumns.has(at) && names.includes(name.toLowerCase()),

@@ -1,6 +1,7 @@
 /** Finds a transaction in the binlog or the archive, and checks the DDL that has followed it. */
 import { createReadStream } from 'node:fs';
 import { formatTimeUs } from '@radondb/api';
+import { UNDO_NEEDS_ARCHIVE } from '@radondb/api/agent-protocol';
 import type { Timeline } from '@radondb/api/backup';
 import {
   containsGtids,
@@ -11,14 +12,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
-import {
-  BINLOG_INDEX,
-  EVENT_TYPE,
-  pickEvents,
-  readLogIndex,
-  readPreviousGtids,
-  TABLE_FLAG,
-} from '@radondb/mysql/binlog';
+import { BINLOG_INDEX, pickEvents, readLogIndex, readPreviousGtids } from '@radondb/mysql/binlog';
 import { followArchive, type Span } from '../archiver/chain.ts';
 import { openSegments } from '../archiver/open-segments.ts';
 import { TimelineReader } from '../archiver/timeline-reader.ts';
@@ -44,11 +38,13 @@ export interface HistoryPlace {
 }
 
 const PURGED = "it is no longer in the primary's binary log";
-const DROPS_CONSTRAINT = /\bDROP\s+(FOREIGN\s+KEY|CONSTRAINT)\b/i;
+const DROPS_CONSTRAINT = /\bDROP\s+(FOREIGN\s+KEY|CONSTRAINT|TABLES?|DATABASE|SCHEMA)\b/i;
 
 export class History {
   /** When the transaction committed; undefined until it is found. */
   time: string | undefined;
+  /** The first later statement that may have dropped a foreign key, alone or with its table. */
+  droppedKey: GtidSet | undefined;
   readonly #place: HistoryPlace;
   readonly #wanted: GtidSet;
   readonly #transaction: Transaction;
@@ -69,8 +65,7 @@ export class History {
     const files = await readLogIndex(dataFolder, BINLOG_INDEX);
     const purged = await readPurged();
     if (containsGtids(purged, this.#wanted)) {
-      if (withArchive === undefined)
-        throw new UndoRefusal(`${PURGED}, and the cluster has no archive`);
+      if (withArchive === undefined) throw new UndoRefusal(UNDO_NEEDS_ARCHIVE);
       await withArchive((archive) => this.#readArchive(archive, purged));
     }
     await this.#readFiles(this.time === undefined ? await this.#fromWanted(files) : files);
@@ -147,6 +142,7 @@ export class History {
         const set = singleGtid(gtid);
         if (this.time === undefined) this.#earlier = unionGtids(this.#earlier, set);
         if (containsGtids(this.#earlier, set)) return;
+        if (DROPS_CONSTRAINT.test(text)) this.droppedKey ??= set;
         for (const table of transaction.tables)
           transaction.problem ??= problemOf(table, set, schema, text);
       },
@@ -162,11 +158,5 @@ function problemOf(
   text: string,
 ): string | null {
   const kind = kindOfChange(text, schema, table);
-  if (kind !== null) return `a later ${kind} statement (${gtid}) has changed ${nameOf(table)}`;
-  const wasParent = (table.layout.flags & TABLE_FLAG.IS_REFERENCED) !== 0;
-  return wasParent &&
-    table.unloggedCascades.has(EVENT_TYPE.DELETE_ROWS) &&
-    DROPS_CONSTRAINT.test(text)
-    ? `it deleted rows of ${nameOf(table)}, and a later statement (${gtid}) has dropped a constraint that may have cascaded`
-    : null;
+  return kind && `a later ${kind} statement (${gtid}) has changed ${nameOf(table)}`;
 }

@@ -13,7 +13,8 @@ export const IN_UTC = "time_zone = '+00:00'";
 /** READ COMMITTED takes no gap locks, which would block the inserts of applications. */
 const SETTINGS = `${IN_UTC}, transaction_isolation = 'READ-COMMITTED', transaction_read_only = 0,
   sql_mode = 'ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO', explicit_defaults_for_timestamp = 1,
-  innodb_strict_mode = 0, lock_wait_timeout = 30, innodb_lock_wait_timeout = 30`;
+  innodb_strict_mode = 0, lock_wait_timeout = 30, innodb_lock_wait_timeout = 30,
+  show_gipk_in_create_table_and_information_schema = 1`;
 
 export interface ApplierSession extends AsyncDisposable {
   readonly sql: ByteConnection;

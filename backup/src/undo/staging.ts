@@ -30,6 +30,8 @@ export interface Column {
 
 export interface StagedTable extends ChangedTable, Readonly<Record<Side, MappedTable>> {
   readonly columns: readonly Column[];
+  /** The names of the columns that are part of an index. */
+  readonly indexed: readonly string[];
   /** The primary key, or the unique key that InnoDB uses in its place. */
   readonly key: {
     readonly index: string;
@@ -60,7 +62,9 @@ export async function describeTable(
     type,
     isVirtual: extra.includes('VIRTUAL'),
   }));
-  const key = keyOf(await sql.records(`SHOW INDEX FROM ${name}`), columns);
+  const indexes = await sql.records(`SHOW INDEX FROM ${name}`);
+  const indexed = indexes.flatMap((it) => it['Column_name'] ?? []);
+  const key = keyOf(indexes, columns);
   if (key === null) throw new UndoRefusal(`${name} has no primary key`);
   if (columns.length !== table.sizes.length)
     throw new UndoRefusal(
@@ -71,7 +75,7 @@ export async function describeTable(
     name: `${UNDO_TABLE_PREFIX}${side}_${index}`,
     layout: withTinyColumn(table.layout),
   });
-  return { ...table, columns, key, before: working('before'), after: working('after') };
+  return { ...table, columns, indexed, key, before: working('before'), after: working('after') };
 }
 
 function isTable({ schema, name }: Named): string {
@@ -108,7 +112,7 @@ export async function stage(
 ): Promise<void> {
   const { sql } = session;
   // In this mode an insert replaces the row with its key, so the last state of each key remains.
-  await sql.run("SET SESSION sql_log_bin = 0, rbr_exec_mode = 'IDEMPOTENT'");
+  await sql.run("SET SESSION sql_log_bin = 0, autocommit = 1, rbr_exec_mode = 'IDEMPOTENT'");
   for (const table of tables) {
     await sql.rows(`DROP TABLE IF EXISTS ${nameOf(table[side])}`);
     await sql.rows(
@@ -117,7 +121,7 @@ export async function stage(
        SELECT ${listOf(table.columns)}, 0 AS ${EXISTS} FROM ${nameOf(table)} LIMIT 0`,
     );
   }
-  await sql.run('BEGIN');
+  // Each block commits by itself. After a crash, mysqld's start would wait for a long rollback.
   await session.apply(transaction.blocks(side === 'before'), ({ changes, percent }) => {
     report(`Decoding the rows: ${percent}%`);
     return changes.map((rows) => {
@@ -125,7 +129,6 @@ export async function stage(
       return { table: table[side], type: EVENT_TYPE.WRITE_ROWS, images: statesOf(table, rows) };
     });
   });
-  await sql.run('COMMIT');
 }
 
 /** The states in which the changes leave their keys. */

@@ -6,7 +6,13 @@ import { type ServerLogin, SqlError } from '@radondb/mysql/client';
 import { type Named, textLiteral } from '@radondb/mysql/sql';
 import { countDifferences, sampleDifferences } from './compare.ts';
 import { UndoRefusal } from './errors.ts';
-import { describeKey, hidesCascade, readForeignKeys, requireParents } from './foreign-keys.ts';
+import {
+  describeKey,
+  hidesCascade,
+  mayHideCascade,
+  readForeignKeys,
+  requireParents,
+} from './foreign-keys.ts';
 import { History, type HistoryPlace } from './history.ts';
 import { type ApplierSession, IN_UTC, openApplier } from './session.ts';
 import { Spool } from './spool.ts';
@@ -24,6 +30,8 @@ export interface UndoPlace extends HistoryPlace {
 /** For the working tables, InnoDB's undo log, the binlog cache and the binlog. */
 const ROOM_FACTOR = 6;
 const SAMPLES = { changes: 3, conflicts: 10 } as const;
+/** Every member computes the generated columns again, and must do so in the same zone. */
+const IN_SERVER_ZONE = 'time_zone = DEFAULT';
 const DUPLICATE_KEY = 1062;
 
 /** One undo at a time can run on a server. The caller drops the working tables. @throws SqlError */
@@ -104,6 +112,7 @@ class Undo {
       throw new UndoRefusal(
         `${describeKey(hidden[0])} cascades, and the server has not logged the rows that the cascade changed`,
       );
+    this.#requireKnownKeys();
   }
 
   async decode(): Promise<void> {
@@ -150,14 +159,18 @@ class Undo {
       await sql.run(
         `CREATE TABLE IF NOT EXISTS ${RECORD} (gtid VARCHAR(100) NOT NULL PRIMARY KEY, undone_at DATETIME NOT NULL) ENGINE=InnoDB CHARSET=utf8mb4`,
       );
+    await sql.run(`SET ${IN_SERVER_ZONE}`);
     await sql.run('BEGIN');
+    // NOW() puts the zone into the binlog. Otherwise, a replica uses that of an earlier transaction.
     await sql.run(
-      `INSERT INTO ${RECORD} VALUES (${textLiteral(String(this.#gtid))}, UTC_TIMESTAMP())`,
+      `INSERT INTO ${RECORD} SELECT ${textLiteral(String(this.#gtid))}, UTC_TIMESTAMP() WHERE NOW()`,
     );
+    await sql.run(`SET ${IN_UTC}`);
     // From here on, metadata locks keep DDL away from the tables.
     for (const table of this.#tables)
       await sql.rows(`SELECT 1 FROM ${nameOf(table)} LIMIT 0 FOR UPDATE`);
     await this.#history.catchUp();
+    this.#requireKnownKeys();
     const keys = await readForeignKeys(sql, this.#tables);
     await this.#requireUnchanged(true);
     await this.#revert();
@@ -186,6 +199,15 @@ class Undo {
     return (await this.#session.sql.value("SHOW TABLES FROM radondb LIKE 'undone'")) !== '';
   }
 
+  #requireKnownKeys(): void {
+    const { droppedKey } = this.#history;
+    const parent = this.#tables.find(mayHideCascade);
+    if (droppedKey !== undefined && parent !== undefined)
+      throw new UndoRefusal(
+        `it deleted rows or changed keys of ${nameOf(parent)}, and a later statement (${droppedKey}) has dropped a constraint or a table to which that may have cascaded`,
+      );
+  }
+
   /** Without this, the inverse events would overwrite acknowledged writes. */
   async #requireUnchanged(locks: boolean): Promise<void> {
     const { sql } = this.#session;
@@ -211,8 +233,7 @@ class Undo {
 
   async #revert(): Promise<void> {
     const { sql } = this.#session;
-    // Generated columns are computed again, and a replica does that in the server's zone.
-    await sql.run('SET time_zone = DEFAULT');
+    await sql.run(`SET ${IN_SERVER_ZONE}`);
     try {
       await this.#session.apply(this.#transaction.blocks(true), ({ changes, percent }) => {
         this.#place.report(`Reverting the rows: ${percent}%`);

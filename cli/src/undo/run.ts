@@ -1,8 +1,10 @@
 /** `radondb undo`: the primary's agent does the work, so no row travels to this machine but the samples. */
 import { randomUUID } from 'node:crypto';
 import { MemberError } from '@radondb/agent-client';
-import type { UndoRequest, UndoResult } from '@radondb/api/agent-protocol';
-import { withSecrets } from '@radondb/kube/clusters';
+import { UNDO_NEEDS_ARCHIVE, type UndoRequest, type UndoResult } from '@radondb/api/agent-protocol';
+import { isForbidden } from '@radondb/kube';
+import { SourceError, withSecrets } from '@radondb/kube/clusters';
+import { messageOf } from '@radondb/runtime';
 import { canConfirm, confirm } from '../confirm.ts';
 import { EXIT, NotDoneError } from '../exit-codes.ts';
 import { agentOf, withAgent } from '../kube/agent.ts';
@@ -67,8 +69,17 @@ async function askPrimary(
   const target = await agentOf(access, cluster, primary);
   if (target === null) throw new NotDoneError(`The agent of ${primary} cannot be reached`);
   const archive = cluster.spec.backup && (await findSource(access, name, options)).resolved;
+  // Only a purged transaction needs the Secrets of the archive.
+  let ifPurged = UNDO_NEEDS_ARCHIVE;
   const source =
-    archive && (await withSecrets(archive, client, { namespace, signal: call.signal }));
+    archive &&
+    (await withSecrets(archive, client, { namespace, signal: call.signal }).catch(
+      (error: unknown) => {
+        if (!(error instanceof SourceError) && !isForbidden(error)) throw error;
+        ifPurged = `the primary has purged it, and the archive cannot be read: ${messageOf(error)}`;
+        return undefined;
+      },
+    ));
   const request = { id: randomUUID(), gtid, mode, ...(source && { source }) };
   const explain = (error: unknown): never => {
     const code = error instanceof MemberError ? error.code : null;
@@ -93,6 +104,8 @@ async function askPrimary(
         const answer = await members
           .undo(way, request, { ...call, timeoutMs: ANSWER_MS })
           .catch(explain);
+        if (answer.result?.cause === UNDO_NEEDS_ARCHIVE)
+          return { ...answer.result, cause: ifPurged };
         if (answer.result !== undefined) return answer.result;
         progress = answer.progress;
       }

@@ -178,6 +178,8 @@ describe('radondb undo', { skip: 'reason' in found && found.reason }, () => {
     await setReadOnly(true);
     assert.match(await undo(1, gtid), /spec\.readOnly is set/);
     await setReadOnly(false);
+    const withoutKey = ['--dry-run', '--identity-secret', 'missing'];
+    await undo(0, gtid, ...withoutKey);
     await onMember((await demo.status()).primary, async (rows) => {
       await rows('FLUSH BINARY LOGS');
       await demo.sql('CREATE TABLE marker (id INT PRIMARY KEY)');
@@ -186,6 +188,7 @@ describe('radondb undo', { skip: 'reason' in found && found.reason }, () => {
       await rows(`PURGE BINARY LOGS TO '${(await rows('SHOW BINARY LOG STATUS'))[0][0]}'`);
       assert.deepEqual(await rows(`SELECT GTID_SUBSET('${gtid}', @@gtid_purged)`), [[1]]);
     });
+    assert.match(await undo(1, gtid, ...withoutKey), /archive .*Secret missing does not exist/);
     await undo(0, gtid);
     assert.equal(await demo.sql(ORDERS), earlier);
   });
