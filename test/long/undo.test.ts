@@ -108,6 +108,8 @@ for (const series of ['8.4', '9.7'] as const) {
 
     for (const [type, first, second] of [
       ['VARCHAR(9) CHARSET latin1', "'a'", "'a '"],
+      ['DATE', "'2020-01-01'", "'0000-00-00'"],
+      ['DATETIME(6)', "'2020-01-01'", "'2020-01-01 00:00:00.000001'"],
       ['FLOAT', '1.0000001', '1.0000002'],
       ["ENUM('', 'a')", '1', '0'],
       ['BIT(64)', '18446744073709551615', '18446744073709551614'],
@@ -252,6 +254,41 @@ for (const series of ['8.4', '9.7'] as const) {
       }
     });
 
+    // No replica can be added after the next test: REQUIRE_ROW_FORMAT stops at its logged statement.
+    it('never writes on a replica, with read_only, or past the fence', async () => {
+      const gtid = await run(ACCIDENT);
+      const replica = await server.addReplica();
+      await eventually(
+        'the replica catches up',
+        async () =>
+          String((await replica.server.sql.content()).executed) === String(await server.executed()),
+        120_000,
+      );
+      await assert.rejects(server.undo(gtid, { on: replica }), /read-only/);
+      assert.equal(await rows('t', await server.connect(replica)), DAMAGED);
+      await replica.server.kill();
+      const { sql } = server.member.server;
+      const closings = [
+        [() => server.session((it) => it.execute('SET GLOBAL read_only = ON')), /read-only/],
+        [() => sql.shut(DEADLINE_MS), /offline|closed|lost|ECONNRESET|interrupted/],
+      ];
+      for (const [close, error] of closings) {
+        const finish = await blocked('SELECT * FROM t FOR SHARE', () => server.undo(gtid));
+        const closed = close();
+        await eventually('the server closes', () =>
+          server.sql.value(
+            "SELECT 1 FROM performance_schema.processlist WHERE STATE LIKE '%global read lock' OR @@offline_mode",
+          ),
+        );
+        assert.match((await finish()).error, error);
+        await closed;
+        await assert.rejects(server.undo(gtid), error);
+        assert.equal(await rows(), DAMAGED);
+        await sql.open();
+      }
+      await undone(gtid);
+    });
+
     it('names the cause of each refusal', async () => {
       const under = (name, value, statement) =>
         run(`SET ${name} = '${value}'`, statement, `SET ${name} = DEFAULT`);
@@ -310,40 +347,6 @@ for (const series of ['8.4', '9.7'] as const) {
       let calls = 0;
       const hasRoom = async () => calls++ > 0 || Boolean(await run('TRUNCATE t'));
       assert.match((await server.undo(gtid, { hasRoom })).cause, /a later TRUNCATE/);
-    });
-
-    it('never writes on a replica, with read_only, or past the fence', async () => {
-      const gtid = await run(ACCIDENT);
-      const replica = await server.addReplica();
-      await eventually(
-        'the replica catches up',
-        async () =>
-          String((await replica.server.sql.content()).executed) === String(await server.executed()),
-        120_000,
-      );
-      await assert.rejects(server.undo(gtid, { on: replica }), /read-only/);
-      assert.equal(await rows('t', await server.connect(replica)), DAMAGED);
-      await replica.server.kill();
-      const { sql } = server.member.server;
-      const closings = [
-        [() => server.session((it) => it.execute('SET GLOBAL read_only = ON')), /read-only/],
-        [() => sql.shut(DEADLINE_MS), /offline|closed|lost|ECONNRESET|interrupted/],
-      ];
-      for (const [close, error] of closings) {
-        const finish = await blocked('SELECT * FROM t FOR SHARE', () => server.undo(gtid));
-        const closed = close();
-        await eventually('the server closes', () =>
-          server.sql.value(
-            "SELECT 1 FROM performance_schema.processlist WHERE STATE LIKE '%global read lock' OR @@offline_mode",
-          ),
-        );
-        assert.match((await finish()).error, error);
-        await closed;
-        await assert.rejects(server.undo(gtid), error);
-        assert.equal(await rows(), DAMAGED);
-        await sql.open();
-      }
-      await undone(gtid);
     });
 
     it('reads the archive, and refuses one with a gap or with later DDL', async () => {

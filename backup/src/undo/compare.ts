@@ -94,7 +94,7 @@ function isSame({ name, type }: Column): string {
   if (type === 'json')
     return `(${exactHash([{ name, type }], 'a')} = ${exactHash([{ name, type }], 'b')})`;
   if (/^(float|double)$/.test(type)) return `(${plain} AND ${bytes})`;
-  return /^((tiny|small|medium|big)?int|decimal)$/.test(type) ? plain : bytes;
+  return /^((tiny|small|medium|big)?int|decimal|date|datetime)$/.test(type) ? plain : bytes;
 }
 
 function shown(alias: string, { name, type }: Column): string {

@@ -20,8 +20,13 @@ export interface ApplierSession extends AsyncDisposable {
   readonly sql: ByteConnection;
   apply(
     blocks: AsyncIterable<Block>,
-    changesOf: (block: Block) => readonly TableRows[],
+    changesOf: (block: Block) => Iterable<TableRows>,
   ): Promise<void>;
+}
+
+/** Keeping a Buffer for each row of a block would make garbage collection the worker's main cost. */
+function joined(rows: TableRows): TableRows {
+  return rows.images.length > 2 ? { ...rows, images: [Buffer.concat(rows.images)] } : rows;
 }
 
 export async function openApplier(
@@ -42,7 +47,7 @@ export async function openApplier(
       let running: Promise<unknown> = Promise.resolve();
       for await (const block of blocks) {
         // The next statement is encoded while the server runs this one.
-        const statement = binlogStatement(origin(), changesOf(block));
+        const statement = binlogStatement(origin(), Array.from(changesOf(block), joined));
         await running;
         running = sql.run(statement);
         running.catch(() => {});

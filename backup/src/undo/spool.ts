@@ -8,7 +8,7 @@ import { noteGarbage } from '@radondb/mysql/sql';
 export type SpooledEvent = readonly [table: number, type: number, body: Buffer];
 
 /** Each block becomes one BINLOG statement. */
-const BLOCK_BYTES = 128 * 1024;
+const BLOCK_BYTES = 256 * 1024;
 
 export class Spool implements AsyncDisposable {
   readonly #file: FileHandle;

@@ -15,7 +15,7 @@ import type { ByteConnection } from '@radondb/mysql/client';
 import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { UndoRefusal } from './errors.ts';
 import type { ApplierSession } from './session.ts';
-import { type ChangedTable, nameOf, pairsOf, type Transaction } from './transaction.ts';
+import { type ChangedTable, nameOf, type Transaction } from './transaction.ts';
 
 export const SIDES = ['before', 'after'] as const;
 export type Side = (typeof SIDES)[number];
@@ -141,7 +141,9 @@ function statesOf(table: StagedTable, { type, images }: PackedRows): Buffer[] {
     .map((it) => table.columns.indexOf(it))
     .filter((it) => table.updatedColumns.has(it));
   const states: Buffer[] = [];
-  for (const [from, to] of pairsOf(images)) {
+  for (let at = 0; at < images.length; at += 2) {
+    const from = images[at] as Buffer;
+    const to = images[at + 1] as Buffer;
     if (moved.length > 0 && changedColumns(from, to, table.sizes).some((it) => moved.includes(it)))
       states.push(state(from, false));
     states.push(state(to, true));

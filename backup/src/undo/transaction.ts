@@ -37,7 +37,8 @@ export interface ChangedTable extends MappedTable {
 }
 
 export interface Block {
-  readonly changes: readonly (PackedRows & { readonly table: ChangedTable })[];
+  /** Each event is split into rows only when it is reached. */
+  readonly changes: IteratorObject<PackedRows & { readonly table: ChangedTable }>;
   readonly percent: number;
 }
 
@@ -79,7 +80,7 @@ export class Transaction {
   /** Its changes, or those that revert it. */
   async *blocks(isInverse: boolean): AsyncGenerator<Block> {
     for await (const { events, percent } of this.#spool.read(isInverse)) {
-      const changes = events.map(([index, type, body]) => {
+      const changes = events.values().map(([index, type, body]) => {
         const table = this.tables[index];
         const rows = table && readPackedRows({ type, body }, table.sizes);
         if (!table || !rows) throw new RangeError('the temporary file of the undo is damaged');
@@ -142,20 +143,15 @@ export class Transaction {
   }
 }
 
-/** The rows of an update, each before and after. */
-export function* pairsOf(images: readonly Buffer[]): Generator<readonly [Buffer, Buffer]> {
-  for (let at = 0; at < images.length; at += 2) yield images.slice(at, at + 2) as [Buffer, Buffer];
-}
-
 /** @returns the number of rows */
 function tally(table: ChangedTable, { type, images }: PackedRows): number {
   if (type !== UPDATE_ROWS) {
     table.counts[type === WRITE_ROWS ? 'inserted' : 'deleted'] += images.length;
     return images.length;
   }
-  for (const [before, after] of pairsOf(images))
-    for (const position of changedColumns(before, after, table.sizes))
-      table.updatedColumns.add(position);
+  for (let at = 0; at < images.length; at += 2)
+    for (const it of changedColumns(images[at] as Buffer, images[at + 1] as Buffer, table.sizes))
+      table.updatedColumns.add(it);
   table.counts.updated += images.length / 2;
   return images.length / 2;
 }
