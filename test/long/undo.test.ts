@@ -108,6 +108,8 @@ for (const series of ['8.4', '9.7'] as const) {
 
     for (const [type, first, second] of [
       ['VARCHAR(9) CHARSET latin1', "'a'", "'a '"],
+      ['DATE', "'2020-01-01'", "'0000-00-00'"],
+      ['DATETIME(6)', "'2020-01-01'", "'2020-01-01 00:00:00.000001'"],
       ['FLOAT', '1.0000001', '1.0000002'],
       ["ENUM('', 'a')", '1', '0'],
       ['BIT(64)', '18446744073709551615', '18446744073709551614'],
@@ -170,6 +172,51 @@ for (const series of ['8.4', '9.7'] as const) {
       await refused(gtid, /has dropped a constraint/);
     });
 
+    it('does not miss the cascade of a foreign key that is gone', async () => {
+      await run('ALTER TABLE t ADD n INT');
+      const outcomes = [];
+      for (const [accident, ...later] of [
+        ['UPDATE t SET n = 1', 'ALTER TABLE child DROP FOREIGN KEY fk'],
+        ['UPDATE t SET id = id + 10', 'ALTER TABLE child DROP FOREIGN KEY fk'],
+        [
+          'DELETE FROM t',
+          'CREATE TABLE c LIKE child',
+          'DROP TABLE child',
+          'RENAME TABLE c TO child',
+        ],
+      ]) {
+        await run(
+          'DROP TABLE IF EXISTS child',
+          `${CHILD} ON DELETE CASCADE ON UPDATE CASCADE)`,
+          'INSERT INTO child SELECT id, id FROM t',
+        );
+        const gtid = await run(accident);
+        await run(...later);
+        outcomes.push((await server.undo(gtid)).outcome);
+      }
+      assert.deepEqual(outcomes, ['undone', 'refused', 'refused']);
+    });
+
+    it('finds a generated primary key that the server hides', async (t) => {
+      const show = 'SET GLOBAL show_gipk_in_create_table_and_information_schema';
+      t.after(() => run(`${show} = DEFAULT`, 'SET sql_generate_invisible_primary_key = 0'));
+      await run(
+        `${show} = 0`,
+        'SET sql_generate_invisible_primary_key = 1',
+        'CREATE TABLE u (a INT)',
+      );
+      await undone(await run('INSERT INTO u VALUES (1)'));
+      assert.equal(await rows('u'), '');
+    });
+
+    it('commits its working tables in parts, so that no start waits for their rollback', async () => {
+      await run('CREATE TABLE u (id SERIAL, v MEDIUMBLOB)');
+      const gtid = await run("INSERT INTO u (v) SELECT REPEAT('x', 500000) FROM t, t b, t c");
+      const report = (progress) => assert.doesNotMatch(progress, /Decoding the rows: 9\d/);
+      await assert.rejects(server.undo(gtid, { report }), /Decoding/);
+      assert.ok((await server.sql.value('SELECT COUNT(*) FROM radondb.undo_rows_after_0')) > 13);
+    });
+
     it('does not store another value in a generated column', async () => {
       await run(
         'CREATE TABLE u (id INT PRIMARY KEY, at TIMESTAMP, day DATE AS (DATE(at)) STORED)',
@@ -205,6 +252,41 @@ for (const series of ['8.4', '9.7'] as const) {
         assert.equal(await rows(table), earlier, definition);
         await run(`DROP TABLE ${table}`);
       }
+    });
+
+    // No replica can be added after the next test: REQUIRE_ROW_FORMAT stops at its logged statement.
+    it('never writes on a replica, with read_only, or past the fence', async () => {
+      const gtid = await run(ACCIDENT);
+      const replica = await server.addReplica();
+      await eventually(
+        'the replica catches up',
+        async () =>
+          String((await replica.server.sql.content()).executed) === String(await server.executed()),
+        120_000,
+      );
+      await assert.rejects(server.undo(gtid, { on: replica }), /read-only/);
+      assert.equal(await rows('t', await server.connect(replica)), DAMAGED);
+      await replica.server.kill();
+      const { sql } = server.member.server;
+      const closings = [
+        [() => server.session((it) => it.execute('SET GLOBAL read_only = ON')), /read-only/],
+        [() => sql.shut(DEADLINE_MS), /offline|closed|lost|ECONNRESET|interrupted/],
+      ];
+      for (const [close, error] of closings) {
+        const finish = await blocked('SELECT * FROM t FOR SHARE', () => server.undo(gtid));
+        const closed = close();
+        await eventually('the server closes', () =>
+          server.sql.value(
+            "SELECT 1 FROM performance_schema.processlist WHERE STATE LIKE '%global read lock' OR @@offline_mode",
+          ),
+        );
+        assert.match((await finish()).error, error);
+        await closed;
+        await assert.rejects(server.undo(gtid), error);
+        assert.equal(await rows(), DAMAGED);
+        await sql.open();
+      }
+      await undone(gtid);
     });
 
     it('names the cause of each refusal', async () => {
@@ -265,40 +347,6 @@ for (const series of ['8.4', '9.7'] as const) {
       let calls = 0;
       const hasRoom = async () => calls++ > 0 || Boolean(await run('TRUNCATE t'));
       assert.match((await server.undo(gtid, { hasRoom })).cause, /a later TRUNCATE/);
-    });
-
-    it('never writes on a replica, with read_only, or past the fence', async () => {
-      const gtid = await run(ACCIDENT);
-      const replica = await server.addReplica();
-      await eventually(
-        'the replica catches up',
-        async () =>
-          String((await replica.server.sql.content()).executed) === String(await server.executed()),
-        120_000,
-      );
-      await assert.rejects(server.undo(gtid, { on: replica }), /read-only/);
-      assert.equal(await rows('t', await server.connect(replica)), DAMAGED);
-      await replica.server.kill();
-      const { sql } = server.member.server;
-      const closings = [
-        [() => server.session((it) => it.execute('SET GLOBAL read_only = ON')), /read-only/],
-        [() => sql.shut(DEADLINE_MS), /offline|closed|lost|ECONNRESET|interrupted/],
-      ];
-      for (const [close, error] of closings) {
-        const finish = await blocked('SELECT * FROM t FOR SHARE', () => server.undo(gtid));
-        const closed = close();
-        await eventually('the server closes', () =>
-          server.sql.value(
-            "SELECT 1 FROM performance_schema.processlist WHERE STATE LIKE '%global read lock' OR @@offline_mode",
-          ),
-        );
-        assert.match((await finish()).error, error);
-        await closed;
-        await assert.rejects(server.undo(gtid), error);
-        assert.equal(await rows(), DAMAGED);
-        await sql.open();
-      }
-      await undone(gtid);
     });
 
     it('reads the archive, and refuses one with a gap or with later DDL', async () => {

@@ -13,14 +13,20 @@ export const IN_UTC = "time_zone = '+00:00'";
 /** READ COMMITTED takes no gap locks, which would block the inserts of applications. */
 const SETTINGS = `${IN_UTC}, transaction_isolation = 'READ-COMMITTED', transaction_read_only = 0,
   sql_mode = 'ALLOW_INVALID_DATES,NO_AUTO_VALUE_ON_ZERO', explicit_defaults_for_timestamp = 1,
-  innodb_strict_mode = 0, lock_wait_timeout = 30, innodb_lock_wait_timeout = 30`;
+  innodb_strict_mode = 0, lock_wait_timeout = 30, innodb_lock_wait_timeout = 30,
+  show_gipk_in_create_table_and_information_schema = 1`;
 
 export interface ApplierSession extends AsyncDisposable {
   readonly sql: ByteConnection;
   apply(
     blocks: AsyncIterable<Block>,
-    changesOf: (block: Block) => readonly TableRows[],
+    changesOf: (block: Block) => Iterable<TableRows>,
   ): Promise<void>;
+}
+
+/** Keeping a Buffer for each row of a block would make garbage collection the worker's main cost. */
+function joined(rows: TableRows): TableRows {
+  return rows.images.length > 2 ? { ...rows, images: [Buffer.concat(rows.images)] } : rows;
 }
 
 export async function openApplier(
@@ -41,7 +47,7 @@ export async function openApplier(
       let running: Promise<unknown> = Promise.resolve();
       for await (const block of blocks) {
         // The next statement is encoded while the server runs this one.
-        const statement = binlogStatement(origin(), changesOf(block));
+        const statement = binlogStatement(origin(), Array.from(changesOf(block), joined));
         await running;
         running = sql.run(statement);
         running.catch(() => {});
