@@ -79,6 +79,8 @@ async function dropTableAfterNewKeys(stage: Stage, minio: Minio): Promise<string
   await minio.kill();
   await minio.start(keys);
   await setKeys(stage, keys);
+  // A change of the pod makes the kubelet update its volumes now, instead of within 90 s.
+  await mysql.kubectl(['annotate', 'pods', '--all', '--overwrite', `new-keys=${Date.now()}`]);
   await sql(mysql, 'INSERT INTO app.kept VALUES (2)');
   const time = new Date().toISOString();
   await sql(mysql, 'DO SLEEP(0.1)', 'DROP TABLE app.kept');
