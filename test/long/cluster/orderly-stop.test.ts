@@ -21,7 +21,9 @@ const store = { volume: { claimName: LOCAL_STORE_CLAIM } };
 
 describe('an orderly stop', { skip: 'reason' in found && found.reason }, () => {
   let [demo, kubectl, volumeDir] = Array.of();
-  const up = () => demo.ok('up', '--detach', '--timeout', '180s');
+  // Without the file, a test profile would apply the default manifest.
+  const up = () =>
+    demo.ok('up', '--detach', '--timeout', '180s', '-f', join(demo.folder, 'cluster.yaml'));
   const scale = (replicas: number) => kubectl('scale', 'myc/demo', `--replicas=${replicas}`);
   const stored = async () => JSON.parse(await kubectl('get', 'myc/demo', '-o=json')).status;
   const condition = async (type: string) =>
