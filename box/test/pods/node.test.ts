@@ -163,6 +163,27 @@ const isAlive = (pid: number) => {
 };
 
 describe('a node of this machine', () => {
+  it('puts a warning about the archive into the last status of a deleted pod', async (t) => {
+    const { client, folder, pod, until } = await aWorld(t);
+    const call = { signal: AbortSignal.timeout(2 * WAIT_MS) };
+    const metadata = { namespace: 'default', name: 'demo-0' };
+    const containers = [{ name: 'main', image: 'none', command: ['/bin/sleep', '1000'] }];
+    const spec = { nodeName: 'local', containers, volumes: [{ name: 'tmp', emptyDir: {} }] };
+    const made = await client.create(PODS, { apiVersion: 'v1', kind: 'Pod', metadata, spec }, call);
+    await until('it is ready', async () => isReady(await pod('demo-0')));
+    await writeFile(join(folder, 'logs/archive-incomplete.txt'), '3 are missing');
+    await client.delete(PODS, metadata, call);
+    const { resourceVersion } = made.metadata;
+    const query = { resourceVersion, timeoutSeconds: 60, silenceMs: WAIT_MS };
+    for await (const { type, object } of client.watch(PODS, query, call)) {
+      if (type !== 'DELETED') continue;
+      const [{ state }] = object.status.containerStatuses;
+      assert.equal(state.terminated?.message, 'ArchiveIncomplete: 3 are missing');
+      return;
+    }
+    assert.fail('the pod was not deleted');
+  });
+
   it('runs the pods of a StatefulSet, starts them again, ends them, and keeps their volumes', async (t) => {
     const { client, folder, pod, until } = await aWorld(t);
     const write = { signal: AbortSignal.timeout(WAIT_MS) };
