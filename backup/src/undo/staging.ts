@@ -122,12 +122,12 @@ export async function stage(
     );
   }
   // Each block commits by itself. After a crash, mysqld's start would wait for a long rollback.
-  await session.apply(transaction.blocks(side === 'before'), ({ changes, percent }) => {
+  await session.apply(transaction.blocks(side === 'before'), function* ({ changes, percent }) {
     report(`Decoding the rows: ${percent}%`);
-    return changes.map((rows) => {
+    for (const rows of changes) {
       const table = tables[transaction.tables.indexOf(rows.table)] as StagedTable;
-      return { table: table[side], type: EVENT_TYPE.WRITE_ROWS, images: statesOf(table, rows) };
-    });
+      yield { table: table[side], type: EVENT_TYPE.WRITE_ROWS, images: statesOf(table, rows) };
+    }
   });
 }
 

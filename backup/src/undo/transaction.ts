@@ -15,7 +15,7 @@ import {
 } from '@radondb/mysql/binlog';
 import { type Named, quoteName } from '@radondb/mysql/sql';
 import { objectsOf } from '../restore/find-table.ts';
-import type { Spool } from './spool.ts';
+import type { Spool, SpooledEvent } from './spool.ts';
 
 export const LIMITS = {
   rows: 2_000_000,
@@ -38,7 +38,7 @@ export interface ChangedTable extends MappedTable {
 
 export interface Block {
   /** Each event is split into rows only when it is reached. */
-  readonly changes: IteratorObject<PackedRows & { readonly table: ChangedTable }>;
+  readonly changes: Iterable<PackedRows & { readonly table: ChangedTable }>;
   readonly percent: number;
 }
 
@@ -79,14 +79,16 @@ export class Transaction {
 
   /** Its changes, or those that revert it. */
   async *blocks(isInverse: boolean): AsyncGenerator<Block> {
-    for await (const { events, percent } of this.#spool.read(isInverse)) {
-      const changes = events.values().map(([index, type, body]) => {
-        const table = this.tables[index];
-        const rows = table && readPackedRows({ type, body }, table.sizes);
-        if (!table || !rows) throw new RangeError('the temporary file of the undo is damaged');
-        return { table, ...(isInverse ? inverseOf(rows) : rows) };
-      });
-      yield { changes, percent };
+    for await (const { events, percent } of this.#spool.read(isInverse))
+      yield { changes: this.#changesIn(events, isInverse), percent };
+  }
+
+  *#changesIn(events: readonly SpooledEvent[], isInverse: boolean): Block['changes'] {
+    for (const [index, type, body] of events) {
+      const table = this.tables[index];
+      const rows = table && readPackedRows({ type, body }, table.sizes);
+      if (!table || !rows) throw new RangeError('the temporary file of the undo is damaged');
+      yield { table, ...(isInverse ? inverseOf(rows) : rows) };
     }
   }
 
