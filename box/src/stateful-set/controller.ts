@@ -87,16 +87,13 @@ export function runStatefulSets(options: StatefulSetControllerOptions): RunningC
 
 const MANAGER = 'statefulset-controller';
 
-/** A pod's owner; one without belongs to every set that would have it. */
-function* setsOf(pod: KubeObject, sets: Iterable<KubeObject>): Iterable<string> {
+/** Returns the pod's owner and the sets that select it, which may adopt it or wait for its name. */
+export function* setsOf(pod: KubeObject, sets: Iterable<KubeObject>): Iterable<string> {
   const owner = pod.metadata.ownerReferences?.find((it) => it.controller === true);
   for (const set of sets) {
     if (set.metadata.namespace !== pod.metadata.namespace) continue;
-    const isTheirs =
-      owner === undefined
-        ? matches(pod, specOf(set).selector.matchLabels ?? {})
-        : owner.uid === set.metadata.uid;
-    if (isTheirs) yield keyOf(set.metadata);
+    const isSelected = matches(pod, specOf(set).selector.matchLabels ?? {});
+    if (isSelected || owner?.uid === set.metadata.uid) yield keyOf(set.metadata);
   }
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { KubeObject } from '@radondb/kube';
+import { setsOf } from '../../src/stateful-set/controller.ts';
 import { planSet } from '../../src/stateful-set/plan.ts';
 import { podOf, revisionOf } from '../../src/stateful-set/pod-of.ts';
 
@@ -137,4 +138,10 @@ describe('the StatefulSet controller', () => {
     const { status } = planSet({ set, pods: [aPod(set, 0), aPod(set, 1, {})], claims: CLAIMS });
     assert.deepEqual([status.replicas, status.readyReplicas, status.observedGeneration], [2, 1, 3]);
   });
+});
+
+it('the pod of a deleted set wakes its successor, which is waiting for the name', () => {
+  const pod = podOf(aSet(), 0);
+  const other = aSet({ selector: { matchLabels: { app: 'other' } } }, { name: 'other', uid: 'o' });
+  assert.deepEqual([...setsOf(pod, [aSet({}, { uid: 'set-2' }), other])], ['shop/demo']);
 });
