@@ -285,7 +285,7 @@ export class Archiver {
       caughtUpMs: this.#caughtUp?.monotonicMs ?? null,
       archived: isOwn ? String(archived) : '',
       missing: String(missing),
-      unprotected: String(subtractGtids(missing, backups?.at(-1)?.gtids ?? EMPTY_GTIDS)),
+      unprotected: String(subtractGtids(missing, this.#ledger.restorable)),
       survey: backups && {
         hasBackup: backups.length > 0,
         isUpgraded: this.#isOfEarlierSeries(backups.at(-1)),

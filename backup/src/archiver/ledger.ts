@@ -35,6 +35,8 @@ export class Ledger {
   archived: GtidSet = EMPTY_GTIDS;
   /** Null until the first survey. */
   backups: readonly BackupPoint[] | null = null;
+  /** What the newest backup has or, until there is one, the parent timeline. */
+  restorable: GtidSet = EMPTY_GTIDS;
   windows: readonly RecoverableWindow[] = [];
   /** Uploads that the listing of a running survey may have missed. */
   #duringSurvey: Archive[] | null = null;
@@ -55,6 +57,7 @@ export class Ledger {
     );
     this.archived = archive.spans.reduce((all, it) => unionGtids(all, it.gtids), backedUp);
     this.backups = backups;
+    this.restorable = sets.at(-1) ?? inherited.at(-1)?.gtids ?? EMPTY_GTIDS;
     this.windows = windowsOf(history.starts ?? [...inherited, ...backups], {
       ...archive,
       replayFailures,

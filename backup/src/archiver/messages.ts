@@ -42,7 +42,7 @@ export interface ArchiverState {
   readonly archived: string;
   /** Older transactions that the store lacks. */
   readonly missing: string;
-  /** Those of `missing` that the newest backup lacks too. */
+  /** Those of `missing` that the newest backup, or else the parent timeline, lacks too. */
   readonly unprotected: string;
   /** Null until the first survey of the archive. */
   readonly survey: {

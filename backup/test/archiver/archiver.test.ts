@@ -354,3 +354,18 @@ test('the last upload writes its marker and reports its segments before it reads
   await new Archiver({ target, readHistory, onState: (it) => (state = it) }, last).finish();
   assert.deepEqual(before, [text('1-2'), last.atMs]);
 });
+
+test('the last upload of a restored cluster does not miss what its parent timeline has', async (t) => {
+  for (const [inherited, unprotected] of [
+    [[backupOf('1-2', 2)], ''],
+    [[], text('1-2')],
+  ]) {
+    const member = aMember(t, { purged: gtids('1-2') }).commit(3);
+    const target = member.target(aStore(t), { writer: WRITER, signal: t.signal });
+    const readHistory = async () => ({ backups: [], inherited });
+    const last = { gtids: gtids('1-3'), purged: member.purged, atMs: 0, monotonicMs: 0 };
+    const states = [];
+    await new Archiver({ target, readHistory, onState: (it) => states.push(it) }, last).finish();
+    assert.equal(states.at(-1).unprotected, unprotected);
+  }
+});
