@@ -30,6 +30,7 @@ async function workerMib(agent: number): Promise<number> {
 const demo = new DemoCluster();
 try {
   await demo.ok('up', '--detach', '--timeout', '200s');
+  await demo.whole();
   const { agentPid } = (await demo.member(String((await demo.status()).primary))).local;
   const client = (await connectMysql(await demo.login())).on('error', () => {});
   const value = async (sql: string): Promise<string> =>
