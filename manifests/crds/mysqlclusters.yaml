@@ -575,6 +575,10 @@ spec:
                         minLength: 1
                         maxLength: 32
                         description: A MySQL user name.
+                        x-kubernetes-validations:
+                          - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
+                            message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
+                            reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox';
+import { USER_LENGTH, USER_PATTERN, userMessage } from './identifiers.ts';
 import { closed, listAtomic, rules } from './structural.ts';
 import { DURATION_PATTERN } from './values.ts';
 
@@ -12,12 +13,21 @@ export const binlogSchema = Type.Object(
       }),
     ),
     singleConsumerAccounts: Type.Optional(
-      Type.Array(Type.String({ minLength: 1, maxLength: 32, description: 'A MySQL user name.' }), {
-        ...listAtomic,
-        maxItems: 16,
-        description:
-          'Accounts that count as one consumer each, for clients that change their server ID. A new stream replaces the ended streams of its account.',
-      }),
+      Type.Array(
+        Type.String({
+          minLength: 1,
+          maxLength: USER_LENGTH,
+          pattern: USER_PATTERN,
+          description: 'A MySQL user name.',
+          'x-radondb-message': userMessage,
+        }),
+        {
+          ...listAtomic,
+          maxItems: 16,
+          description:
+            'Accounts that count as one consumer each, for clients that change their server ID. A new stream replaces the ended streams of its account.',
+        },
+      ),
     ),
     maxAge: Type.Optional(
       Type.String({
