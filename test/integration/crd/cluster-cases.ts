@@ -70,6 +70,12 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.binlog.maxAge', message: 'must be at least 1m' }],
   },
   {
+    name: 'a single consumer account is a user name',
+    good: { binlog: { singleConsumerAccounts: ['gh-ost'] } },
+    bad: { binlog: { singleConsumerAccounts: ['gh ost'] } },
+    refused: [{ field: 'spec.binlog.singleConsumerAccounts[0]', message: 'must be 1 to 32' }],
+  },
+  {
     name: 'a slow query threshold without a unit',
     good: { logs: { slow: { threshold: '500ms' } } },
     bad: { logs: { slow: { threshold: '0.5' } } },
