@@ -79,6 +79,7 @@ export async function runScenario(scenario: Scenario, play: Play): Promise<Outco
     const members = scenario.members ?? play.members;
     const withinMs = scenario.wholeWithinMs ?? WHOLE_WITHIN_MS;
     await untilWhole(mysql, { members, gone, withinMs, signal });
+    await database.untilOnline(await mysql.pods());
     wholeAfterMs = nowMs() - struckAtMs;
     say('all members work');
     await answeredSince(labelled, nowMs(), signal);
@@ -161,7 +162,7 @@ async function openClients({ mysql, random }: Play, usesTls: boolean) {
 
 async function setTheStage(
   { nodes, mysql, signal, members }: Play,
-  { workload: { prober }, places, trust }: Awaited<ReturnType<typeof openClients>>,
+  { workload: { prober }, database, places, trust }: Awaited<ReturnType<typeof openClients>>,
   say: (what: string) => void,
 ): Promise<{ readonly stage: Stage; readonly gone: ReadonlySet<string> }> {
   const gone = new Set<string>();
@@ -181,8 +182,10 @@ async function setTheStage(
     findServices: async () => void Object.assign(places, await mysql.services()),
     loadCaBundle: async () => void Object.assign(trust, { ca: await mysql.caBundle() }),
     writesGoOn: async () => await answeredSince(prober, nowMs(), signal),
-    whole: async (count = members) =>
-      await untilWhole(mysql, { members: count, gone, withinMs: WHOLE_WITHIN_MS, signal }),
+    whole: async (count = members) => {
+      await untilWhole(mysql, { members: count, gone, withinMs: WHOLE_WITHIN_MS, signal });
+      await database.untilOnline(await mysql.pods());
+    },
   };
   return { stage, gone };
 }
