@@ -1,8 +1,9 @@
 /** What a site may use. The data stays small, so none of this may grow with time. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { promisify } from 'node:util';
+import { restoreLayout } from '../../agent/src/mysqld/restored-folders.ts';
 import { processesOf } from '../chaos/process-check.ts';
 import { type Site, until } from '../support/site.ts';
 
@@ -49,9 +50,11 @@ export async function checkBounds(site: Site, peaks: Usage): Promise<void> {
   }
   const redoMiB = site.box.profile.settings === 'default' ? 0 : await addedRedoMiB(site);
   for (const { name, local } of (await site.status()).members) {
+    // After a restore in place, the previous data directory is kept, with its own redo log.
+    const copies = existsSync(restoreLayout(local.dataDir).undo) ? 2 : 1;
     // du fails if a file is deleted meanwhile, but still prints the sum.
     const { stdout } = await promisify(execFile)('du', ['-sm', local.dataDir]).catch((it) => it);
-    note('volumeMiB', Number.parseInt(stdout, 10) - redoMiB, name);
+    note('volumeMiB', Number.parseInt(stdout, 10) - copies * redoMiB, name);
   }
   for (const kind of OBJECTS) {
     const names = (await site.list(kind)).map(({ metadata }) => metadata.name);
