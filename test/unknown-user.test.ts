@@ -4,9 +4,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { it } from 'node:test';
 import { tryLogin } from '../agent/src/logins/try-login.ts';
-import { initialErrorPacket } from '../agent/src/proxy/error-packet.ts';
 import { connectToScratch } from '../cli/src/restore/tables/scratch.ts';
 import { checkSource } from '../migration/src/check/check-source.ts';
+import { initialErrorPacket } from '../proxy/src/protocol/error-packet.ts';
 
 /** The server refuses the first connection with error 1524, and the others with error 1040. */
 async function aLogin(t) {

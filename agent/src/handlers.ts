@@ -9,6 +9,7 @@ import {
   NotPrimaryError,
   readMarkedAccounts,
 } from '@radondb/mysql/accounts';
+import type { HostRestrictions } from '@radondb/proxy';
 import type { PeerWatch } from './cluster/peer-watch.ts';
 import { currentPrimaryship } from './core/cluster-log.ts';
 import { readKnownStates } from './events/event-store.ts';
@@ -24,7 +25,6 @@ import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
-import type { HostRestrictions } from './proxy/host-restrictions.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 import { UndoKeeper } from './undo/keeper.ts';
 import type { Verifier } from './verify/verifier.ts';

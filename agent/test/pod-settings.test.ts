@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { suite, type TestContext, test } from 'node:test';
 import { ADMIN_PORT, type ClusterConfig, MEMBER_PORTS } from '@radondb/api';
 import { ConfigError } from '@radondb/runtime';
+import { RouteTable } from '../../proxy/src/route-table.ts';
 import { readSettings } from '../src/config/config.ts';
 import { keepStarted } from '../src/config/started-with.ts';
 import { EMPTY_CLUSTER } from '../src/core/cluster-log.ts';
 import { keepPodRoles, rolesToWrite } from '../src/kube/pod-roles.ts';
-import { RouteTable } from '../src/proxy/route-table.ts';
 import { eventually, SILENT } from './member/fakes/a-member.ts';
 
 const CLUSTER: ClusterConfig = {

@@ -41,7 +41,12 @@ export * from './agent-protocol/read-only.ts';
 export * from './agent-protocol/rebuild.ts';
 export * from './agent-protocol/restore.ts';
 export * from './agent-protocol/roles.ts';
-export { parseRoute, type Route, type RouteTarget } from './agent-protocol/route.ts';
+export {
+  MIGRATION_SOURCE,
+  parseRoute,
+  type Route,
+  type RouteTarget,
+} from './agent-protocol/route.ts';
 export * from './agent-protocol/site-settings.ts';
 export * from './agent-protocol/sites.ts';
 export {

@@ -1,6 +1,6 @@
 /** The proxy in a process of its own, as an agent and the box have it. Tells its port, then its CPU time whenever it is asked. */
-import { createProxy, type ProxyOptions } from '../../agent/src/proxy/proxy.ts';
-import { RouteTable } from '../../agent/src/proxy/route-table.ts';
+import { createProxy, type ProxyOptions } from '../../proxy/src/proxy.ts';
+import { RouteTable } from '../../proxy/src/route-table.ts';
 
 export interface Subject {
   readonly mysqlPort: number;

@@ -1,7 +1,7 @@
 /** An agent without a mysqld: it is told what a pod is told, and serves the real API over mutual TLS. The first member is primary. */
 import { parseArgs } from 'node:util';
-import { RouteTable } from '@radondb/agent/proxy';
 import type { MemberReport } from '@radondb/api';
+import { RouteTable } from '@radondb/proxy';
 import { readPodSettings } from '../../agent/src/config/pod-settings.ts';
 import { createAgentApi } from '../../agent/src/http/agent-api.ts';
 import { listenHttps } from '../../agent/src/http/listen.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, createServer } from 'node:net';
 import { test } from 'node:test';
-import { aMysql, PASSWORD, USER } from '../../agent/test/proxy/fake-mysql.ts';
-import { until } from '../../agent/test/proxy/fakes.ts';
+import { aMysql, PASSWORD, USER } from '../../proxy/test/fake-mysql.ts';
+import { until } from '../../proxy/test/fakes.ts';
 import { Sessions } from '../src/client/sessions.ts';
 
 test('what was asked of a mysqld that has ended fails at once, not at its deadline', async (t) => {

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { after, before, describe, it } from 'node:test';
-import { createProxy, RouteTable, type TcpProxy } from '@radondb/agent/proxy';
 import type { Route, RouteTarget } from '@radondb/api';
+import { createProxy, RouteTable, type TcpProxy } from '@radondb/proxy';
 import mysql, { type Connection, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
 import { DISCONNECTED } from '../support/disconnected.ts';
 import {

@@ -10,10 +10,9 @@ import { type Chain, followArchive, readArchiveAfter, type Span } from '@radondb
 import { writeRelayFile } from '@radondb/backup/restore';
 import { openStore, type Store } from '@radondb/backup/store';
 import { ByteInput, EVENT_TYPE } from '@radondb/mysql/binlog';
+import { END, FULL_PACKET, OK, packetOf } from '@radondb/proxy/protocol';
 import { spaceOf } from '@radondb/runtime/files';
 import { isDiskAtRisk } from '../core/binlog-purge.ts';
-import { END, FULL_PACKET, OK } from '../proxy/protocol/flags.ts';
-import { packetOf } from '../proxy/protocol/packet-reader.ts';
 import type { ArchiveLocation } from './messages.ts';
 
 const EVENT_HEADER_BYTES = 19;

@@ -4,9 +4,7 @@
  */
 import { EMPTY_GTIDS, type GtidSet } from '@radondb/api/gtid';
 import { COM_BINLOG_DUMP_GTID, DUMP_FLAGS, decodePreviousGtids } from '@radondb/mysql/binlog';
-import { Cursor } from '../proxy/protocol/cursor.ts';
-import { CLIENT_QUERY_ATTRIBUTES, COM } from '../proxy/protocol/flags.ts';
-import { ERRORS, Refusal } from './refusal.ts';
+import { CLIENT_QUERY_ATTRIBUTES, COM, Cursor, ERRORS, Refusal } from '@radondb/proxy/protocol';
 
 export interface DumpRequest {
   readonly serverId: number;

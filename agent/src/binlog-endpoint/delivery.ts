@@ -1,10 +1,9 @@
 /** Writes the events of a dump to a consumer, and holds back each transaction until it has committed. */
 import type { Socket } from 'node:net';
 import { collectGtids, type GtidSet, singleGtid, unionGtids } from '@radondb/api/gtid';
+import { ERRORS, Refusal, write } from '@radondb/proxy/protocol';
 import type { AgentView } from './agent-view.ts';
 import { type Batch, EventScanner, type TransactionStart } from './event-scanner.ts';
-import { ERRORS, Refusal } from './refusal.ts';
-import { write } from './wire.ts';
 
 /** A consumer that takes nothing for this long is disconnected. */
 const STALLED_MS = 120_000;

@@ -6,29 +6,33 @@ import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { dumpRequest } from '@radondb/mysql/binlog';
-import { spokenFrom } from '../config/local-address.ts';
-import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import {
+  answerTo,
+  CACHING_SHA2,
   CLIENT_PLUGIN_AUTH,
   CLIENT_PROTOCOL_41,
   CLIENT_SECURE_CONNECTION,
   CLIENT_SSL,
   END,
   ERROR,
+  ERRORS,
   OK,
-} from '../proxy/protocol/flags.ts';
-import {
-  answerTo,
-  CACHING_SHA2,
+  query,
+  quit,
+  Refusal,
   readGreeting,
+  readPacket,
+  readSome,
   readSwitch,
+  send,
+  startTls,
   writeLogin,
-} from '../proxy/protocol/login.ts';
+} from '@radondb/proxy/protocol';
+import { spokenFrom } from '../config/local-address.ts';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { DumpRequest } from './commands.ts';
 import type { EndpointInput, OtherMember } from './messages.ts';
-import { ERRORS, Refusal } from './refusal.ts';
 import type { DumpSettings } from './supply.ts';
-import { query, quit, readPacket, readSome, send, startTls } from './wire.ts';
 
 const CAPABILITIES =
   CLIENT_PROTOCOL_41 | CLIENT_SSL | CLIENT_SECURE_CONNECTION | CLIENT_PLUGIN_AUTH;

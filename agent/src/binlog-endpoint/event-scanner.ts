@@ -10,8 +10,7 @@ import {
   EVENT_TYPE,
   transactionLengthOf,
 } from '@radondb/mysql/binlog';
-import { END, FULL_PACKET, OK } from '../proxy/protocol/flags.ts';
-import { Refusal } from './refusal.ts';
+import { END, FULL_PACKET, OK, Refusal } from '@radondb/proxy/protocol';
 
 export interface TransactionStart {
   /** The offset of its first packet in `Batch.bytes`. */

@@ -3,7 +3,6 @@ import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { createSecureContext, TLSSocket } from 'node:tls';
 import { admits, plainAddress } from '@radondb/api';
-import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import {
   CLIENT_COMPRESS,
   CLIENT_OPTIONAL_RESULTSET_METADATA,
@@ -11,14 +10,20 @@ import {
   CLIENT_SSL,
   CLIENT_ZSTD_COMPRESSION,
   ERROR,
+  ERRORS,
   MORE_DATA,
   OK,
-} from '../proxy/protocol/flags.ts';
-import { readGreeting } from '../proxy/protocol/login.ts';
+  type Packet,
+  query,
+  Refusal,
+  readGreeting,
+  readPacket,
+  send,
+  startTls,
+} from '@radondb/proxy/protocol';
+import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { EntitledAccount } from './messages.ts';
-import { ERRORS, Refusal } from './refusal.ts';
 import type { Endpoint } from './stream.ts';
-import { type Packet, query, readPacket, send, startTls } from './wire.ts';
 
 /** A consumer's connection and its own session in mysqld. A login with TLS replaces the sockets. */
 export interface Connection {

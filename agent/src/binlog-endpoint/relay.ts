@@ -1,18 +1,19 @@
 /** Relays a consumer's commands to its own session in mysqld, until it requests the binlog. */
-import { COM, OK } from '../proxy/protocol/flags.ts';
-import { packetOf } from '../proxy/protocol/packet-reader.ts';
-import { type DumpRequest, grantsQuery, purgedQuery, readCommand } from './commands.ts';
-import type { Connection, Login } from './login.ts';
-import { type Endpoint, suppliedGtids } from './stream.ts';
 import {
+  COM,
   type Header,
+  OK,
+  packetOf,
   queryPayload,
   readBytes,
   readHeader,
   readSome,
   WHOLE_PACKET_BYTES,
   write,
-} from './wire.ts';
+} from '@radondb/proxy/protocol';
+import { type DumpRequest, grantsQuery, purgedQuery, readCommand } from './commands.ts';
+import type { Connection, Login } from './login.ts';
+import { type Endpoint, suppliedGtids } from './stream.ts';
 
 /** No rows affected, autocommit, no warnings. */
 const OK_PAYLOAD = Buffer.from([OK, 0, 0, 2, 0, 0, 0]);

@@ -2,19 +2,25 @@
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { MAX_BINLOG_CONSUMERS } from '@radondb/api/agent-protocol';
+import {
+  ERRORS,
+  initialErrorPacket,
+  query,
+  quit,
+  Refusal,
+  send,
+  TEMPORARY_ERRORS,
+} from '@radondb/proxy/protocol';
 import { messageOf } from '@radondb/runtime';
 import type { WorkerMain } from '@radondb/runtime/worker';
-import { initialErrorPacket } from '../proxy/error-packet.ts';
 import { AgentView } from './agent-view.ts';
 import type { DumpRequest } from './commands.ts';
 import { Delivery } from './delivery.ts';
 import { type Connection, dial, isEntitled, type Login, relayLogin } from './login.ts';
 import type { EndpointInput, EntitledAccount, ToEndpoint } from './messages.ts';
-import { ERRORS, Refusal, TEMPORARY_ERRORS } from './refusal.ts';
 import { relayCommands } from './relay.ts';
 import { checkHistory, type Endpoint, runStream } from './stream.ts';
 import { checkRequest, readSettings, SELECT_SETTINGS } from './supply.ts';
-import { query, quit, send } from './wire.ts';
 
 const MAX_SESSIONS = 64;
 const LOGIN_MS = 10_000;

@@ -8,6 +8,7 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { ERRORS, Refusal } from '@radondb/proxy/protocol';
 import { messageOf } from '@radondb/runtime';
 import type { AgentView } from './agent-view.ts';
 import type { ArchiveSource } from './archive-source.ts';
@@ -15,7 +16,6 @@ import type { DumpRequest } from './commands.ts';
 import type { Delivery } from './delivery.ts';
 import { DumpSession } from './dump-session.ts';
 import type { EndpointInput, OtherMember } from './messages.ts';
-import { ERRORS, Refusal } from './refusal.ts';
 import {
   binlogsOf,
   type DumpSettings,

@@ -9,8 +9,8 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { ERRORS, Refusal } from '@radondb/proxy/protocol';
 import type { OtherMember } from './messages.ts';
-import { ERRORS, Refusal } from './refusal.ts';
 
 /** The user variables with which a consumer has prepared its request. */
 export interface DumpSettings {

@@ -11,6 +11,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol';
+import { MIGRATION_SOURCE } from '@radondb/api/agent-protocol';
 import type { MigrationVerification } from '@radondb/api/v1';
 import { ANY_SERVER } from './history.ts';
 
@@ -26,7 +27,7 @@ export const SOURCE_WRITER: SiteWriter = Object.freeze({
 /** The `SiteIdentity` that a migrating cluster is founded with. */
 export const MIGRATING = Object.freeze({
   self: '',
-  peer: 'the migration source',
+  peer: MIGRATION_SOURCE,
   role: 'standby',
   term: 0,
   dataTerm: 0,

@@ -12,6 +12,7 @@ import {
   type EndpointName,
   type RequestOf,
 } from '@radondb/api/agent-protocol';
+import type { RouteSource } from '@radondb/proxy';
 import type { EventLog } from '@radondb/runtime';
 import express, {
   type Express,
@@ -20,7 +21,6 @@ import express, {
   type RequestHandler,
   type Response,
 } from 'express';
-import type { RouteSource } from '../proxy/route-table.ts';
 import { ApiFailureError, describeFailure } from './api-failure.ts';
 import { streamRoutes } from './route-stream.ts';
 

@@ -1,7 +1,7 @@
 /** The body of `GET /v1/route`: NDJSON, the current route at once, then each change, and an empty line as a heartbeat. */
 import type { ServerResponse } from 'node:http';
 import { ROUTE_HEARTBEAT_MS } from '@radondb/agent-client';
-import type { RouteSource } from '../proxy/route-table.ts';
+import type { RouteSource } from '@radondb/proxy';
 
 /** Writes until the reader goes away. A slow reader gets the newest route when it has caught up, not every one. */
 export function streamRoutes(response: ServerResponse, routes: RouteSource): void {

@@ -4,11 +4,11 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import { ROLE_LABEL, type Route } from '@radondb/api';
+import type { RouteTable } from '@radondb/proxy';
 import type { Logger } from '@radondb/runtime';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { PodIdentity } from '../config/pod-settings.ts';
 import { type ClusterState, currentPrimaryship, delayOf } from '../core/cluster-log.ts';
-import type { RouteTable } from '../proxy/route-table.ts';
 import { type PodPatch, patchPod } from './patch-pod.ts';
 import { notReady } from './silent-pods.ts';
 import type { WriteService } from './write-service.ts';

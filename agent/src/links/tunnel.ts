@@ -1,9 +1,9 @@
 /** The local end of the tunnel: the address at which this member's mysqld reaches the writer. */
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { ER_SERVER_SHUTDOWN, initialErrorPacket } from '@radondb/proxy/protocol';
 import { messageOf } from '@radondb/runtime';
 import type { MysqlAddress } from '../ports.ts';
-import { ER_SERVER_SHUTDOWN, initialErrorPacket } from '../proxy/error-packet.ts';
 import type { WriterId } from '../site-ports.ts';
 import { splice } from './splice.ts';
 

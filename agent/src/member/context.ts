@@ -3,6 +3,7 @@
 import { isIP } from 'node:net';
 import type { Finding } from '@radondb/api';
 import { loginRefusalOf } from '@radondb/api/agent-protocol';
+import type { Disconnections } from '@radondb/proxy';
 import type { Clock, Logger } from '@radondb/runtime';
 import type { AddressBook } from '../cluster/address-book.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -20,7 +21,6 @@ import { mysqldLayout } from '../mysqld/layout.ts';
 import { dropLinkAccount } from '../mysqld/site-accounts.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { MysqldServer, Peers, ReplicationSource } from '../ports.ts';
-import type { Disconnections } from '../proxy/disconnections.ts';
 import { linkUser } from '../site-ports.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
 import type { ForThisStart, MemberMemory } from './memory.ts';

@@ -2,6 +2,7 @@
 
 import type { Finding, MemberReport } from '@radondb/api';
 import type { LinkReport } from '@radondb/api/agent-protocol';
+import type { RouteSource } from '@radondb/proxy';
 import type { TaskStatus } from '@radondb/runtime';
 import { crashDelayMs } from '../core/crash-delay.ts';
 import type { MetricsAppDeps } from '../http/metrics-app.ts';
@@ -12,7 +13,6 @@ import { ServerMetrics } from '../metrics/server-metrics.ts';
 import { createMigrationMetrics } from '../migration/metrics.ts';
 import type { RaftNode } from '../ports.ts';
 import type { Proxies } from '../proxy/proxies.ts';
-import type { RouteSource } from '../proxy/route-table.ts';
 import type { Settings } from '../settings/settings.ts';
 import type { TaskReport } from '../tasks/task.ts';
 import { isPaused, type MemberContext } from './context.ts';

@@ -5,9 +5,9 @@
  */
 import type { FailoverRecord, MemberReport, MysqlReport } from '@radondb/api';
 import { DISCONNECTION_CAUSES, type Disconnection, drainTimeMs } from '@radondb/api/agent-protocol';
+import type { ProxyCounters } from '@radondb/proxy';
 import type { TaskStatus } from '@radondb/runtime';
 import { Counter, Gauge, Registry } from 'prom-client';
-import type { ProxyCounters } from '../proxy/proxy.ts';
 import { METRICS, type MetricKey } from './names.ts';
 
 /** What the report does not say. What is left out or null is not exported. */

@@ -1,6 +1,7 @@
 import { containsGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { only, quote, type Session, Sessions, type SessionTarget } from '@radondb/mysql/client';
 import { quoteName } from '@radondb/mysql/sql';
+import { PROXIED } from '@radondb/proxy';
 import { Turn } from '@radondb/runtime';
 import type {
   MysqldSql,
@@ -17,7 +18,6 @@ import { type ApplicationAccount, ensureApplicationAccount } from './application
 import { bypassQuery, Fence, longTransactionsQuery } from './fence.ts';
 import { observationOf, observationQuery } from './observe.ts';
 import { ping } from './ping.ts';
-import { PROXIED } from './proxied-variable.ts';
 import { ReadOnlySwitch } from './read-only.ts';
 import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';

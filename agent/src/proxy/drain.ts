@@ -1,5 +1,5 @@
 /** The end of a member's proxies, whose clients may be on a primary elsewhere. */
-import type { TcpProxy } from './proxy.ts';
+import type { TcpProxy } from '@radondb/proxy';
 
 const DRAIN_MS = 2_000;
 /** Whoever is ended before Services know that the member ends may be led here again. */

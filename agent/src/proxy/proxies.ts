@@ -1,13 +1,10 @@
 /** A member's two proxies: one to the primary, one to the replicas. */
 import { readFile } from 'node:fs/promises';
+import type { Disconnections, HostRestrictions, KnownAccounts, RouteTable } from '@radondb/proxy';
+import { createProxy, type TcpProxy } from '@radondb/proxy';
 import type { EventLog } from '@radondb/runtime';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
-import type { Disconnections } from './disconnections.ts';
-import type { HostRestrictions } from './host-restrictions.ts';
-import type { KnownAccounts } from './known-accounts.ts';
-import { createProxy, type TcpProxy } from './proxy.ts';
-import type { RouteTable } from './route-table.ts';
 
 export type Proxies = Readonly<Record<'primary' | 'replicas', TcpProxy>>;
 

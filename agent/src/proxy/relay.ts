@@ -3,16 +3,16 @@ import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
 import { NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
+import type { Backend, HostRestrictions } from '@radondb/proxy';
+import { DialGate, LISTENER, Link, PROXY_DEFAULTS, reset, Seeker } from '@radondb/proxy';
+import {
+  ER_HOST_NOT_PRIVILEGED,
+  ER_SERVER_SHUTDOWN,
+  initialErrorPacket,
+} from '@radondb/proxy/protocol';
 import { codeOf, type EventLog } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
 import { spokenFrom } from '../config/local-address.ts';
-import type { Backend } from './backend.ts';
-import { DialGate } from './dial-gate.ts';
-import { ER_HOST_NOT_PRIVILEGED, ER_SERVER_SHUTDOWN, initialErrorPacket } from './error-packet.ts';
-import type { HostRestrictions } from './host-restrictions.ts';
-import { Link, reset } from './link.ts';
-import { LISTENER, PROXY_DEFAULTS } from './proxy.ts';
-import { Seeker } from './seeker.ts';
 
 /**
  * mysqld closes after COM_QUIT, and must be the first to. A socket with a chosen source address

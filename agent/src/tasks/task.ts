@@ -11,12 +11,12 @@ import type {
 } from '@radondb/api/agent-protocol';
 import type { Sessions } from '@radondb/mysql/client';
 import type { Named } from '@radondb/mysql/sql';
+import type { Disconnections } from '@radondb/proxy';
 import type { Clock, Logger, Role, Task } from '@radondb/runtime';
 import type { Counter, Gauge } from 'prom-client';
 import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
 import type { ClusterState } from '../core/cluster-log.ts';
 import type { MysqlObservation, Peers } from '../ports.ts';
-import type { Disconnections } from '../proxy/disconnections.ts';
 import type { HeardSite } from '../site-ports.ts';
 
 /** A task that is never critical: when it throws, it is reported and restarted. */

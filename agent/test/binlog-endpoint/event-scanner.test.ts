@@ -3,11 +3,11 @@ import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import fc from 'fast-check';
+import { FULL_PACKET } from '../../../proxy/src/protocol/flags.ts';
+import { packetOf } from '../../../proxy/src/protocol/packet-reader.ts';
+import { ERRORS, Refusal } from '../../../proxy/src/protocol/refusal.ts';
 import { packetsOf } from '../../src/binlog-endpoint/archive-source.ts';
 import { EventScanner } from '../../src/binlog-endpoint/event-scanner.ts';
-import { ERRORS, Refusal } from '../../src/binlog-endpoint/refusal.ts';
-import { FULL_PACKET } from '../../src/proxy/protocol/flags.ts';
-import { packetOf } from '../../src/proxy/protocol/packet-reader.ts';
 
 const UUID = 'aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa';
 const EOF = Buffer.from([0xfe, 0, 0, 0, 0]);

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { parseGtidSet } from '@radondb/api/gtid';
 import { dumpRequest } from '@radondb/mysql/binlog';
 import fc from 'fast-check';
+import { CLIENT_QUERY_ATTRIBUTES } from '../../../proxy/src/protocol/flags.ts';
+import { queryPayload } from '../../../proxy/src/protocol/wire.ts';
 import { grantsQuery, readCommand } from '../../src/binlog-endpoint/commands.ts';
 import { readSettings, suppliers, unknownGtids } from '../../src/binlog-endpoint/supply.ts';
-import { queryPayload } from '../../src/binlog-endpoint/wire.ts';
-import { CLIENT_QUERY_ATTRIBUTES } from '../../src/proxy/protocol/flags.ts';
 
 const [A, B, C] = ['a', 'b', 'c'].map((it) => `${it.repeat(8)}-0000-0000-0000-000000000000`);
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { backendsFor, stillServed } from '../../../proxy/src/backend.ts';
 import { cpuMsOf, type LoadSample, loadOf, withLoadSample } from '../../src/core/load.ts';
-import { backendsFor, stillServed } from '../../src/proxy/backend.ts';
 
 const sample = (second: number, activeSessions: number): LoadSample => ({
   atMs: second * 1_000,

@@ -3,9 +3,9 @@ import type { TestContext } from 'node:test';
 import type { PeerEndpoint, TlsFilePaths } from '@radondb/agent-client';
 import type { MemberHealth, MemberReport, PromiseAnswer, PromiseRequest } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
+import { RouteTable } from '../../../proxy/src/route-table.ts';
 import { type AgentHandlers, createAgentApi } from '../../src/http/agent-api.ts';
 import { type Listener, listenHttps } from '../../src/http/listen.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
 
 export const HOST = '127.0.0.1';
 

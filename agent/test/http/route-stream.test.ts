@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, get, type ServerResponse } from 'node:http';
 import { type TestContext, test } from 'node:test';
+import { RouteTable } from '../../../proxy/src/route-table.ts';
+import { aRoute, HOST, until } from '../../../proxy/test/fakes.ts';
 import { streamRoutes } from '../../src/http/route-stream.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
-import { aRoute, HOST, until } from '../proxy/fakes.ts';
 
 async function aStream(t: TestContext) {
   const routes = new RouteTable(aRoute({ epoch: 1 }));

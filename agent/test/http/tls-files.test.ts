@@ -3,8 +3,8 @@ import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { createPeerClient, TlsFiles } from '@radondb/agent-client';
+import { DEADLINE_MS, SILENT } from '../../../proxy/test/fakes.ts';
 import { eventually } from '../../../test/support/wait.ts';
-import { DEADLINE_MS, SILENT } from '../proxy/fakes.ts';
 import { aMember } from './a-member.ts';
 import { Authority, NO_OPENSSL } from './certificates.ts';
 

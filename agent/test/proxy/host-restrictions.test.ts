@@ -6,13 +6,21 @@ import { admits, NEUTRAL_ADDRESS } from '@radondb/api';
 import { RELAY_PORT } from '@radondb/api/agent-protocol';
 import fc from 'fast-check';
 import mysql from 'mysql2/promise';
-import { approach } from '../../src/proxy/backend.ts';
-import { HostRestrictions } from '../../src/proxy/host-restrictions.ts';
-import { createProxy } from '../../src/proxy/proxy.ts';
+import { approach } from '../../../proxy/src/backend.ts';
+import { HostRestrictions } from '../../../proxy/src/host-restrictions.ts';
+import { createProxy } from '../../../proxy/src/proxy.ts';
+import { RouteTable } from '../../../proxy/src/route-table.ts';
+import { aMysql, PASSWORD, USER } from '../../../proxy/test/fake-mysql.ts';
+import {
+  aClient,
+  aDeadTarget,
+  aRoute,
+  aServer,
+  HOST,
+  SILENT,
+  until,
+} from '../../../proxy/test/fakes.ts';
 import { startRelay } from '../../src/proxy/relay.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
-import { aMysql, PASSWORD, USER } from './fake-mysql.ts';
-import { aClient, aDeadTarget, aRoute, aServer, HOST, SILENT, until } from './fakes.ts';
 
 const SEED = { seed: 36, numRuns: 500 };
 

@@ -3,6 +3,9 @@ import { makeParser } from '../schema/checker.ts';
 import { count, flag, orNull, port, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
+/** The `activeSite` of a cluster that is migrating. */
+export const MIGRATION_SOURCE = 'the migration source';
+
 /** Where a member's mysqld takes connections. */
 export interface RouteTarget {
   readonly member: string;

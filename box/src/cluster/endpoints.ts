@@ -1,9 +1,4 @@
-import {
-  createProxy,
-  type KnownAccounts,
-  type RouteSource,
-  type TcpProxy,
-} from '@radondb/agent/proxy';
+import { createProxy, type KnownAccounts, type RouteSource, type TcpProxy } from '@radondb/proxy';
 import { codeOf, type EventLog } from '@radondb/runtime';
 import { PortInUseError } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';

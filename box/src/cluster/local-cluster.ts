@@ -1,7 +1,6 @@
 /** What a cluster of the API looks like from this machine: endpoints on the loopback, and what its members say, every moment. */
 
 import { readFile } from 'node:fs/promises';
-import { type KnownAccounts, RouteTable } from '@radondb/agent/proxy';
 import { createPeerClient, type PeerClient, type PeerEndpoint } from '@radondb/agent-client';
 import {
   CONDITION_REASONS,
@@ -15,6 +14,7 @@ import {
 } from '@radondb/api';
 import { isMigrating, isSiteCondition } from '@radondb/api/status';
 import { INITIALIZED } from '@radondb/api/v1';
+import { type KnownAccounts, RouteMerger, RouteTable } from '@radondb/proxy';
 import { messageOf } from '@radondb/runtime';
 import type { Logger } from 'pino';
 import { type ClusterLayout, memberLayout } from '../data-folder/layout.ts';
@@ -32,7 +32,6 @@ import { type Endpoints, openEndpoints } from './endpoints.ts';
 import { type FailoverHistory, openFailoverHistory } from './failover-history.ts';
 import type { LocalState } from './local-state.ts';
 import { type MemberPoller, pollMembers } from './member-poller.ts';
-import { RouteMerger } from './route-feed.ts';
 import { orderSwitchover } from './switchover.ts';
 import { viewOf, withAgents } from './view-of.ts';
 

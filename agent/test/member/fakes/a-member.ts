@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { containsGtids, type MemberReport, parseGtidSet } from '@radondb/api';
 import type { Clock, Logger } from '@radondb/runtime';
+import { Disconnections } from '../../../../proxy/src/disconnections.ts';
 import { waiting } from '../../../../test/support/wait.ts';
 import { Cluster } from '../../../src/cluster/cluster.ts';
 import { Lease } from '../../../src/cluster/lease.ts';
@@ -17,7 +18,6 @@ import { describeHealth } from '../../../src/member/describe.ts';
 import { Member } from '../../../src/member/member.ts';
 import { MemberMemory } from '../../../src/member/memory.ts';
 import type { Peers, RaftNode, RaftStatus } from '../../../src/ports.ts';
-import { Disconnections } from '../../../src/proxy/disconnections.ts';
 import { elect, found, gtids, open, revoke, uuid } from '../../core/builders.ts';
 import { FakeServer } from './fake-server.ts';
 

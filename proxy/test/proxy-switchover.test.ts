@@ -1,13 +1,8 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import mysql, { type Connection, type RowDataPacket } from 'mysql2/promise';
-import {
-  createProxy,
-  PROXY_DEFAULTS,
-  type ProxyOptions,
-  type TcpProxy,
-} from '../../src/proxy/proxy.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
+import { createProxy, PROXY_DEFAULTS, type ProxyOptions, type TcpProxy } from '../src/proxy.ts';
+import { RouteTable } from '../src/route-table.ts';
 import { aMysql, type FakeMysql, PASSWORD, USER } from './fake-mysql.ts';
 import { aRoute, HOST, SILENT, until } from './fakes.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { PacketReader, packetOf } from '../../src/proxy/protocol/packet-reader.ts';
-import { ServerTalk } from '../../src/proxy/server-talk.ts';
+import { PacketReader, packetOf } from '../src/protocol/packet-reader.ts';
+import { ServerTalk } from '../src/server-talk.ts';
 import { aServer, DEADLINE_MS } from './fakes.ts';
 
 const CAPABILITIES = 0x0088_8200;

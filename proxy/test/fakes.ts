@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { Route, RouteTarget } from '@radondb/api';
 import type { EventLog } from '@radondb/runtime';
-import { waiting } from '../../../test/support/wait.ts';
+import { waiting } from '../../test/support/wait.ts';
 
 export const HOST = '127.0.0.1';
 export const DEADLINE_MS = 10_000;

@@ -1,6 +1,5 @@
 /** What the proxy says to a server so that a client's session can end there and begin anew elsewhere. */
 
-import { PROXIED } from '../mysqld/proxied-variable.ts';
 import type { Conversation, SessionRecord } from './protocol/conversation.ts';
 import { SERVER_STATUS_IN_TRANS } from './protocol/flags.ts';
 import {
@@ -11,6 +10,7 @@ import {
   readSwitch,
   writeLogin,
 } from './protocol/login.ts';
+import { PROXIED } from './proxied-variable.ts';
 import { type Answer, ServerRefusedError, type ServerTalk } from './server-talk.ts';
 
 /** A session that can go on on another server. */

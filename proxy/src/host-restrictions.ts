@@ -7,7 +7,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { PeerRefusedError } from '@radondb/agent-client';
 import { admits, admitsAll, plainAddress } from '@radondb/api';
 import type { HostPatternsAnswer } from '@radondb/api/agent-protocol';
-import type { MysqldServer } from '../ports.ts';
 import type { RouteSource } from './route-table.ts';
 
 const READ_EVERY_MS = 500;
@@ -27,16 +26,6 @@ export interface HostRestrictionsParts {
   /** The hosts of all accounts on this member's mysqld. Null while it is down. */
   readHosts(): Promise<readonly string[] | null>;
   ask(member: string): Promise<HostPatternsAnswer>;
-}
-
-export async function readAccountHosts(
-  server: MysqldServer,
-  signal: AbortSignal,
-): Promise<readonly string[] | null> {
-  if (server.state !== 'up') return null;
-  const sql = 'SELECT DISTINCT host AS host FROM mysql.user ORDER BY 1';
-  const rows = await server.sql.rows('read the hosts of accounts', sql, { signal });
-  return rows.map((row) => String(row['host']));
 }
 
 /** What cannot be read or asked keeps its last value, so that a failover never waits for this. */

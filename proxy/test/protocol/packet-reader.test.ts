@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { PacketReader, packetOf } from '../../../src/proxy/protocol/packet-reader.ts';
+import { PacketReader, packetOf } from '../../src/protocol/packet-reader.ts';
 
 interface Seen {
   readonly begins: string;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { Route } from '@radondb/api';
-import { RouteMerger } from '../../src/cluster/route-feed.ts';
+import { RouteMerger } from '../src/route-feed.ts';
 
 const target = (member: string) => ({ member, host: '127.0.0.1', port: 1 });
 const open = (epoch: number, member: string): Route => ({

@@ -1,15 +1,9 @@
 /** Reads and writes MySQL packets on a socket. It takes no byte early, so TLS can begin at any packet. */
 import type { Socket } from 'node:net';
 import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { Cursor } from '../proxy/protocol/cursor.ts';
-import {
-  CLIENT_DEPRECATE_EOF,
-  CLIENT_QUERY_ATTRIBUTES,
-  COM,
-  END,
-  ERROR,
-} from '../proxy/protocol/flags.ts';
-import { packetOf } from '../proxy/protocol/packet-reader.ts';
+import { Cursor } from './cursor.ts';
+import { CLIENT_DEPRECATE_EOF, CLIENT_QUERY_ATTRIBUTES, COM, END, ERROR } from './flags.ts';
+import { packetOf } from './packet-reader.ts';
 import { ERRORS, Refusal } from './refusal.ts';
 
 export interface Header {

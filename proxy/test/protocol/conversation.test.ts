@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import fc from 'fast-check';
-import { Conversation } from '../../../src/proxy/protocol/conversation.ts';
-import { knows } from '../../../src/proxy/session-move.ts';
+import { Conversation } from '../../src/protocol/conversation.ts';
+import { knows } from '../../src/session-move.ts';
 
 interface Expected {
   readonly fresh?: boolean;

@@ -5,7 +5,7 @@ import {
   isForNextTransaction,
   isLastingSetting,
   isUse,
-} from '../../../src/proxy/protocol/settings.ts';
+} from '../../src/protocol/settings.ts';
 
 for (const sql of [
   'SET NAMES utf8mb4',

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Backend, backendKey } from '../../src/proxy/backend.ts';
-import { Introductions } from '../../src/proxy/known-accounts.ts';
+import { type Backend, backendKey } from '../src/backend.ts';
+import { Introductions } from '../src/known-accounts.ts';
 
 const at = (member: string, epoch: number): Backend => ({
   ...{ role: 'replica', member, host: '127.0.0.1', port: 3306, epoch },

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
-import { createProxy, type ProxyOptions, type TcpProxy } from '../../src/proxy/proxy.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
+import { createProxy, type ProxyOptions, type TcpProxy } from '../src/proxy.ts';
+import { RouteTable } from '../src/route-table.ts';
 import {
   aClient,
   aDeadTarget,

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:net';
 import { test } from 'node:test';
 import { createConnection } from 'mysql2';
-import { ER_SERVER_SHUTDOWN, initialErrorPacket } from '../../src/proxy/error-packet.ts';
+import { ER_SERVER_SHUTDOWN, initialErrorPacket } from '../src/protocol/error-packet.ts';
 import { HOST } from './fakes.ts';
 
 test('the packet has the layout of the manual', () => {

@@ -4,7 +4,7 @@
  * handshake the client has not said that it understands one.
  */
 
-import { packetOf } from './protocol/packet-reader.ts';
+import { packetOf } from './packet-reader.ts';
 
 /** ER_SERVER_SHUTDOWN: drivers take it as a lost connection and try again. */
 export const ER_SERVER_SHUTDOWN = 1053;

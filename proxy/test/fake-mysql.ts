@@ -1,9 +1,9 @@
 /** A server that logs an account in by caching_sha2_password and answers each statement with a word of its own. */
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { COM, SERVER_STATUS_IN_TRANS } from '../../src/proxy/protocol/flags.ts';
-import { answerTo, CACHING_SHA2, readLogin } from '../../src/proxy/protocol/login.ts';
-import { PacketReader, packetOf } from '../../src/proxy/protocol/packet-reader.ts';
+import { COM, SERVER_STATUS_IN_TRANS } from '../src/protocol/flags.ts';
+import { answerTo, CACHING_SHA2, readLogin } from '../src/protocol/login.ts';
+import { PacketReader, packetOf } from '../src/protocol/packet-reader.ts';
 import { aServer, type FakeServer } from './fakes.ts';
 
 export const USER = 'app';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RouteTable } from '../../src/proxy/route-table.ts';
+import { RouteTable } from '../src/route-table.ts';
 import { aRoute } from './fakes.ts';
 
 test('an older epoch is ignored and a newer one is told to every listener', () => {

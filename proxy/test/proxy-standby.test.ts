@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProxy } from '../../src/proxy/proxy.ts';
-import { RouteTable } from '../../src/proxy/route-table.ts';
+import { createProxy } from '../src/proxy.ts';
+import { RouteTable } from '../src/route-table.ts';
 import { aClient, aRoute, aServer, HOST, SILENT, until } from './fakes.ts';
 
 test('a standby refuses waiting and new writers with the name of the active site', async (t) => {

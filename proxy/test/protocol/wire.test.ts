@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { readSome } from '../../src/binlog-endpoint/wire.ts';
+import { readSome } from '../../src/protocol/wire.ts';
 
 test('a reader that is slower than its source does not make the buffer grow', async () => {
   const highWaterMark = 64 * 1024;

@@ -6,8 +6,8 @@
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Route } from '@radondb/api';
 import { plainAddress } from '@radondb/api';
+import { MIGRATION_SOURCE } from '@radondb/api/agent-protocol';
 import type { EventLog } from '@radondb/runtime';
-import { MIGRATING } from '../core/migration.ts';
 import {
   approach,
   type Backend,
@@ -20,17 +20,17 @@ import {
 } from './backend.ts';
 import { DialGate } from './dial-gate.ts';
 import { Disconnections } from './disconnections.ts';
+import type { HostSource } from './host-restrictions.ts';
+import { Introductions, type KnownAccounts } from './known-accounts.ts';
+import { Link } from './link.ts';
+import { Conversation } from './protocol/conversation.ts';
 import {
   ER_CON_COUNT_ERROR,
   ER_READ_ONLY,
   ER_SERVER_SHUTDOWN,
   errorAnswer,
   initialErrorPacket,
-} from './error-packet.ts';
-import type { HostSource } from './host-restrictions.ts';
-import { Introductions, type KnownAccounts } from './known-accounts.ts';
-import { Link } from './link.ts';
-import { Conversation } from './protocol/conversation.ts';
+} from './protocol/error-packet.ts';
 import type { RouteSource } from './route-table.ts';
 import { Seeker } from './seeker.ts';
 import type { MovableSession } from './session-move.ts';
@@ -443,7 +443,7 @@ class RoutedProxy implements TcpProxy {
   /** Why there was no server, for a person who reads a client's log. */
   #why(): string {
     const { epoch, open, primary, activeSite } = this.#options.routes.current();
-    if (this.#isStandbyWrite() && activeSite === MIGRATING.peer)
+    if (this.#isStandbyWrite() && activeSite === MIGRATION_SOURCE)
       return 'This cluster is migrating and accepts no writes before the cutover';
     if (this.#isStandbyWrite())
       return `This cluster is a read-only standby. Send writes to the active site, ${activeSite}`;

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { Conversation } from '../../../src/proxy/protocol/conversation.ts';
-import { CLIENT_SESSION_TRACK } from '../../../src/proxy/protocol/flags.ts';
-import { packetOf } from '../../../src/proxy/protocol/packet-reader.ts';
-import { withoutChanges } from '../../../src/proxy/protocol/untold.ts';
+import { Conversation } from '../../src/protocol/conversation.ts';
+import { CLIENT_SESSION_TRACK } from '../../src/protocol/flags.ts';
+import { packetOf } from '../../src/protocol/packet-reader.ts';
+import { withoutChanges } from '../../src/protocol/untold.ts';
 
 const CHANGED = 0x40;
 // affected, insert id, status, warnings, message, changes

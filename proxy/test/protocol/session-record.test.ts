@@ -1,14 +1,14 @@
 /** What makes a session one that cannot be moved, packet by packet. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Conversation } from '../../../src/proxy/protocol/conversation.ts';
+import { Conversation } from '../../src/protocol/conversation.ts';
 import {
   CLIENT_MULTI_STATEMENTS,
   CLIENT_QUERY_ATTRIBUTES,
   COM,
   SERVER_STATUS_IN_TRANS,
-} from '../../../src/proxy/protocol/flags.ts';
-import { packetOf } from '../../../src/proxy/protocol/packet-reader.ts';
+} from '../../src/protocol/flags.ts';
+import { packetOf } from '../../src/protocol/packet-reader.ts';
 
 const AUTOCOMMIT = 0x02;
 const MORE = 0x08;

@@ -1,3 +1,0 @@
-export * from './known-accounts.ts';
-export * from './proxy.ts';
-export * from './route-table.ts';
