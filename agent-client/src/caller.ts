@@ -3,21 +3,21 @@ import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import type { CallerKind } from '@radondb/api/agent-protocol';
 
-/** A member of this cluster, or somebody who operates it: the controller, the box, a person's command line. */
+/** A member or a proxy of this cluster, or somebody who operates it: the controller, the box, a person's command line. */
 export interface Caller {
   readonly kind: CallerKind;
   readonly name: string;
 }
 
-const COMMON_NAME = /^(member|operator)\/([A-Za-z0-9](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)$/;
+const COMMON_NAME = /^(member|operator|proxy)\/([A-Za-z0-9](?:[A-Za-z0-9._-]{0,251}[A-Za-z0-9])?)$/;
 
-/** Reads a subject's common name, `member/<pod>` or `operator/<anyone>`; null when it is neither. */
+/** Reads a subject's common name, `member/<pod>`, `operator/<anyone>` or `proxy/<cluster>`. Null for any other. */
 export function parseCommonName(commonName: unknown): Caller | null {
   if (typeof commonName !== 'string') return null;
   const match = COMMON_NAME.exec(commonName);
   if (match === null) return null;
   const [, kind, name = ''] = match;
-  return { kind: kind === 'member' ? 'member' : 'operator', name };
+  return { kind: kind as CallerKind, name };
 }
 
 // Parsing a certificate costs more than the rest of a small request, and a connection's never changes.

@@ -25,6 +25,7 @@ import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
+import { SessionQueries } from './proxy/server-queries.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
 import { UndoKeeper } from './undo/keeper.ts';
 import type { Verifier } from './verify/verifier.ts';
@@ -55,6 +56,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     clock,
     log,
   });
+  const sessions = new SessionQueries(server);
   const upgradeChecks = upgradeChecksOf(context);
   const undo = new UndoKeeper(context, () => {
     requireOpenPrimary(context);
@@ -78,6 +80,8 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     },
     hotTables: hotTablesHandler(context),
     hostPatterns: (_request, { response }) => parts.hosts.answer(response.req.socket.remoteAddress),
+    inspectSessions: ({ ids }, { signal }) => sessions.inspect(ids, signal),
+    locateSession: ({ id }, { signal }) => sessions.locate(id, signal),
     backupDonor: (request, { signal }) => offerDonor(context, request, signal),
     snapshotDonor: async (request, { signal }) => ({
       member: (await offerDonor(context, request, signal)).member,

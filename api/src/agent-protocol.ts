@@ -37,6 +37,7 @@ export * from './agent-protocol/members.ts';
 export * from './agent-protocol/migration.ts';
 export * from './agent-protocol/password-check.ts';
 export { ProtocolError } from './agent-protocol/protocol-error.ts';
+export * from './agent-protocol/proxied-sessions.ts';
 export * from './agent-protocol/read-only.ts';
 export * from './agent-protocol/rebuild.ts';
 export * from './agent-protocol/restore.ts';

@@ -34,6 +34,7 @@ import {
 import type { RouteSource } from './route-table.ts';
 import { Seeker } from './seeker.ts';
 import type { MovableSession } from './session-move.ts';
+import type { Termination } from './termination.ts';
 import { Transfer } from './transfer.ts';
 
 export interface ProxyOptions {
@@ -50,6 +51,8 @@ export interface ProxyOptions {
   readonly maxWaiting?: number;
   /** Whose sessions can move; without it every connection to a primary ends with its epoch. */
   readonly accounts?: KnownAccounts;
+  /** Asked for each new connection. Absent or null: TLS passes through. */
+  readonly termination?: () => Termination | null;
   /** Needed unless all clients and servers have loopback addresses. */
   readonly hosts?: HostSource;
   /** Milliseconds that a session waits for the next primary in a switchover. */
@@ -73,6 +76,8 @@ export interface ProxyCounters {
   readonly waiting: number;
   /** Sessions that went on on the next primary. */
   readonly moved: number;
+  /** Sessions that planned work closed, by the reason why they could not move. */
+  readonly unmoved: Readonly<Record<string, number>>;
 }
 
 export interface TcpProxy {
@@ -172,6 +177,7 @@ class RoutedProxy implements TcpProxy {
       cutOff: this.#cutOff,
       waiting: this.#seekers.size,
       moved: this.#moved,
+      unmoved: {},
     };
   }
 

@@ -10,8 +10,8 @@ import {
   readSwitch,
   writeLogin,
 } from './protocol/login.ts';
-import { PROXIED } from './proxied-variable.ts';
 import { type Answer, ServerRefusedError, type ServerTalk } from './server-talk.ts';
+import { PROXIED } from './session-sql.ts';
 
 /** A session that can go on on another server. */
 export interface MovableSession extends SessionRecord {

@@ -104,7 +104,7 @@ function admit(...kinds: readonly Caller['kind'][]): RequestHandler {
 function requireCaller(request: Request): Caller {
   const caller = callerOf(request.socket);
   if (caller !== null) return caller;
-  const message = 'the client certificate names neither member/<name> nor operator/<name>';
+  const message = 'the client certificate does not name a member, an operator or a proxy';
   throw new ApiFailureError(403, 'FORBIDDEN', message);
 }
 

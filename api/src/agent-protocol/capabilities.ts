@@ -27,6 +27,8 @@ export const CAPABILITIES = [
   'binlog-endpoint-v1',
   'read-only-v1',
   'no-ops-v1',
+  /** Answers a proxy outside the members, and lets its sessions leave before planned work. */
+  'proxy-v1',
 ] as const;
 
 export type Capability = (typeof CAPABILITIES)[number];

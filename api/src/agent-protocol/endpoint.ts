@@ -1,5 +1,5 @@
 /** Who calls an agent, as the common name of the client certificate says. */
-export type CallerKind = 'member' | 'operator';
+export type CallerKind = 'member' | 'operator' | 'proxy';
 
 /** One row of `AGENT_ENDPOINTS`. */
 export interface Endpoint {

@@ -25,6 +25,12 @@ import { parseMemberReport } from './member-report.ts';
 import { parseMembersRequest, parseSilenceRequest } from './members.ts';
 import { parseMigrationSettings } from './migration.ts';
 import { parsePasswordCheckAnswer, parsePasswordCheckRequest } from './password-check.ts';
+import {
+  parseInspectSessionsAnswer,
+  parseInspectSessionsRequest,
+  parseLocateSessionAnswer,
+  parseLocateSessionRequest,
+} from './proxied-sessions.ts';
 import { parseReadOnlyRequest } from './read-only.ts';
 import { parseRebuildRequest } from './rebuild.ts';
 import {
@@ -51,6 +57,8 @@ import { parseHotTablesAnswer } from './warming.ts';
 const MEMBERS = ['member'] as const;
 const OPERATORS = ['operator'] as const;
 const ANYONE = ['member', 'operator'] as const;
+/** Only for endpoints that change nothing and return no data of users. */
+const ALSO_PROXIES = [...ANYONE, 'proxy'] as const;
 
 export const AGENT_ENDPOINTS = {
   /** Keeps a connection between two members open. */
@@ -63,7 +71,7 @@ export const AGENT_ENDPOINTS = {
     idempotent: true,
   },
   /** One `Route` per line: the current one, then every change. */
-  route: { method: 'GET', path: '/v1/route', callers: ANYONE, streams: true },
+  route: { method: 'GET', path: '/v1/route', callers: ALSO_PROXIES, streams: true },
   /** The raft leader asks for the promise of an epoch (I3). */
   promise: {
     method: 'POST',
@@ -133,8 +141,26 @@ export const AGENT_ENDPOINTS = {
   hostPatterns: {
     method: 'GET',
     path: '/v1/accounts/hosts',
-    callers: MEMBERS,
+    callers: ['member', 'proxy'],
     answer: parseHostPatternsAnswer,
+    idempotent: true,
+  },
+  /** Whether sessions hold state that a proxy cannot move. */
+  inspectSessions: {
+    method: 'POST',
+    path: '/v1/sessions/inspect',
+    callers: ALSO_PROXIES,
+    request: parseInspectSessionsRequest,
+    answer: parseInspectSessionsAnswer,
+    idempotent: true,
+  },
+  /** The proxied sessions that a KILL with this ID could mean. */
+  locateSession: {
+    method: 'POST',
+    path: '/v1/sessions/locate',
+    callers: ALSO_PROXIES,
+    request: parseLocateSessionRequest,
+    answer: parseLocateSessionAnswer,
     idempotent: true,
   },
   /** A voter that is about to be removed stops acknowledging. */

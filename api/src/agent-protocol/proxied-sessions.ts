@@ -1,0 +1,46 @@
+/** What a proxy asks an agent about sessions, because their own accounts may not read it. */
+import { type Static, Type } from 'typebox';
+import { makeParser } from '../schema/checker.ts';
+import { count, flag, text, textOrNull } from './parts.ts';
+import { refusing } from './protocol-error.ts';
+
+export const MOST_INSPECTED_SESSIONS = 1_000;
+
+const id = Type.Integer({ minimum: 0, maximum: 2 ** 32 });
+
+const inspectRequest = Type.Object({
+  ids: Type.Array(id, { minItems: 1, maxItems: MOST_INSPECTED_SESSIONS }),
+});
+const inspectAnswer = Type.Object({
+  /** The names of the server's session variables. */
+  variables: Type.Array(Type.String({ pattern: '^[\\w.]+$' })),
+  /** `holds` names a kind of state that cannot be copied. A session that cannot be seen is absent. */
+  sessions: Type.Array(Type.Object({ id: count, holds: textOrNull })),
+});
+const locateRequest = Type.Object({ id });
+const locateAnswer = Type.Object({
+  /** Those that have or had the ID. `isAlias`: it is the ID that the proxy told the client. */
+  sessions: Type.Array(Type.Object({ id: count, user: text, isAlias: flag })),
+});
+
+export type InspectSessionsRequest = Static<typeof inspectRequest>;
+export type InspectSessionsAnswer = Static<typeof inspectAnswer>;
+export type LocateSessionRequest = Static<typeof locateRequest>;
+export type LocateSessionAnswer = Static<typeof locateAnswer>;
+
+export const parseInspectSessionsRequest: (value: unknown) => InspectSessionsRequest = makeParser(
+  inspectRequest,
+  refusing('InspectSessionsRequest'),
+);
+export const parseInspectSessionsAnswer: (value: unknown) => InspectSessionsAnswer = makeParser(
+  inspectAnswer,
+  refusing('InspectSessionsAnswer'),
+);
+export const parseLocateSessionRequest: (value: unknown) => LocateSessionRequest = makeParser(
+  locateRequest,
+  refusing('LocateSessionRequest'),
+);
+export const parseLocateSessionAnswer: (value: unknown) => LocateSessionAnswer = makeParser(
+  locateAnswer,
+  refusing('LocateSessionAnswer'),
+);
