@@ -54,9 +54,7 @@ import { viewOf } from './member/view.ts';
 import { createAgentMetrics } from './metrics/agent-metrics.ts';
 import { processorMs, watchStandstills } from './metrics/standstill.ts';
 import type { MysqldServer } from './ports.ts';
-import { drainAll } from './proxy/drain.ts';
-import { type Proxies, startProxies } from './proxy/proxies.ts';
-import { startRelay } from './proxy/relay.ts';
+import { Proxies } from './proxy/proxies.ts';
 import { readAccountHosts } from './proxy/server-queries.ts';
 import type { Settings } from './settings/settings.ts';
 import { TlsReloader } from './settings/tls-reloader.ts';
@@ -243,8 +241,7 @@ export class Agent {
       await listenHttps(api, { ...config.listen.api, tls, signal, log }),
       await listenHttp(createMetricsApp(this.#monitor), { ...config.listen.metrics, signal }),
     ];
-    const relay = await startRelay({ config, hosts, log });
-    const proxies = await startProxies(context, { routes: this.#routes, hosts });
+    const proxies = new Proxies({ ...context, routes: this.#routes, hosts });
     this.#proxies = proxies;
     await rm(join(config.directory, 'agent', 'fatal.json'), { force: true });
     await rm(join(config.directory, ARCHIVE_INCOMPLETE_FILE), { force: true });
@@ -260,13 +257,14 @@ export class Agent {
         logins: (signal) => this.#logins.run(() => this.#loginCircumstances(), signal),
         'flow-control': (signal) => controlFlow(context, signal),
       }),
+      // The pod would stay in NAME-any without them.
+      ...agentTasks(true, { proxies: (signal) => proxies.run(signal) }),
       ...agentTasks(false, { 'host-restrictions': (signal) => hosts.run(signal) }),
       ...agentTasks(false, { tls: (signal) => this.#tlsReloader.run(signal) }),
       ...BACKGROUND_TASKS.map((task) => this.#taskHost.supervised(task)),
     ];
     await this.#supervisor.run([...this.#loops, ...this.#podTasks(), ...background], signal);
     clearInterval(refresh);
-    await Promise.all([proxies.primary.close(), proxies.replicas.close(), relay.close()]);
     this.#client.close();
     await Promise.all(listeners.map((l) => l.closed));
     standstills.close();
@@ -286,14 +284,14 @@ export class Agent {
     // Two that are left can elect.
     const goesOn = config.failover.enabled && cluster.state.config.voters.length > 2;
     // Clients that are routed to a primary elsewhere are closed between two statements.
-    const proxies = switchover ? Object.values(this.#proxies ?? {}) : [];
+    const drained = switchover ? this.#proxies?.drain() : undefined;
     const upload = new LastUpload(this.#context, Boolean(identity && !identity.isLocal));
     this.#lastUpload = upload;
     let uploaded = Promise.resolve();
     const onClosed = (): void => {
       uploaded = upload.run(archived);
     };
-    await Promise.all([drainAll(proxies), this.#member.stop(switchover && goesOn, onClosed)]);
+    await Promise.all([drained, this.#member.stop(switchover && goesOn, onClosed)]);
     await uploaded;
   }
 

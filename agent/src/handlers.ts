@@ -72,7 +72,11 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     },
     health: (health, { response }) => peerWatch.hear(health, response.req.socket),
     switchover: (request, { signal }) => switchover(parts, request, signal),
-    applied: (request, { signal }) => waitUntilApplied(context, request, signal),
+    applied: async (request, { signal }) => {
+      // The primary still accepts writes, and the promotion will close this member's sessions.
+      const readers = request.isNext && member.letReadersLeave(request.timeoutMs / 2);
+      await Promise.all([waitUntilApplied(context, request, signal), readers]);
+    },
     mark: async ({ epoch }) => ({ gtid: await member.mark(epoch) }),
     events: async (_request, { signal }) => {
       const use = { what: 'read events', deadlineMs: 2_000, signal };

@@ -20,6 +20,7 @@ const sdks = (await readdir(here)).filter((name) => /^sdk-.+\.mjs$/.test(name));
 for (const [from, name, mode] of [
   [process.execPath, 'node', 0o755],
   [join(here, 'agent.mjs'), 'agent.mjs', 0o644],
+  [join(here, 'member-proxy.mjs'), 'member-proxy.mjs', 0o644],
   [join(here, 'worker.mjs'), 'worker.mjs', 0o644],
   [join(here, 'relay-gate.mjs'), 'relay-gate.mjs', 0o644],
   ...sdks.map((name) => [join(here, name), name, 0o644] as const),

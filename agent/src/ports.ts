@@ -216,7 +216,7 @@ export type RewindOutcome =
   | { readonly kind: 'refuse'; readonly rule: string; readonly why: string }
   | { readonly kind: 'cut'; readonly void_: GtidSet; readonly evidence: string };
 
-/** Sessions that a proxy looks after (proxy/session-move.ts) and that have not left. */
+/** Sessions that a proxy looks after and that have not left. */
 export interface ProxiedSessions {
   readonly all: number;
   /** Those between two statements of a transaction. */

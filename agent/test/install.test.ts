@@ -18,6 +18,7 @@ async function aPayload(t: TestContext) {
   const program = join(image, 'install.ts');
   await copyFile(fileURLToPath(new URL('../src/install.ts', import.meta.url)), program);
   await writeFile(join(image, 'agent.mjs'), 'console.log("the agent")\n');
+  await writeFile(join(image, 'member-proxy.mjs'), '');
   await writeFile(join(image, 'worker.mjs'), '');
   await writeFile(join(image, 'relay-gate.mjs'), '');
   return { program, target };
@@ -28,6 +29,7 @@ test('the payload is copied whole, executable, and can be copied again', async (
   for (let turn = 0; turn < 2; turn += 1) await run(process.execPath, [program, target]);
   assert.deepEqual((await readdir(target)).sort(), [
     'agent.mjs',
+    'member-proxy.mjs',
     'node',
     'relay-gate.mjs',
     'worker.mjs',

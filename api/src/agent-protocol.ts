@@ -43,7 +43,6 @@ export * from './agent-protocol/rebuild.ts';
 export * from './agent-protocol/restore.ts';
 export * from './agent-protocol/roles.ts';
 export {
-  MIGRATION_SOURCE,
   parseRoute,
   type Route,
   type RouteTarget,

@@ -1,4 +1,4 @@
-/** The proxy in a process of its own, as an agent and the box have it. Tells its port, then its CPU time whenever it is asked. */
+/** The proxy in a process of its own. Tells its port, then its CPU time whenever it is asked. */
 import { createProxy, type ProxyOptions } from '../../proxy/src/proxy.ts';
 import { RouteTable } from '../../proxy/src/route-table.ts';
 

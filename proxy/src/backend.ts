@@ -1,6 +1,6 @@
 /** Which server a client belongs to, as pure functions of the route. */
 import type { Route } from '@radondb/api';
-import { admits } from '@radondb/api';
+import { admits, MIGRATION_SOURCE } from '@radondb/api/proxy';
 
 export type ProxyKind = 'primary' | 'replicas';
 
@@ -44,7 +44,8 @@ export function backendKey(backend: Omit<Backend, 'role' | 'epoch'>): string {
 
 /** Servers that a new connection may go to; empty while there is none and the client has to wait. */
 export function backendsFor(kind: ProxyKind, route: Route): readonly Backend[] {
-  const replicas = kind === 'replicas' ? route.replicas.filter((it) => !it.draining) : [];
+  const replicas =
+    kind === 'replicas' ? route.replicas.filter((it) => !it.draining && !it.leaving) : [];
   if (replicas.length > 0) {
     return replicas.map(({ member, host, port }) => ({
       role: 'replica',
@@ -74,9 +75,29 @@ export function stillServed(backend: Backend, route: Route): boolean {
   );
 }
 
-/** Whether it is a primary that is about to hand over: what is under way there may end, nothing may begin. */
+/** Whether the server is about to close its sessions: what is under way may end, and nothing may begin. */
 export function isLeaving(backend: Backend, route: Route): boolean {
-  return backend.role === 'primary' && route.handsOver === true;
+  if (backend.role === 'primary') return route.handsOver === true;
+  return route.replicas.some(({ member, leaving }) => leaving && member === backend.member);
+}
+
+export function isStandbyWrite(kind: ProxyKind, route: Route): boolean {
+  return kind === 'primary' && route.activeSite !== undefined;
+}
+
+/** For a person who reads a client's log. */
+export function whyNoServer(kind: ProxyKind, route: Route): string {
+  const { epoch, open, primary, activeSite } = route;
+  if (isStandbyWrite(kind, route) && activeSite === MIGRATION_SOURCE)
+    return 'This cluster is migrating and accepts no writes before the cutover';
+  if (isStandbyWrite(kind, route))
+    return `This cluster is a read-only standby. Send writes to the active site, ${activeSite}`;
+  if (activeSite !== undefined)
+    return `No member of this standby is readable: it is starting, has diverged, or may be too far behind ${activeSite}`;
+  const what = kind === 'primary' ? 'primary' : 'replica or primary';
+  if (open) return `no ${what} is reachable (epoch ${epoch})`;
+  const who = primary === null ? 'one is being elected' : `${primary.member} is being promoted`;
+  return `no ${what} is available (epoch ${epoch}): ${who}`;
 }
 
 /** The one with the fewest connections among those not yet tried; all tried: among all. Ties go to the first after `turn`. */

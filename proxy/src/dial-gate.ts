@@ -110,10 +110,8 @@ function open(
     clearTimeout(timer);
     timer = setTimeout(free, options.greetingMs).unref();
     socket.removeListener('error', failed);
-    socket.once('data', free);
+    socket.once('readable', free);
     socket.once('close', free);
-    // 'data' made it flow; the bytes wait until somebody takes them.
-    socket.pause();
     result.connected(socket);
   };
   let timer = setTimeout(() => fail('ETIMEDOUT'), options.timeoutMs);

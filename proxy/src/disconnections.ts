@@ -1,10 +1,11 @@
 /** Logs and counts the client sessions that an agent or a proxy closes. */
+
+import type { Disconnection } from '@radondb/api/agent-protocol';
 import {
   DISCONNECTION_CAUSES,
-  type Disconnection,
   type DisconnectionReason,
   isPlannedDisconnection,
-} from '@radondb/api/agent-protocol';
+} from '@radondb/api/proxy';
 import type { EventLog } from '@radondb/runtime';
 
 type Closer = 'agent' | 'proxy';

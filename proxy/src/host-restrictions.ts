@@ -40,6 +40,11 @@ export class HostRestrictions implements HostSource {
     this.#parts = parts;
   }
 
+  /** `patternsOn` of every member. */
+  get all(): ReadonlyMap<string, readonly string[]> {
+    return this.#known;
+  }
+
   patternsOn(member: string): readonly string[] | undefined {
     return this.#known.get(member);
   }

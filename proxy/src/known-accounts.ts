@@ -1,9 +1,9 @@
 /** The accounts that the proxy can log in by itself, so that their sessions can be moved. */
 import { connect } from 'node:net';
-import { createConnection } from 'mysql2';
 import { type Backend, backendKey } from './backend.ts';
-
-import { ServerRefusedError } from './server-talk.ts';
+import { Refusal } from './protocol/refusal.ts';
+import { basicLogin, logIn } from './protocol/server-login.ts';
+import { quit, withDeadline } from './protocol/wire.ts';
 
 /** How long a server may take for a TLS handshake and a password, on a machine that is slow for a moment. */
 const INTRODUCE_MS = 2_000;
@@ -46,7 +46,7 @@ export class Introductions {
       if (met.has(user)) continue;
       met.add(user);
       this.#introduce(user, backend).catch((error: unknown) => {
-        const isFinal = error instanceof ServerRefusedError && error.errno === ER_ACCESS_DENIED;
+        const isFinal = error instanceof Refusal && error.errno === ER_ACCESS_DENIED;
         if (!isFinal) setTimeout(() => met.delete(user), AGAIN_MS).unref();
       });
     }
@@ -79,30 +79,10 @@ export class Introductions {
     { host, port }: Backend,
     login: { readonly user: string; readonly password: string },
   ): Promise<void> {
-    const ssl = { ca: await this.#accounts.authority(), rejectUnauthorized: true };
-    const socket = connect({ host, port });
-    const connection = createConnection({ stream: socket, ssl, ...login });
-    // It reports the end of a connection here, too.
-    connection.on('error', () => {});
-    try {
-      await new Promise<void>((resolve, reject) => {
-        // The driver's own timeout ends with the TCP handshake.
-        const late = (): void => reject(new Error(`login to ${host}:${port} timed out`));
-        const timer = setTimeout(late, INTRODUCE_MS);
-        connection.connect((error) => {
-          clearTimeout(timer);
-          if (error === null) resolve();
-          // The server's own word: nobody is to try a password again that it refused.
-          else if (error.sqlState !== undefined)
-            reject(new ServerRefusedError(error.errno ?? 0, error.message));
-          else reject(error);
-        });
-      });
-      connection.end();
-    } catch (error) {
-      // A server that stands still would keep it for ever.
-      socket.destroy();
-      throw error;
-    }
+    const tls = { ca: await this.#accounts.authority() };
+    const plain = connect({ host, port, noDelay: true });
+    await withDeadline(plain, INTRODUCE_MS, async () => {
+      quit((await logIn(plain, basicLogin(login.user), login.password, tls)).socket);
+    });
   }
 }

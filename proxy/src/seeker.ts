@@ -4,9 +4,10 @@
  * so gets through at the moment the new primary opens, without an error.
  */
 import type { Socket } from 'node:net';
-import { RELAY_PORT } from '@radondb/api/agent-protocol';
+import { RELAY_PORT } from '@radondb/api/proxy';
 import { type Backend, backendKey } from './backend.ts';
 import type { DialGate } from './dial-gate.ts';
+import { ignoreErrors } from './protocol/wire.ts';
 
 /** Milliseconds before a server that refused is asked again. */
 const RETRY_MS = 20;
@@ -40,16 +41,11 @@ export class Seeker {
   constructor(options: SeekerOptions) {
     this.#options = options;
     const { client } = options;
-    this.#deadline = setTimeout(() => {
-      this.#finish();
-      options.gaveUp(this.#lastFailure);
-    }, options.deadlineMs);
+    this.#deadline = setTimeout(() => this.giveUp(), options.deadlineMs);
     client.on('readable', this.#onReadable);
     client.once('end', this.#onGone);
     client.once('close', this.#onGone);
-    // A client that was moved comes here again.
-    client.removeListener('error', noted);
-    client.on('error', noted);
+    ignoreErrors(client);
   }
 
   /** Looks for a server; call it once. May call `found` only in a later turn. */
@@ -71,6 +67,11 @@ export class Seeker {
   /** Lets go of the client without a callback. */
   dispose(): void {
     this.#finish();
+  }
+
+  giveUp(): void {
+    this.#finish();
+    this.#options.gaveUp(this.#lastFailure);
   }
 
   #seek(): void {
@@ -138,7 +139,6 @@ export class Seeker {
     client.removeListener('readable', this.#onReadable);
     client.removeListener('end', this.#onGone);
     client.removeListener('close', this.#onGone);
-    // `noted` stays: the next owner adds its own, and there is no turn in which an error has no listener.
   }
 
   #clearRetry(): void {
@@ -147,6 +147,3 @@ export class Seeker {
     this.#retry = null;
   }
 }
-
-/** The close that follows an error tells what is needed. */
-function noted(): void {}

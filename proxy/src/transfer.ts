@@ -1,129 +1,123 @@
-/** A client whose session left its server at a border: it gets a like one on the next primary, and notices only that a statement took longer. */
+/** Finds a server for a waiting client and prepares the connection. After a passing failure it tries again. */
 import type { Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Backend } from './backend.ts';
-import type { Introductions, KnownAccounts } from './known-accounts.ts';
+import { UnmovableError } from './protocol/obstacle.ts';
+import { Refusal, TEMPORARY_ERRORS } from './protocol/refusal.ts';
+import { withDeadline } from './protocol/wire.ts';
 import { Seeker, type SeekerOptions } from './seeker.ts';
-import { ServerRefusedError, ServerTalk } from './server-talk.ts';
-import {
-  knows,
-  type MovableSession,
-  PasswordWantedError,
-  SessionDiffersError,
-  signIn,
-} from './session-move.ts';
 
-/** Milliseconds for a login with all that makes the session what it was. */
-const SIGN_IN_MS = 2_000;
 const RETRY_MS = 10;
-/** ER_CON_COUNT_ERROR, ER_SERVER_SHUTDOWN, ER_SERVER_OFFLINE_MODE: in a moment it may be otherwise. */
-const PASSING = [1040, 1053, 3032];
+const MOST_RETRY_MS = 500;
+/** A server that is being closed also interrupts a login with these: bad handshake and network errors. */
+const PASSING = [...TEMPORARY_ERRORS, 1043, 1158, 1159, 1160, 1161];
+/** The server's certificate is not trusted, or the server refuses the client's version of TLS. */
+const TLS_MISMATCH = /CERT|UNABLE_TO_VERIFY|PROTOCOL_VERSION/;
 
-export interface TransferOptions
-  extends Pick<SeekerOptions, 'client' | 'gate' | 'deadlineMs' | 'choose' | 'wanted' | 'left'> {
-  readonly session: MovableSession;
-  readonly accounts: KnownAccounts;
-  readonly introductions: Introductions;
-  /** Exactly one of these and `left` is called, once, unless it is disposed of. The client is paused. */
-  arrived(backend: Backend, socket: Socket): void;
-  gaveUp(why: string): void;
+export interface Connected {
+  readonly backend: Backend;
+  readonly socket: Socket;
 }
 
-export class Transfer {
-  readonly #options: TransferOptions;
+export interface TransferOptions<Entered>
+  extends Pick<SeekerOptions, 'client' | 'gate' | 'deadlineMs' | 'choose' | 'wanted' | 'left'> {
+  /** It must send none of the client's statements, because it may be repeated (P1). */
+  enter(connected: Connected): Promise<Entered>;
+  /** Exactly one of these and `left` is called, once, unless the transfer is disposed of. */
+  arrived(backend: Backend, entered: Entered): void;
+  /** @param failure the last one; null if no server could be tried */
+  gaveUp(failure: Error | null): void;
+}
+
+export class Transfer<Entered extends { readonly socket: Socket }> {
+  readonly #options: TransferOptions<Entered>;
   readonly #endsAtMs: number;
   #seeker: Seeker | null = null;
-  #signing: { readonly backend: Backend; readonly socket: Socket } | null = null;
+  #entering: Connected | null = null;
+  #failure: Error | null = null;
+  #retryMs = RETRY_MS;
   #isOver = false;
 
-  constructor(options: TransferOptions) {
+  constructor(options: TransferOptions<Entered>) {
     this.#options = options;
     this.#endsAtMs = performance.now() + options.deadlineMs;
   }
 
-  /** Looks for a server; call it once. */
-  start(): void {
+  /** Call it once. @param first a connection that is already open */
+  start(first?: Connected): void {
     const { client, gate, choose, wanted, left } = this.#options;
-    const seeker = new Seeker({
-      ...{ client, gate, wanted },
-      choose: (tried) => choose(tried),
-      deadlineMs: Math.max(0, this.#endsAtMs - performance.now()),
-      found: (backend, socket) => {
-        this.#seeker = null;
-        void this.#signIn(backend, socket);
-      },
-      gaveUp: (lastFailure) => this.#giveUp(lastFailure ?? 'timed out waiting for a primary'),
-      left: () => {
-        this.#isOver = true;
-        left();
-      },
+    if (first !== undefined && wanted(first.backend)) return void this.#enter(first);
+    first?.socket.destroy();
+    if (this.#hasEnded()) return;
+    this.#seeker = new Seeker({
+      ...{ client, gate, choose, wanted, left },
+      deadlineMs: this.#remainingMs(),
+      found: (backend, socket) => void this.#enter({ backend, socket }),
+      gaveUp: (last) => this.giveUp(last === null ? this.#failure : new Error(last)),
     });
-    this.#seeker = seeker;
-    seeker.start();
+    this.#seeker.start();
   }
 
   routeChanged(): void {
+    this.#retryMs = RETRY_MS;
     this.#seeker?.routeChanged();
-    if (this.#signing !== null && !this.#options.wanted(this.#signing.backend))
-      this.#signing.socket.destroy();
+    if (this.#entering !== null && !this.#options.wanted(this.#entering.backend))
+      this.#entering.socket.destroy();
   }
 
   /** Lets go of the client without a callback. */
   dispose(): void {
     this.#isOver = true;
     this.#seeker?.dispose();
-    this.#signing?.socket.destroy();
+    this.#entering?.socket.destroy();
   }
 
-  async #signIn(backend: Backend, socket: Socket): Promise<void> {
-    const { session, accounts, introductions, client, wanted, left, arrived } = this.#options;
-    this.#signing = { backend, socket };
-    socket.on('error', () => {});
-    const talk = new ServerTalk(socket, SIGN_IN_MS);
-    let failure: unknown = null;
-    try {
-      const user = session.login.user.toString('utf8');
-      const password = await accounts.passwordOf(user);
-      if (password === null || !knows(session, password))
-        throw new SessionDiffersError('the proxy does not know the password of this account');
-      await signIn(talk, session, password).catch(async (error: unknown) => {
-        if (!(error instanceof PasswordWantedError)) throw error;
-        await introductions.make(backend, { user, password });
-        throw error;
-      });
-    } catch (error) {
-      failure = error;
-    }
-    talk.release();
-    this.#signing = null;
-    const isWelcome = failure === null && wanted(backend) && !socket.destroyed;
-    // Its end may have come while nobody listened; it has no answer to wait for.
-    const isGone = client.destroyed || client.readableEnded;
-    if (!isWelcome || this.#isOver || isGone) socket.destroy();
-    if (this.#isOver) return;
-    if (isGone) {
+  giveUp(failure: Error | null): void {
+    this.dispose();
+    this.#options.gaveUp(failure);
+  }
+
+  async #enter(connected: Connected): Promise<void> {
+    const { backend, socket } = connected;
+    const { enter, wanted, arrived } = this.#options;
+    this.#entering = connected;
+    const outcome = await withDeadline(socket, this.#remainingMs(), () => enter(connected)).catch(
+      (error: unknown) => (error instanceof Error ? error : new Error(String(error))),
+    );
+    // The announcement of a switchover may have arrived together with the server's last answer.
+    await nextTurn();
+    if (this.#hasEnded()) return;
+    this.#entering = null;
+    if (outcome instanceof Error) this.#failure = outcome;
+    else if (wanted(backend) && !socket.destroyed && outcome.socket.readable) {
       this.#isOver = true;
+      return arrived(backend, outcome);
+    }
+    socket.destroy();
+    if (isFinal(outcome) || this.#remainingMs() <= this.#retryMs) return this.giveUp(this.#failure);
+    setTimeout(() => this.start(), this.#retryMs);
+    this.#retryMs = Math.min(MOST_RETRY_MS, 1.5 * this.#retryMs);
+  }
+
+  /** The client may have left while nothing listened for that. */
+  #hasEnded(): boolean {
+    const { client, left } = this.#options;
+    if (!this.#isOver && (client.destroyed || client.readableEnded)) {
+      this.dispose();
       client.destroy();
       left();
-    } else if (isWelcome) {
-      this.#isOver = true;
-      arrived(backend, socket);
-    } else if (isFinal(failure) || performance.now() > this.#endsAtMs) {
-      this.#giveUp(failure instanceof Error ? failure.message : 'the primary changed again');
-    } else {
-      const restMs = failure instanceof PasswordWantedError ? 0 : RETRY_MS;
-      setTimeout(() => {
-        if (!this.#isOver) this.start();
-      }, restMs);
     }
+    return this.#isOver;
   }
 
-  #giveUp(why: string): void {
-    this.#isOver = true;
-    this.#options.gaveUp(why);
+  #remainingMs(): number {
+    return Math.max(0, this.#endsAtMs - performance.now());
   }
 }
 
+/** A password that was refused is not tried again, because that could lock the account. */
 function isFinal(failure: unknown): boolean {
-  if (failure instanceof ServerRefusedError) return !PASSING.includes(failure.errno);
-  return failure instanceof SessionDiffersError;
+  if (failure instanceof Refusal) return !PASSING.includes(failure.errno);
+  const code = String((failure as NodeJS.ErrnoException).code);
+  return failure instanceof UnmovableError || TLS_MISMATCH.test(code);
 }

@@ -22,8 +22,6 @@ export interface FakeMysql extends FakeServer {
   isExpired: boolean;
   /** What CURRENT_ROLE() says. */
   roles: string;
-  /** Answers no statement before it has heard so many. */
-  hearsFirst: number;
   /** Does not greet. */
   isShy: boolean;
   /** A login gets no answer. */
@@ -49,8 +47,8 @@ function greeting(nonce: Buffer): Buffer {
 
 const ok = (status: number): Buffer => Buffer.from([0, 0, 0, status, 0, 0, 0]);
 
-/** One column, one row, as a client without CLIENT_DEPRECATE_EOF reads them. */
-function oneValue(text: string, status: number): Buffer {
+/** Rows, as a client without CLIENT_DEPRECATE_EOF reads them. */
+function resultOf(rows: string[][], status: number): Buffer {
   const word = (value: string): Buffer =>
     Buffer.concat([Buffer.from([value.length]), Buffer.from(value)]);
   const column = Buffer.concat([
@@ -58,8 +56,24 @@ function oneValue(text: string, status: number): Buffer {
     Buffer.from([12, 45, 0, 255, 0, 0, 0, 253, 0, 0, 0, 0, 0]),
   ]);
   const end = Buffer.from([0xfe, 0, 0, status, 0]);
-  const payloads = [Buffer.from([1]), column, end, word(text), end];
+  const columns = rows[0].map(() => column);
+  const values = rows.map((row) => Buffer.concat(row.map(word)));
+  const payloads = [Buffer.from([columns.length]), ...columns, end, ...values, end];
   return Buffer.concat(payloads.map((payload, i) => packetOf(payload, i + 1)));
+}
+
+const VARIABLES = { session_track_schema: 1, session_track_system_variables: '*' };
+
+/** The answers of a session without state to the proxy's questions. Any other gets the member's name. */
+function rowsFor(sql: string, { roles, said, target }: FakeMysql): string[][] {
+  if (sql.startsWith('SHOW SESSION'))
+    return [...sql.matchAll(/'(\w+)'/g)].map(([, it]) => [it, '0']);
+  const seen = { variables: Object.keys(VARIABLES), sessions: [{ id: 1, holds: null }] };
+  if (sql.includes('JSON_OBJECT')) return [[JSON.stringify(seen)]];
+  if (!sql.includes('JSON_ARRAY')) return [[target.member]];
+  const values = { ...VARIABLES, CURRENT_ROLE: roles, timestamp: said.length };
+  const asked = sql.match(/(?<=@@)[\w.]+|DATABASE|CURRENT_\w+|TIMESTAMPDIFF/g);
+  return [[JSON.stringify(asked.map((it) => values[it] ?? ''))]];
 }
 
 export async function aMysql(member: string): Promise<FakeMysql> {
@@ -71,7 +85,6 @@ export async function aMysql(member: string): Promise<FakeMysql> {
     refuses: null as Buffer | null,
     isExpired: false,
     roles: 'NONE',
-    hearsFirst: 0,
     isShy: false,
     isSilent: false,
   };
@@ -79,10 +92,13 @@ export async function aMysql(member: string): Promise<FakeMysql> {
     const nonce = Buffer.from(randomBytes(20).map((byte) => byte | 1));
     if (!fake.isShy) socket.write(packetOf(greeting(nonce), 0));
     let isIn = false;
+    let statements = 0;
     let status = AUTOCOMMIT;
     const reader = new PacketReader((bytes, start, end, _length, sequence) => {
       const payload = Buffer.from(bytes.subarray(start, end));
       if (!isIn) {
+        // It has no TLS.
+        if (payload.length === 32 || socket.destroyed) return void socket.destroy();
         const { answer, plugin, user } = readLogin(payload);
         if (plugin !== CACHING_SHA2 || !answer.equals(answerTo(nonce, PASSWORD)))
           throw new Error(`a bad login of ${String(user)} by ${plugin}`);
@@ -96,7 +112,6 @@ export async function aMysql(member: string): Promise<FakeMysql> {
         fake.logins += 1;
         socket.write(packetOf(Buffer.from([1, 3]), sequence + 1));
         socket.write(packetOf(ok(status), sequence + 2));
-        socket.cork();
         return;
       }
       if (payload[0] === COM.quit) {
@@ -106,7 +121,6 @@ export async function aMysql(member: string): Promise<FakeMysql> {
       if (payload[0] === COM.stmtClose) return;
       const sql = payload[0] === COM.stmtExecute ? 'EXECUTE' : payload.toString('utf8', 1);
       said.push(sql);
-      if (said.length >= fake.hearsFirst) socket.uncork();
       if (sql === 'BEGIN') status |= SERVER_STATUS_IN_TRANS;
       if (sql === 'COMMIT') status &= ~SERVER_STATUS_IN_TRANS;
       if (sql.startsWith('HANG')) return;
@@ -115,14 +129,10 @@ export async function aMysql(member: string): Promise<FakeMysql> {
         return;
       }
       if (payload[0] === COM.stmtPrepare) {
-        socket.write(packetOf(Buffer.from([0, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]), 1));
+        socket.write(packetOf(Buffer.from([0, ++statements, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0]), 1));
         return;
       }
-      if (sql.startsWith("SELECT CONCAT_WS('|', CURRENT_ROLE()"))
-        socket.write(oneValue(fake.roles, status));
-      else if (sql.startsWith('SELECT CONCAT_WS'))
-        socket.write(oneValue(`0,1,1,1,1,${fake.roles}`, status));
-      else if (sql.startsWith('SELECT')) socket.write(oneValue(member, status));
+      if (/^(SELECT|SHOW SESSION)/.test(sql)) socket.write(resultOf(rowsFor(sql, fake), status));
       else socket.write(packetOf(ok(status), 1));
     });
     socket.on('data', (chunk) => reader.push(chunk));

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type TestContext, test } from 'node:test';
+import { OBSTACLES } from '../src/protocol/obstacle.ts';
 import { createProxy, type ProxyOptions, type TcpProxy } from '../src/proxy.ts';
 import { RouteTable } from '../src/route-table.ts';
 import {
@@ -13,6 +14,8 @@ import {
   SILENT,
   until,
 } from './fakes.ts';
+
+const NONE_UNMOVED = Object.fromEntries(Object.keys(OBSTACLES).map((reason) => [reason, 0]));
 
 interface Running {
   readonly proxy: TcpProxy;
@@ -58,6 +61,7 @@ test('a client is joined to the open primary and both directions flow', async (t
     cutOff: 0,
     waiting: 0,
     moved: 0,
+    unmoved: NONE_UNMOVED,
   });
   client.socket.end();
   assert.equal(await client.ended, 'end');
@@ -105,6 +109,7 @@ test('200 connections of a former primary are reset in the turn of the route cha
     cutOff: 200,
     waiting: 0,
     moved: 0,
+    unmoved: NONE_UNMOVED,
   });
   const ends = await Promise.all(clients.map((client) => client.ended));
   assert.deepEqual(new Set(ends), new Set(['ECONNRESET']));

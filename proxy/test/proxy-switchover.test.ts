@@ -140,39 +140,17 @@ test('an open transaction goes on until it ends, then its session leaves', async
   assert.equal(await ask(), 'next');
 });
 
-test('a driver that prepares, executes and closes each statement moves between two of them', async (t) => {
-  // So that no machine is too slow for it.
-  t.mock.timers.enable({ apis: ['setTimeout'] });
+test('a statement that was prepared on one server is executed once, on the next', async (t) => {
   const world = await aWorld(t);
-  const { routes, client, old, next, proxy } = world;
-  const first = await client.prepare('DO 1');
+  const { routes, client, old, next } = world;
+  const statement = await client.prepare('DO 1');
   routes.set(announced(world));
-  await first.execute([]);
-  // In one go, as a busy driver does.
-  const closed = first.close();
-  const second = client.prepare('DO 2');
-  await closed;
+  const executed = statement.execute([]);
   await until('it has left', () => old.sockets.size === 0);
   routes.set(moved(world));
-  await (await second).execute([]);
-  const isOwn = (sql: string): boolean => sql.startsWith('DO ') || sql === 'EXECUTE';
-  assert.ok(!old.said.includes('DO 2'));
-  assert.deepEqual(next.said.filter(isOwn), ['DO 2', 'EXECUTE']);
-  assert.equal(proxy.counters().moved, 1);
-});
-
-test('one that keeps its statements is not waited for long', async (t) => {
-  t.mock.timers.enable({ apis: ['setTimeout'] });
-  const world = await aWorld(t);
-  const { routes, client, old } = world;
-  await client.prepare('DO 1');
-  const lost = new Promise((resolve) => client.once('error', resolve));
-  routes.set(announced(world));
-  await until('it has left', () => {
-    t.mock.timers.tick(10);
-    return old.sockets.size === 0;
-  });
-  await lost;
+  await executed;
+  const own = ({ said }) => said.filter((sql) => sql === 'DO 1' || sql === 'EXECUTE');
+  assert.deepEqual([own(old), own(next)], [['DO 1'], ['DO 1', 'EXECUTE']]);
 });
 
 test('without an announcement a connection is cut at once, idle or not: nothing changes in a failover', async (t) => {
@@ -236,16 +214,17 @@ test('also when the client asks first whether the server lives', async (t) => {
   await assert.rejects(client.query('SELECT FOUND_ROWS()'), /last statement is unknown/);
 });
 
-test('while a prepared statement may still be closed the proxy says nothing, and the server answers for the client’s own last statement', async (t) => {
+test('a client that is expected to ask about its last statement gets the answer before it moves', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const world = await aWorld(t);
   const { routes, client, old } = world;
-  const [write, ask] = [await client.prepare('DO 1'), await client.prepare('SELECT ROW_COUNT()')];
+  const statements = ['SELECT SQL_CALC_FOUND_ROWS 1', 'SELECT FOUND_ROWS()'];
   const { length } = old.said;
+  await client.query(statements[0]);
   routes.set(announced(world));
-  await write.execute([]);
-  await ask.execute([]);
-  assert.deepEqual(old.said.slice(length), ['EXECUTE', 'EXECUTE']);
+  await client.query(statements[1]);
+  await until('it has left', () => old.sockets.size === 0);
+  assert.deepEqual(old.said.slice(length, length + 2), statements);
 });
 
 test('a session that the replicas’ endpoint has brought to the primary goes to the next one', async (t) => {
@@ -295,18 +274,7 @@ test('a next primary that refuses the account is not asked again', async (t) => 
   assert.equal(next.accepted, 1);
 });
 
-test('a session is made what it was in one go', async (t) => {
-  const world = await aWorld(t);
-  const { routes, old, next, ask } = world;
-  next.hearsFirst = 2;
-  routes.set(announced(world));
-  await until('it has left', () => old.sockets.size === 0);
-  routes.set(moved(world));
-  assert.equal(await ask(), 'next');
-  assert.equal(next.accepted, 1, 'the first login did');
-});
-
-test('a session whose active roles are not those of a new one does not move', async (t) => {
+test('a session whose active roles cannot be restored does not move', async (t) => {
   const world = await aWorld(t);
   const { routes, old, next, ask, proxy } = world;
   next.roles = '`reader`@`%`';
@@ -314,7 +282,7 @@ test('a session whose active roles are not those of a new one does not move', as
   await until('it has left', () => old.sockets.size === 0);
   const answer = assert.rejects(ask(), {
     errno: 1053,
-    message: /active roles or session defaults differ/,
+    message: /different roles/,
   });
   routes.set(moved(world));
   await answer;

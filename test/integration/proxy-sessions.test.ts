@@ -1,331 +1,318 @@
-/** The proxy between real clients and real servers: which sessions go on on the next primary, and that they are what they were. */
+/** P3 on real servers: a session moves with all of its state, or is closed. */
 import assert from 'node:assert/strict';
-import { readFile } from 'node:fs/promises';
-import { after, before, describe, it } from 'node:test';
-import type { Route, RouteTarget } from '@radondb/api';
-import { createProxy, RouteTable, type TcpProxy } from '@radondb/proxy';
-import mysql, { type Connection, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
+import { Readable } from 'node:stream';
+import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
 import { DISCONNECTED } from '../support/disconnected.ts';
-import {
-  eventually,
-  findRealMysqld,
-  type MysqldSandbox,
-  openMysqldSandbox,
-  type SandboxMember,
-} from '../support/mysqld-sandbox.ts';
+import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { ask, LIMITED, ProxiedPair } from '../support/proxy/pair.ts';
 
 const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 
-describe('sessions in the proxy', { skip }, () => {
-  let sandbox: MysqldSandbox;
-  let members: readonly SandboxMember[];
-  let proxy: TcpProxy;
-  let port: number;
-  let epoch = 1;
-  let at = 0;
-  const routes = new RouteTable();
-  const clients: Connection[] = [];
+/** Statements, and an expression whose value they change and a move must keep. */
+const KEPT = [
+  [
+    ["SET SESSION sql_mode = 'ANSI_QUOTES', time_zone = '+03:00'"],
+    'CONCAT(@@sql_mode, @@time_zone)',
+  ],
+  [["SET @@SESSION.sql_mode = CONCAT(@@sql_mode, ',NO_BACKSLASH_ESCAPES')"], '@@sql_mode'],
+  [['SELECT 1', "SET time_zone = (SELECT '+01:00')"], '@@time_zone'],
+  [['CALL set_zone()'], '@@time_zone'],
+  [['USE information_schema'], 'DATABASE()'],
+  [
+    ['SET NAMES latin1 COLLATE latin1_bin'],
+    'CONCAT(@@character_set_client, @@collation_connection)',
+  ],
+  [['SET CHARACTER SET latin1'], 'CONCAT(@@character_set_results, @@collation_connection)'],
+  [['SET character_set_results = NULL'], '@@character_set_results'],
+  [['SET timestamp = 1700000000.25'], 'CONCAT(NOW(6))'],
+  [['SET insert_id = 777'], '@@insert_id'],
+  [
+    ['SET sql_select_limit = 1, long_query_time = 0.000001'],
+    'CONCAT(@@sql_select_limit, @@long_query_time)',
+  ],
+  [
+    ['SET max_join_size = 18446744073709551614', 'SET sql_big_selects = 1'],
+    'CONCAT(@@max_join_size, @@sql_big_selects)',
+  ],
+  [
+    ["SET optimizer_switch = 'mrr=off', lc_time_names = 'de_DE'"],
+    'CONCAT(@@optimizer_switch, @@lc_time_names)',
+  ],
+  [
+    ['SET SESSION TRANSACTION READ ONLY, ISOLATION LEVEL SERIALIZABLE'],
+    'CONCAT(@@transaction_read_only, @@transaction_isolation)',
+  ],
+  [['SET autocommit = 0', 'SELECT * FROM t', 'COMMIT'], '@@autocommit'],
+  [['INSERT INTO t (v) VALUES (3)'], 'LAST_INSERT_ID()'],
+  [['SET ROLE reader'], 'CURRENT_ROLE()'],
+  [
+    ['SET ROLE NONE', 'CREATE TABLE made (id INT PRIMARY KEY)', 'DROP TABLE made'],
+    'CURRENT_ROLE()',
+  ],
+];
 
-  before(async () => {
-    if ('reason' in found) return;
-    sandbox = await openMysqldSandbox(found.installation);
-    members = await sandbox.cluster(['a', 'b']);
-    const [first, second] = members;
-    const { user, password } = sandbox.credentials.application;
-    const client = await first?.client(user, password);
-    await client?.query('CREATE TABLE shop.t (id INT AUTO_INCREMENT PRIMARY KEY, v INT)');
-    await client?.query('INSERT INTO shop.t (v) VALUES (1), (2)');
-    const admin = await first?.client('radondb_agent', sandbox.credentials.agent.password);
-    await admin?.query('CREATE ROLE reader, writer');
-    await admin?.query(`GRANT reader, writer TO ${user}`);
-    await admin?.query(`SET DEFAULT ROLE writer, reader TO ${user}`);
-    admin?.destroy();
-    await second?.server.sql.letReadersIn();
-    const executed = (await first?.server.sql.content())?.executed;
-    if (executed !== undefined) {
-      const options = { deadlineMs: 20_000, signal: AbortSignal.timeout(20_000) };
-      await second?.server.sql.waitExecuted(executed, options);
-    }
-    proxy = createProxy({
-      listen: { host: '127.0.0.1', port: 0 },
-      kind: 'primary',
-      routes,
-      log: { debug() {}, info() {}, warn() {} },
-      accounts: {
-        passwordOf: async (name) => (name === user ? password : null),
-        authority: async () => await readFile(String(first?.source.caFile), 'utf8'),
-      },
-    });
-    ({ port } = await proxy.start());
-    routes.set(routeTo(0));
-  });
-  after(async () => {
-    for (const client of clients) client.destroy();
-    await proxy?.close();
-    await sandbox?.close();
-  });
+const CLOSED = [
+  ['UserVariable', 'SET @mine = 1'],
+  ['UserVariable', 'SELECT @mine := 1'],
+  ['TemporaryTable', 'CREATE TEMPORARY TABLE mine (id INT)'],
+  ['TemporaryTable', `${' '.repeat(5_000)}CREATE TEMPORARY TABLE mine SELECT 1`],
+  ['TemporaryTable', 'CREATE /*!50000 TEMPORARY */ TABLE mine (id INT)'],
+  ['TemporaryTable', 'SELECT make_table()'],
+  ['Lock', "SELECT GET_LOCK('mine', 1)"],
+  ['Lock', 'LOCK TABLES t READ'],
+  ['Lock', 'HANDLER t OPEN'],
+  ['SqlPreparedStatement', "PREPARE mine FROM 'SELECT 1'"],
+];
 
-  function routeTo(index: number): Route {
-    const member = members[index];
-    const { host = '', port: mysqlPort = 0 } = member?.config.listen.mysql ?? {};
-    const primary: RouteTarget = { member: member?.name ?? '', host, port: mysqlPort };
-    return { epoch, open: true, primary, replicas: [] };
-  }
+const pair = new ProxiedPair();
+let proxy;
+let login;
 
-  async function aClient(options: mysql.ConnectionOptions = {}): Promise<Connection> {
-    const { user, password } = sandbox.credentials.application;
-    const login = { host: '127.0.0.1', port, user, password, database: 'shop' };
-    const client = await mysql.createConnection({ ...login, ...options });
-    client.on('error', () => {});
-    clients.push(client);
-    return client;
-  }
+const aClient = (options = {}) => pair.connect(proxy, { ...login, ...options });
+const run = async (statement, ...values) => (await statement.execute(values))[0][0].value;
 
-  async function ask(client: Connection, expression: string): Promise<unknown> {
-    const [rows] = await client.query<RowDataPacket[]>(`SELECT ${expression} AS value`);
-    return rows[0]?.['value'];
-  }
+async function assertClosed(client, reason, change = () => pair.switchOver()) {
+  await change();
+  await client.ended;
+  await assert.rejects(client.query('SELECT 1'), DISCONNECTED);
+  const { moved, unmoved } = proxy.counters();
+  assert.deepEqual([moved, Object.entries(unmoved).filter(([, n]) => n > 0)], [0, [[reason, 1]]]);
+}
 
-  const proxied = async (): Promise<number> =>
-    (await members[at]?.server.sql.proxiedSessions(5_000))?.all ?? -1;
-
-  /** As in a switchover: announced, waited for, closed, opened elsewhere. */
-  async function switchOver(): Promise<void> {
-    routes.set({ ...routeTo(at), handsOver: true });
-    await eventually('all have left', async () => (await proxied()) === 0);
-    epoch += 1;
-    at = 1 - at;
-    routes.set({ epoch, open: false, primary: null, replicas: [] });
-    routes.set(routeTo(at));
-  }
-
-  it('goes on on the next primary, again and again, with schema and settings', async () => {
-    const client = await aClient();
-    await client.query("SET SESSION sql_mode = 'ANSI_QUOTES', time_zone = '+03:00'");
-    await client.query('USE information_schema');
-    const { moved } = proxy.counters();
-    for (let turn = 0; turn < 3; turn += 1) {
-      const before = await ask(client, '@@port');
-      await switchOver();
-      assert.notEqual(await ask(client, '@@port'), before, 'another server');
-      assert.equal(await ask(client, '@@time_zone'), '+03:00');
-      assert.equal(await ask(client, '@@sql_mode'), 'ANSI_QUOTES');
-      assert.equal(await ask(client, 'DATABASE()'), 'information_schema');
-      assert.equal(await ask(client, 'CURRENT_USER()'), 'app@%');
-    }
-    assert.equal(proxy.counters().moved - moved, 3);
-    client.destroy();
-  });
-
-  it('so does that of a driver that knows nothing of session tracking', async () => {
-    const client = await aClient({ flags: ['-SESSION_TRACK'] });
-    const [{ serverStatus }] = await client.query<ResultSetHeader>("SET time_zone = '+02:00'");
-    assert.equal(Number(serverStatus) & 0x4000, 0, 'it does not hear of it either');
-    await client.query('USE information_schema');
-    const before = await ask(client, '@@port');
-    for (let turn = 0; turn < 2; turn += 1) {
-      await switchOver();
-      assert.equal(await ask(client, '@@time_zone'), '+02:00');
-      assert.equal(await ask(client, 'DATABASE()'), 'information_schema');
-    }
-    assert.equal(await ask(client, '@@port'), before);
-    await client.query('SET @mine = 1');
-    const ended = new Promise((resolve) => client.once('error', resolve));
-    await switchOver();
-    await ended;
-  });
-
-  it('so does that of a driver that prepares, executes and closes each statement, without a pause', async () => {
-    const client = await aClient();
-    const { moved } = proxy.counters();
-    let isOver = false;
-    const asks = async (): Promise<void> => {
-      for (let n = 0; !isOver; n += 1) {
-        // The driver takes a text that it knows for prepared, even if it was closed.
-        const statement = await client.prepare(`SELECT ? AS value /* ${n} */`);
-        const [rows] = await statement.execute([n]);
-        assert.equal(Number((rows as RowDataPacket[])[0]?.['value']), n);
-        await statement.close();
+function settings() {
+  for (const [statements, expression] of KEPT)
+    it(`keeps the effect of ${statements.join('; ')}`, async () => {
+      for (const flags of [[], ['-SESSION_TRACK']]) {
+        const client = await aClient({ flags });
+        const initial = await ask(client, expression);
+        for (const sql of statements) await client.query(sql);
+        const value = await ask(client, expression);
+        assert.notEqual(value, initial);
+        for (const index of [1, 0]) {
+          await pair.switchOver();
+          assert.equal(await ask(client, '@@port'), pair.target(index).port);
+          assert.equal(await ask(client, expression), value);
+        }
+        await client.end();
       }
-    };
-    const asked = asks();
-    for (let turn = 1; turn <= 3; turn += 1) {
-      await switchOver();
-      await eventually('it has moved', async () => proxy.counters().moved - moved === turn);
-    }
-    isOver = true;
-    await asked;
-    client.destroy();
-  });
-
-  for (const seconds of [0, 0.1])
-    it(`what a statement of ${seconds} s did is never answered for one of the proxy’s own while a prepared statement may still be closed`, async () => {
-      if (at !== 0) await switchOver();
-      const client = await aClient();
-      const write = await client.prepare(`INSERT INTO t (v) VALUES (3), (SLEEP(${seconds}))`);
-      const count = await client.prepare('SELECT ROW_COUNT() AS value');
-      routes.set({ ...routeTo(at), handsOver: true });
-      const answered = write.execute([]).then(async () => await count.execute([]));
-      // Its time may be over before it has asked. The driver tells the statement then, and emits no 'error'.
-      const rows = await answered.then(([found]) => found as RowDataPacket[]).catch(() => null);
-      if (rows !== null) assert.equal(Number(rows[0]?.['value']), 2);
-      await eventually('it has left', async () => (await proxied()) === 0);
-      await assert.rejects(client.query('DO 0'), DISCONNECTED);
-      routes.set(routeTo(at));
     });
 
-  it('a reset brings the server’s character set, there and on the next primary', async () => {
-    const client = await aClient({ charset: 'LATIN1_SWEDISH_CI' });
-    const now = async (): Promise<unknown> =>
-      await ask(client, "CONCAT_WS(' ', @@character_set_client, @@collation_connection)");
-    assert.match(String(await now()), /^latin1 /);
-    await client.reset();
-    const after = await now();
-    assert.match(String(after), /^utf8mb4 /);
-    await switchOver();
-    assert.equal(await now(), after);
-    client.destroy();
-  });
-
-  it('LAST_INSERT_ID() is what it was', async () => {
-    if (at !== 0) await switchOver();
+  it('keeps its settings although the next primary has other defaults', async (t) => {
     const client = await aClient();
-    const [{ insertId }] = await client.query<ResultSetHeader>('INSERT INTO t (v) VALUES (3)');
-    assert.ok(insertId > 0);
-    await switchOver();
-    assert.equal(await ask(client, 'LAST_INSERT_ID()'), insertId);
-    client.destroy();
+    await pair.admins[1].query("SET GLOBAL time_zone = '+05:00', sql_require_primary_key = 1");
+    t.after(() =>
+      pair.admins[1].query('SET GLOBAL time_zone = DEFAULT, sql_require_primary_key = 0'),
+    );
+    await pair.switchOver();
+    assert.equal(await ask(client, '@@time_zone'), 'SYSTEM');
   });
 
-  it('a transaction and a statement that run may end first; a statement that comes meanwhile waits for the next primary', async () => {
+  it('is reset or logs in again between two moves', async () => {
+    for (const renew of [
+      (it) => it.reset(),
+      (it) => it.changeUser({ ...login, database: 'shop' }),
+    ]) {
+      const client = await aClient({ charset: 'LATIN1_SWEDISH_CI' });
+      await client.execute('SELECT ?', [1]);
+      await pair.switchOver();
+      await client.query('CREATE TEMPORARY TABLE mine SELECT @mine := 1');
+      await renew(client);
+      const statement = await client.prepare('SELECT @@character_set_client AS value');
+      const charset = await run(statement);
+      await pair.switchOver();
+      assert.equal(await run(statement), charset);
+    }
+  });
+
+  for (const [reason, sql] of CLOSED)
+    it(`is closed after ${sql.trim()}`, async () => {
+      const client = await aClient();
+      await client.query(sql);
+      await assertClosed(client, reason);
+    });
+
+  it('is closed with a temporary table that FLUSH STATUS has hidden', async () => {
+    const client = await aClient();
+    await client.query('CREATE TEMPORARY TABLE mine (id INT)');
+    await pair.admins[0].query('FLUSH LOCAL STATUS');
+    for (let i = 0; i < 20; i += 1) await client.query('DO 0');
+    await assertClosed(client, 'TemporaryTable');
+  });
+}
+
+function preparedStatements() {
+  it('keeps each prepared statement apart from those of before and after a move', async () => {
+    const client = await aClient();
+    const statements = [];
+    for (let turn = 0; turn < 4; turn += 1) {
+      await (await client.prepare(`SELECT 'closed ${turn}'`)).close();
+      statements.push(await client.prepare(`SELECT CONCAT(${turn}, ?) AS value`));
+      for (const [i, it] of statements.entries()) assert.equal(await run(it, 'é'), `${i}é`);
+      await pair.switchOver();
+    }
+    assert.equal(proxy.counters().moved, 4);
+  });
+
+  it('prepares a statement again in the schema and SQL mode of its first time', async () => {
+    const client = await aClient();
+    const first = await client.prepare("SELECT CONCAT(MIN(v), '1' || '0') AS value FROM t");
+    await client.query("SET sql_mode = 'PIPES_AS_CONCAT'");
+    await client.query('USE information_schema');
+    const second = await client.prepare("SELECT '1' || '0' AS value FROM SCHEMATA");
+    const write = await client.prepare('INSERT INTO shop.t (v) VALUES (?)');
+    await client.query("SET sql_mode = '', transaction_read_only = 1");
+    for (let turn = 0; turn < 2; turn += 1) {
+      await pair.switchOver();
+      assert.deepEqual([await run(first), await run(second)], ['11', '10']);
+      assert.equal(await ask(client, 'CONCAT(DATABASE(), @@sql_mode)'), 'information_schema');
+    }
+    await client.query('SET transaction_read_only = 0');
+    assert.equal((await write.execute([5]))[0].affectedRows, 1);
+  });
+
+  it('moves although the table of a cached statement was dropped', async () => {
+    await pair.sql('CREATE TABLE shop.gone (id INT PRIMARY KEY)');
+    const client = await aClient();
+    const stale = await client.prepare('SELECT * FROM gone');
+    await pair.sql('DROP TABLE shop.gone');
+    await pair.switchOver();
+    assert.equal(await ask(client, '1'), 1);
+    await assert.rejects(stale.execute([]), { errno: 1053, message: /cannot be prepared again/ });
+  });
+
+  it('passes on packets of more than 16 MiB and a file after a move', async () => {
+    const client = await aClient();
+    const echo = await client.prepare('SELECT ? AS value');
+    await pair.switchOver();
+    await pair.switchOver();
+    const text = 'x'.repeat(17 * 1024 ** 2);
+    assert.ok((await run(echo, text)) === text);
+    const [{ affectedRows }] = await client.query({
+      sql: "LOAD DATA LOCAL INFILE 'x' INTO TABLE t (v)",
+      infileStreamFactory: () => Readable.from(Array(300).fill(Buffer.from('7\n'))),
+    });
+    assert.equal(affectedRows, 300);
+    await pair.switchOver();
+    assert.equal(await run(echo, 'y'), 'y');
+  });
+
+  it('is closed if a statement was too large to record', async () => {
+    const client = await aClient();
+    await client.execute(`SELECT 1 ${' '.repeat(300_000)}`);
+    await assertClosed(client, 'StateTooLarge');
+  });
+}
+
+function timing() {
+  it('finishes a transaction or statement first, while a new statement waits', async () => {
     const [inTransaction, running, idle] = [await aClient(), await aClient(), await aClient()];
-    await inTransaction.query('START TRANSACTION');
-    const before = await ask(inTransaction, '@@port');
-    const slow = ask(running, 'CONCAT(SLEEP(0.3), @@port)');
-    await eventually('it runs', async () => {
-      const sql =
-        "SELECT COUNT(*) AS n FROM performance_schema.processlist WHERE INFO LIKE '%SLEEP(0.3%' AND ID <> CONNECTION_ID()";
-      const [rows] = await inTransaction.query<RowDataPacket[]>(sql);
-      return rows[0]?.['n'] === 1;
-    });
-    routes.set({ ...routeTo(at), handsOver: true });
-    await eventually('the idle one has left', async () => (await proxied()) === 2);
+    const { port } = pair.target(0);
+    await idle.query('DO 0');
+    await inTransaction.query('SET TRANSACTION READ ONLY');
+    await pair.admins[0].query("DO GET_LOCK('gate', 0)");
+    const slow = ask(running, "CONCAT(GET_LOCK('gate', 60), RELEASE_LOCK('gate'), @@port)");
+    const waiting =
+      "(SELECT COUNT(*) FROM information_schema.processlist WHERE STATE = 'User lock')";
+    await eventually('it runs', async () => (await ask(pair.admins[0], waiting)) === 1);
+    pair.route({ handsOver: true });
+    await eventually('the idle one has left', async () => (await pair.proxied()) === 2);
     const waits = ask(idle, '@@port');
-    assert.equal(await ask(inTransaction, '@@port'), before, 'the transaction goes on');
-    assert.equal(await slow, `0${before}`);
+    await inTransaction.query('BEGIN');
+    assert.equal(await ask(inTransaction, '@@port'), port);
+    await pair.admins[0].query("DO RELEASE_LOCK('gate')");
+    assert.equal(await slow, `11${port}`);
     await inTransaction.query('COMMIT');
-    await switchOver();
-    assert.notEqual(await waits, before);
-    for (const client of [inTransaction, running]) {
-      assert.notEqual(await ask(client, '@@port'), before);
-      client.destroy();
-    }
-    idle.destroy();
+    await pair.switchOver();
+    const ports = [await waits, await ask(inTransaction, '@@port'), await ask(running, '@@port')];
+    assert.deepEqual(ports, Array(3).fill(pair.target(1).port));
   });
 
-  it('a switchover that is taken back is not noticed', async () => {
+  it('is cut off in a transaction that a failed statement began', async () => {
     const client = await aClient();
-    const before = await ask(client, '@@port');
-    routes.set({ ...routeTo(at), handsOver: true });
-    await eventually('it has left', async () => (await proxied()) === 0);
+    await client.query('SET autocommit = 0');
+    await assert.rejects(client.query('INSERT INTO t (id) VALUES (1)'), { errno: 1062 });
+    pair.route({ handsOver: true });
+    assert.equal(await ask(client, '@@port'), pair.target(0).port);
+    await assertClosed(client, 'OpenTransaction', () => pair.failOver());
+  });
+
+  it('does not notice a switchover that is aborted', async () => {
+    const client = await aClient();
+    await client.query('DO 0');
+    pair.route({ handsOver: true });
+    await eventually('it has left', async () => (await pair.proxied()) === 0);
     const waits = ask(client, '@@port');
-    routes.set(routeTo(at));
-    assert.equal(await waits, before);
-    client.destroy();
+    pair.route();
+    assert.equal(await waits, pair.target(0).port);
   });
 
-  const peculiar: Readonly<Record<string, (client: Connection) => Promise<unknown>>> = {
-    'a user variable': (client) => client.query('SET @mine = 1'),
-    'a user variable that a SELECT assigned': (client) => client.query('SELECT @mine := 1'),
-    'a temporary table': (client) => client.query('CREATE TEMPORARY TABLE mine (id INT)'),
-    'a temporary table made from a SELECT': (client) =>
-      client.query('CREATE TEMPORARY TABLE mine SELECT 1'),
-    'a temporary table of a long text': (client) =>
-      client.query(`CREATE TEMPORARY TABLE mine SELECT 1 ${' '.repeat(2_000)}`),
-    'a named lock': (client) => client.query("SELECT GET_LOCK('mine', 1)"),
-    'locked tables': (client) => client.query('LOCK TABLES t READ'),
-    'a handler': (client) => client.query('HANDLER t OPEN'),
-    'a prepared statement': (client) => client.execute('SELECT ?', [1]),
-    'a prepared statement of SQL': (client) => client.query("PREPARE mine FROM 'SELECT 1'"),
-    'a setting that is not known to last': (client) => client.query('SET timestamp = 5'),
-    'a character set that took its collation from the schema': (client) =>
-      client.query('SET CHARACTER SET latin1'),
-    'a prepared statement that was for the next transaction': async (client) => {
-      const statement = await client.prepare('SET TRANSACTION READ ONLY');
-      await statement.execute([]);
-      await statement.close();
-      // A close has no answer.
-      await client.query('DO 0');
-    },
-    'a setting after something that was not told': async (client) => {
-      await client.query('SELECT 1');
-      await client.query("SET time_zone = '+01:00'");
-    },
-    'other roles than its account has at a login': (client) => client.query('SET ROLE NONE'),
-    'other roles, set by a prepared statement before a reset': async (client) => {
-      await client.execute('SET ROLE NONE');
-      await client.reset();
-      // The driver closes the statement after the reset.
-      await client.query('DO 0');
-    },
-    'changes that are not told': (client) => client.query('SET session_track_state_change = OFF'),
-  };
-  for (const [what, prepare] of Object.entries(peculiar))
-    it(`a session with ${what} ends between two statements, and the client is told`, async () => {
-      const client = await aClient();
-      await prepare(client);
-      const { moved } = proxy.counters();
-      const ended = new Promise<NodeJS.ErrnoException>((resolve) => client.once('error', resolve));
-      await switchOver();
-      assert.equal((await ended).code, 'PROTOCOL_CONNECTION_LOST');
-      await assert.rejects(client.query('SELECT 1'), DISCONNECTED);
-      assert.equal(proxy.counters().moved, moved);
-    });
-
-  it('a session ends that would mean something else by the defaults of the next primary', async () => {
-    const client = await aClient();
-    const next = await members[1 - at]?.client('radondb_agent', sandbox.credentials.agent.password);
-    assert.ok(next !== undefined);
-    await next.query("SET GLOBAL time_zone = '+05:00'");
-    try {
-      const ended = new Promise((resolve) => client.once('error', resolve));
-      await switchOver();
-      await ended;
-    } finally {
-      await next.query('SET GLOBAL time_zone = DEFAULT');
-      next.destroy();
-    }
-  });
-
-  it('an account that is not the application ends like that too', async () => {
-    const [first] = members;
-    const admin = await first?.client('radondb_agent', sandbox.credentials.agent.password);
-    assert.ok(admin !== undefined);
-    if (at !== 0) await switchOver();
-    await admin.query("CREATE USER other IDENTIFIED BY 'secret'");
-    admin.destroy();
-    const client = await aClient({ user: 'other', password: 'secret', database: '' });
-    const ended = new Promise((resolve) => client.once('error', resolve));
-    await switchOver();
-    await ended;
-  });
-
-  it('what the last statement did is not answered wrongly by the next primary', async () => {
+  it('is not told about its last statement by another server', async () => {
     const client = await aClient();
     await client.query('SELECT 1/0');
-    await switchOver();
+    await pair.switchOver();
     await assert.rejects(client.query('SHOW WARNINGS'), /last statement is unknown/);
-    client.destroy();
+  });
+}
+
+describe('the proxy', { skip }, () => {
+  before(async () => {
+    await pair.open(found.installation, ['local-infile=ON']);
+    await pair.sql(
+      'CREATE ROLE reader, writer',
+      'GRANT reader, writer TO app, limited',
+      'SET DEFAULT ROLE writer, reader TO app, limited',
+      "CREATE PROCEDURE shop.set_zone() SQL SECURITY INVOKER SET time_zone = '+04:00'",
+      `CREATE FUNCTION shop.make_table() RETURNS INT DETERMINISTIC SQL SECURITY INVOKER
+        BEGIN CREATE TEMPORARY TABLE mine (id INT); RETURN 1; END`,
+    );
+  });
+  afterEach(() => pair.reset());
+  after(() => pair.sandbox?.close());
+
+  describe('of a member: an unencrypted session of the application', () => {
+    beforeEach(async () => {
+      proxy = await pair.proxy();
+      login = pair.application;
+    });
+    for (const tests of [settings, preparedStatements, timing]) tests();
+
+    it('another account is closed', async () => {
+      const client = await aClient(LIMITED);
+      await client.query('DO 0');
+      await assertClosed(client, 'Unobservable');
+    });
+
+    it('an encrypted connection passes through, and is cut off when its epoch ends', async () => {
+      const client = await aClient({ ssl: { rejectUnauthorized: false } });
+      assert.equal(await ask(client, 'CONNECTION_ID()'), client.threadId);
+      await assertClosed(client, 'Unobservable');
+      assert.equal(proxy.counters().cutOff, 1);
+    });
   });
 
-  it('an encrypted connection is passed through, and cut off when its epoch ends', async () => {
-    const client = await aClient({ ssl: { rejectUnauthorized: false } });
-    assert.notEqual(await ask(client, '@@port'), null);
-    const ended = new Promise((resolve) => client.once('error', resolve));
-    const { cutOff } = proxy.counters();
-    await switchOver();
-    await ended;
-    assert.equal(proxy.counters().cutOff, cutOff + 1);
+  describe('that terminates TLS: a session of an account with one schema', () => {
+    beforeEach(async () => {
+      proxy = await pair.proxy({ termination: () => pair.termination });
+      login = { ...LIMITED, ssl: { ca: pair.termination.tls().ca } };
+    });
+    for (const tests of [settings, preparedStatements, timing]) tests();
+
+    it('is closed after it has changed to another account', async () => {
+      const client = await aClient();
+      await client.changeUser(pair.application);
+      assert.equal(await ask(client, 'CURRENT_USER()'), 'app@%');
+      await assertClosed(client, 'Password');
+    });
+
+    it('moves without TLS only if it is the application', async () => {
+      const other = await aClient({ ssl: undefined });
+      await other.query('DO 0');
+      await assertClosed(other, 'Password');
+      const client = await aClient({ ...pair.application, ssl: undefined, compress: true });
+      await client.query('DO 0');
+      await pair.switchOver();
+      assert.equal(await ask(client, '@@port'), pair.target(0).port);
+    });
   });
 });

@@ -7,26 +7,17 @@ import { connect, type Socket } from 'node:net';
 import { type GtidSet, parseGtidSet } from '@radondb/api/gtid';
 import { dumpRequest } from '@radondb/mysql/binlog';
 import {
-  answerTo,
-  CACHING_SHA2,
-  CLIENT_PLUGIN_AUTH,
-  CLIENT_PROTOCOL_41,
-  CLIENT_SECURE_CONNECTION,
-  CLIENT_SSL,
-  END,
+  basicLogin,
+  BASIC_CAPABILITIES as CAPABILITIES,
   ERROR,
   ERRORS,
-  OK,
+  logIn,
   query,
   quit,
   Refusal,
-  readGreeting,
   readPacket,
   readSome,
-  readSwitch,
   send,
-  startTls,
-  writeLogin,
 } from '@radondb/proxy/protocol';
 import { spokenFrom } from '../config/local-address.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
@@ -34,15 +25,11 @@ import type { DumpRequest } from './commands.ts';
 import type { EndpointInput, OtherMember } from './messages.ts';
 import type { DumpSettings } from './supply.ts';
 
-const CAPABILITIES =
-  CLIENT_PROTOCOL_41 | CLIENT_SSL | CLIENT_SECURE_CONNECTION | CLIENT_PLUGIN_AUTH;
 /** A stream holds about twice this much: one batch that is being sent and one that is being read. */
 const BATCH_BYTES = 256 * 1024;
 const LOGIN_MS = 10_000;
 /** Another member that sends nothing for this long is given up. */
 const SILENT_MS = 120_000;
-const UTF8MB4 = 45;
-const FULL_AUTHENTICATION = 4;
 const NO_SUCH_LOG = 1220;
 /** After the status byte, the event's header and a position. */
 const ROTATE_NAME_AT = 1 + 19 + 8;
@@ -71,7 +58,9 @@ export class DumpSession implements Disposable {
     plain.on('error', () => plain.destroy());
     const timer = setTimeout(() => plain.destroy(new Error('the login timed out')), LOGIN_MS);
     try {
-      const socket = await logIn(plain, input.account, { ...trust, highWaterMark: BATCH_BYTES });
+      const { user, password } = input.account;
+      const tls = { ...trust, highWaterMark: BATCH_BYTES };
+      const { socket } = await logIn(plain, basicLogin(user), password, tls);
       if (member !== null)
         socket.setTimeout(SILENT_MS, () => socket.destroy(new Error('the dump timed out')));
       return new DumpSession(socket);
@@ -149,38 +138,5 @@ export class DumpSession implements Disposable {
   [Symbol.dispose](): void {
     if (this.#isDumping) this.#socket.destroy();
     else quit(this.#socket);
-  }
-}
-
-async function logIn(
-  plain: Socket,
-  { user, password }: EndpointInput['account'],
-  tls: Parameters<typeof startTls>[1] & { readonly highWaterMark: number },
-): Promise<Socket> {
-  const greeting = (await readPacket(plain)).payload;
-  if (greeting[0] === ERROR) throw Refusal.from(greeting);
-  const preamble = Buffer.alloc(28);
-  preamble.writeUInt32LE(2 ** 30);
-  preamble[4] = UTF8MB4;
-  const login = writeLogin({
-    capabilities: CAPABILITIES,
-    preamble,
-    user: Buffer.from(user),
-    answer: answerTo(readGreeting(greeting).nonce, password),
-    database: null,
-    plugin: CACHING_SHA2,
-    rest: Buffer.alloc(0),
-  });
-  send(plain, login.subarray(0, 32), 1);
-  const socket = await startTls(plain, tls);
-  send(socket, login, 2);
-  for (;;) {
-    const { payload, sequence } = await readPacket(socket);
-    if (payload[0] === OK) return socket;
-    if (payload[0] === ERROR) throw Refusal.from(payload);
-    if (payload[0] === END)
-      send(socket, answerTo(readSwitch(payload).nonce, password), sequence + 1);
-    else if (payload[1] === FULL_AUTHENTICATION)
-      send(socket, Buffer.from(`${password}\0`), sequence + 1);
   }
 }

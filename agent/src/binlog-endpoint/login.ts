@@ -1,14 +1,12 @@
 /** Relays a consumer's login to mysqld, which checks the password. Only entitled accounts get that far. */
 import { readFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
-import { createSecureContext, TLSSocket } from 'node:tls';
 import { admits, plainAddress } from '@radondb/api';
 import {
-  CLIENT_COMPRESS,
-  CLIENT_OPTIONAL_RESULTSET_METADATA,
+  acceptTls,
+  alteredGreeting,
   CLIENT_PROTOCOL_41,
   CLIENT_SSL,
-  CLIENT_ZSTD_COMPRESSION,
   ERROR,
   ERRORS,
   MORE_DATA,
@@ -19,7 +17,9 @@ import {
   readGreeting,
   readPacket,
   send,
+  serverContext,
   startTls,
+  UNREADABLE_CAPABILITIES,
 } from '@radondb/proxy/protocol';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { EntitledAccount } from './messages.ts';
@@ -47,13 +47,7 @@ export interface Login {
 
 const CLIENT_LOCAL_FILES = 0x80;
 /** With any of these, the endpoint could not tell where a command begins or read an answer. */
-const WITHHELD =
-  CLIENT_COMPRESS |
-  CLIENT_ZSTD_COMPRESSION |
-  CLIENT_LOCAL_FILES |
-  CLIENT_OPTIONAL_RESULTSET_METADATA;
-/** For TLS 1.2. Like mysqld, it offers only forward secrecy and authenticated encryption. */
-const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
+const WITHHELD = UNREADABLE_CAPABILITIES | CLIENT_LOCAL_FILES;
 /** Libraries imitate the other connection attributes of a replica, and its `@replica_uuid`. */
 const REPLICA_ATTRIBUTE = '_client_replication_channel_name';
 const USER_AT = 32;
@@ -114,13 +108,9 @@ async function relayGreeting({ client, server }: Connection): Promise<number> {
     send(client, payload, 0);
     throw Refusal.from(payload);
   }
-  const offered = readGreeting(payload).capabilities & ~WITHHELD;
-  // After the version come the connection ID, eight bytes of the nonce and a filler.
-  const lowAt = payload.indexOf(0, 1) + 14;
-  payload.writeUInt16LE(offered & 0xffff, lowAt);
-  payload.writeUInt16LE(offered >>> 16, lowAt + 5);
-  send(client, payload, 0);
-  return offered;
+  const offer = alteredGreeting(payload, WITHHELD);
+  send(client, offer, 0);
+  return readGreeting(offer).capabilities;
 }
 
 async function readLogin(connection: Connection): Promise<Packet> {
@@ -149,10 +139,7 @@ async function secure(
   const server = await startTls(connection.server, { ca: [], rejectUnauthorized: false });
   connection.server = server;
   const minVersion = agent.situation.tlsVersions.includes('TLSv1.2') ? 'TLSv1.2' : 'TLSv1.3';
-  const secureContext = createSecureContext({ cert, key, minVersion, ciphers: CIPHERS });
-  const client = new TLSSocket(connection.client, { isServer: true, secureContext });
-  client.on('error', () => client.destroy());
-  connection.client = client;
+  connection.client = acceptTls(connection.client, serverContext(cert, key, minVersion));
 }
 
 /** mysqld sees the member's address, so the endpoint itself compares the consumer's with the host. */

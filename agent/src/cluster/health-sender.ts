@@ -86,7 +86,7 @@ export class HealthSender {
 function urgent(health: MemberHealth): string {
   const { epoch, serving, handsOver, paused, mysqld, candidate, why, bootId, synced } = health;
   return JSON.stringify([
-    ...[epoch, serving, handsOver, paused, mysqld, candidate, bootId, synced],
+    ...[epoch, serving, handsOver, paused, mysqld, candidate, bootId, synced, health.readersLeave],
     candidate ? null : why,
   ]);
 }

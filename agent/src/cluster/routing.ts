@@ -45,7 +45,9 @@ export function routeOf(view: {
     const isSilent = nowMs - (told?.heardAtMs ?? nowMs) >= HEARD_WITHIN_MS + lateMs;
     const isPrimary = name === current?.primary && activeSite === undefined;
     const draining = told?.health.draining === true || (isSilent && !isPrimary);
-    return { member: name, host: peer.host, port: peer.mysqlPort, ...(draining && { draining }) };
+    const leaving = told?.health.readersLeave === true && !isPrimary;
+    const flags = { ...(draining && { draining }), ...(leaving && { leaving }) };
+    return { member: name, host: peer.host, port: peer.mysqlPort, ...flags };
   };
   const primary = current === null ? null : health.of(current.primary);
   const isHeard = primary !== null && nowMs - primary.heardAtMs < PRIMARY_HEARD_WITHIN_MS + lateMs;

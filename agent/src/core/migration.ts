@@ -11,7 +11,7 @@ import {
   unionGtids,
 } from '@radondb/api';
 import type { SiteWriter } from '@radondb/api/agent-protocol';
-import { MIGRATION_SOURCE } from '@radondb/api/agent-protocol';
+import { MIGRATION_SOURCE } from '@radondb/api/proxy';
 import type { MigrationVerification } from '@radondb/api/v1';
 import { ANY_SERVER } from './history.ts';
 

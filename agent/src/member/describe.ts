@@ -40,6 +40,7 @@ import type { Member } from './member.ts';
 import { migrationField, migrationFindings } from './migration/report.ts';
 import { whyNoCandidate } from './promise.ts';
 import { readOnlyField } from './read-only.ts';
+import { areReadersLeaving } from './readers-leave.ts';
 import { seriesField, seriesReport } from './series.ts';
 import { siteField } from './site/report.ts';
 
@@ -59,6 +60,7 @@ export function describeHealth(
     // Clients that hang are not served: the leader must not read it as well-being.
     serving: memory.mysqld.hung || isEnding(context) ? null : serving,
     ...(isHandingOver(context) ? { handsOver: true } : {}),
+    ...(areReadersLeaving(context) && { readersLeave: true }),
     ...(isPaused(context) && { paused: true }),
     ...(file.record.inWriteService === true && { inWriteService: true }),
     ...(memory.rebuild.isCloning ? { clones: true } : {}),

@@ -6,6 +6,8 @@ import type { Member } from './member.ts';
 const SWITCHOVER_MS = 5_000;
 /** A pod has two minutes to end, and mysqld needs some of them. */
 const STAY_MS = 30_000;
+/** Nobody else waits meanwhile, so a long query may finish. */
+const READERS_MS = 15_000;
 
 export async function prepareToLeave(context: MemberContext, member: Member): Promise<void> {
   const { cluster, config, log } = context;
@@ -24,4 +26,5 @@ export async function prepareToLeave(context: MemberContext, member: Member): Pr
   };
   await handOver();
   await stayWhileNeeded(context, { forMs: STAY_MS, handOver });
+  await member.letReadersLeave(READERS_MS);
 }

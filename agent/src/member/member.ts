@@ -31,6 +31,7 @@ import {
   isReadOnlyDue,
   revertStrayReadOnly,
 } from './read-only.ts';
+import { letReadersLeave } from './readers-leave.ts';
 import { askForRebuild } from './rebuild.ts';
 import { ACTIONS, afterFailure, type RepeatedFailure, whyFailing } from './repeated-failure.ts';
 import { reseed } from './reseed.ts';
@@ -149,6 +150,10 @@ export class Member {
         this.#onChange();
         this.wake();
       });
+  }
+
+  async letReadersLeave(forMs: number): Promise<void> {
+    await letReadersLeave(this.#context, this.#onChange, forMs);
   }
 
   /** Runs `work` between two steps. A promise waits for it. */

@@ -90,6 +90,8 @@ class ReplicaMemory {
   following: Following | null = null;
   /** Clients may read here. */
   readable: ForThisStart | null = null;
+  /** Until then, proxies are to keep their sessions away. */
+  leavingUntilMs = Number.NEGATIVE_INFINITY;
   /** A statement that changes replication may still take effect, so only a SIGKILL makes this member's promise true. */
   receiverUncertain = false;
   stoppedApplier: StoppedApplier | null = null;

@@ -80,7 +80,7 @@ export class Monitor implements MetricsAppDeps {
       crashDelayMs: crashDelayMs(config.failover, context.cluster),
       ...this.#parts.reported(),
       ...(link && { link }),
-      ...(own.draining && { proxyConnections: this.#proxyConnections() }),
+      ...(own.draining && { proxyConnections: await this.#proxyConnections() }),
     };
     const findings = [...report.findings, ...this.#parts.findings()];
     if (settings === undefined) return { ...report, findings };
@@ -90,11 +90,9 @@ export class Monitor implements MetricsAppDeps {
     return { ...report, findings, restartRevision, configRevision: revision, siteSettings };
   }
 
-  #proxyConnections(): number {
-    const proxies = this.#parts.proxies();
-    return proxies === null
-      ? 0
-      : proxies.primary.counters().active + proxies.replicas.counters().active;
+  async #proxyConnections(): Promise<number> {
+    const counters = await this.#parts.proxies()?.counters();
+    return counters ? counters.primary.active + counters.replicas.active : 0;
   }
 
   health(): ReturnType<MetricsAppDeps['health']> {
@@ -114,7 +112,7 @@ export class Monitor implements MetricsAppDeps {
   async metrics(): Promise<string> {
     const { context, raft, metrics } = this.#parts;
     const { lease, server, memory } = context;
-    const proxies = this.#parts.proxies();
+    const proxies = await this.#parts.proxies()?.counters();
     const { p50Ms, p99Ms } = raft.status().fsync;
     const report = await this.report();
     this.#updateSiteMetrics(report);
@@ -130,9 +128,7 @@ export class Monitor implements MetricsAppDeps {
       tasks: this.#parts.tasks(),
       disconnections: context.disconnections.totals,
       pauses: memory.mysqld.pauses,
-      ...(proxies && {
-        proxies: { primary: proxies.primary.counters(), replicas: proxies.replicas.counters() },
-      }),
+      ...(proxies && { proxies }),
     });
     return (await metrics.text()) + (await this.#serverMetrics.text());
   }

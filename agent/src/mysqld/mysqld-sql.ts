@@ -31,9 +31,12 @@ const RELAY_SYNC_MS = 10_000;
 const ACCOUNT_MS = 15_000;
 /** Rows of radondb.epoch that nudges take in turn: all that its TINYINT has after the barrier's. */
 const NUDGE_ROWS = { first: 2, count: 254 };
-/** Not of information_schema.innodb_trx, which is made anew only after a tenth of a second in which nobody has read it. */
+/**
+ * information_schema.innodb_trx is of no use here, because frequent reads keep it from being refreshed.
+ * An idle transaction shortens the wait only if it comes through a member's proxy, whose mark is 1.
+ */
 const PROXIED_SESSIONS = `SELECT COUNT(*) AS everybody,
-    COUNT(CASE WHEN t.PROCESSLIST_COMMAND = 'Sleep' AND x.STATE = 'ACTIVE' THEN 1 END) AS in_transaction,
+    COUNT(CASE WHEN t.PROCESSLIST_COMMAND = 'Sleep' AND x.STATE = 'ACTIVE' AND v.VARIABLE_VALUE = '1' THEN 1 END) AS in_transaction,
     COALESCE(SUM((SELECT MAX(s.EVENT_ID) FROM performance_schema.events_statements_current s WHERE s.THREAD_ID = t.THREAD_ID)), 0) AS events
   FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t ON t.THREAD_ID = v.THREAD_ID
     LEFT JOIN performance_schema.events_transactions_current x ON x.THREAD_ID = t.THREAD_ID WHERE v.VARIABLE_NAME = ${quote(PROXIED)}`;

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { TLS_FILES } from '@radondb/api';
+import { TLS_FILES } from '@radondb/api/proxy';
 import type { AgentConfig } from '../config/agent-config.ts';
 
 /**

@@ -1,33 +1,97 @@
-/** A member's two proxies: one to the primary, one to the replicas. */
-import { readFile } from 'node:fs/promises';
-import type { Disconnections, HostRestrictions, KnownAccounts, RouteTable } from '@radondb/proxy';
-import { createProxy, type TcpProxy } from '@radondb/proxy';
+/** A member's proxies. They run in a thread, so that client traffic cannot delay raft or the lease. */
+import { setTimeout as delay } from 'node:timers/promises';
+import { Worker } from 'node:worker_threads';
+import { NEUTRAL_ADDRESS } from '@radondb/api';
+import type { Disconnections, HostRestrictions, RouteSource } from '@radondb/proxy';
 import type { EventLog } from '@radondb/runtime';
-import type { AgentConfig, AgentCredentials } from '../config/agent-config.ts';
-import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
+import type { AgentCredentials } from '../config/agent-config.ts';
+import type { FromThread, MemberProxyCounters, Order, ThreadConfig, ToThread } from './messages.ts';
 
-export type Proxies = Readonly<Record<'primary' | 'replicas', TcpProxy>>;
+const IS_SOURCE = import.meta.url.endsWith('.ts');
+/** In a bundle, this module is part of agent.mjs, and member-proxy.mjs lies beside it. */
+const THREAD = new URL(IS_SOURCE ? 'thread.ts' : 'member-proxy.mjs', import.meta.url);
+/** A client that is closed before the Services know of the shutdown could be sent here again. */
+const KNOWN_AFTER_MS = 1_500;
+const PASSWORD_EVERY_MS = 1_000;
 
-export async function startProxies(
-  parts: {
-    config: AgentConfig;
-    credentials: AgentCredentials;
-    log: EventLog;
-    disconnections: Disconnections;
-  },
-  { routes, hosts }: { routes: RouteTable; hosts: HostRestrictions },
-): Promise<Proxies> {
-  const { config, credentials, log, disconnections } = parts;
-  // The passwords of all other accounts are known by their hashes only.
-  const accounts: KnownAccounts = {
-    passwordOf: async (name) =>
-      name === credentials.application.user ? credentials.application.password : null,
-    authority: async () => await readFile(mysqlTlsPaths(config.tls).caFile, 'utf8'),
-  };
-  const { primaryProxy, replicasProxy } = config.listen;
-  const shared = { routes, hosts, log, accounts, disconnections };
-  const primary = createProxy({ ...shared, listen: primaryProxy, kind: 'primary' });
-  const replicas = createProxy({ ...shared, listen: replicasProxy, kind: 'replicas' });
-  await Promise.all([primary.start(), replicas.start()]);
-  return { primary, replicas };
+export interface ProxiesParts {
+  readonly config: ThreadConfig;
+  readonly credentials: Pick<AgentCredentials, 'application'>;
+  readonly log: EventLog;
+  readonly disconnections: Disconnections;
+  readonly routes: RouteSource;
+  readonly hosts: HostRestrictions;
+}
+
+export class Proxies {
+  readonly #parts: ProxiesParts;
+  readonly #thread: Worker;
+  readonly #waiting = new Map<number, (counters: MemberProxyCounters | null) => void>();
+  /** Aborts when the thread has ended. */
+  readonly #ended = new AbortController();
+  #lastId = 0;
+
+  constructor(parts: ProxiesParts) {
+    const { config, log, disconnections, routes, hosts } = parts;
+    this.#parts = parts;
+    const workerData = { member: config.member, listen: config.listen, tls: config.tls };
+    const execArgv = IS_SOURCE ? ['--conditions=@radondb/source'] : [];
+    this.#thread = new Worker(THREAD, { workerData, execArgv })
+      .on('message', (message: FromThread) => {
+        if ('id' in message) this.#waiting.get(message.id)?.(message.counters);
+        else if ('level' in message) log[message.level](message.fields, message.text);
+        else disconnections.record('proxy', message.reason, message.sessions);
+      })
+      .on('error', (error) => this.#ended.abort(error))
+      .on('exit', () => {
+        this.#ended.abort(new Error('the thread of the proxies has stopped'));
+        for (const answer of this.#waiting.values()) answer(null);
+      });
+    const tellHosts = (): void =>
+      this.#tell({ hosts: { patterns: hosts.all, neutral: hosts.admitting(NEUTRAL_ADDRESS) } });
+    tellHosts();
+    hosts.subscribe(tellHosts);
+    this.#tell({ route: routes.current() });
+    routes.subscribe((route) => this.#tell({ route }));
+  }
+
+  /** Closes the proxies when the signal aborts. @throws the error of the thread, such as EADDRINUSE */
+  async run(signal: AbortSignal): Promise<void> {
+    const { credentials, disconnections } = this.#parts;
+    const either = AbortSignal.any([signal, this.#ended.signal]);
+    let told: unknown = null;
+    while (!either.aborted) {
+      const { application } = credentials;
+      if (application !== told) this.#tell({ application });
+      told = application;
+      await delay(PASSWORD_EVERY_MS, undefined, { signal: either }).catch(() => {});
+    }
+    this.#ended.signal.throwIfAborted();
+    await this.#order('close');
+    disconnections.flush();
+    await this.#thread.terminate();
+  }
+
+  /** Null if the thread has ended. */
+  counters(): Promise<MemberProxyCounters | null> {
+    return this.#order('count');
+  }
+
+  /** Closes each session between two transactions, because its primary may be another member. */
+  async drain(): Promise<void> {
+    await delay(KNOWN_AFTER_MS);
+    await this.#order('drain');
+  }
+
+  async #order(order: Order): Promise<MemberProxyCounters | null> {
+    if (this.#ended.signal.aborted) return null;
+    const id = ++this.#lastId;
+    this.#tell({ order, id });
+    const answer = new Promise<MemberProxyCounters | null>((done) => this.#waiting.set(id, done));
+    return await answer.finally(() => this.#waiting.delete(id));
+  }
+
+  #tell(message: ToThread): void {
+    this.#thread.postMessage(message);
+  }
 }

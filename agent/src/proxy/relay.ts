@@ -1,14 +1,14 @@
 /** Connects other proxies to this member's mysqld from an address that only `%` accounts admit. */
 import { once } from 'node:events';
 import { createServer, type Socket } from 'node:net';
-import { NEUTRAL_ADDRESS } from '@radondb/api';
-import { RELAY_PORT } from '@radondb/api/agent-protocol';
+import { NEUTRAL_ADDRESS, RELAY_PORT } from '@radondb/api/proxy';
 import type { Backend, HostRestrictions } from '@radondb/proxy';
-import { DialGate, LISTENER, Link, PROXY_DEFAULTS, reset, Seeker } from '@radondb/proxy';
+import { DialGate, LISTENER, Link, PROXY_DEFAULTS, Seeker } from '@radondb/proxy';
 import {
   ER_HOST_NOT_PRIVILEGED,
   ER_SERVER_SHUTDOWN,
   initialErrorPacket,
+  reset,
 } from '@radondb/proxy/protocol';
 import { codeOf, type EventLog } from '@radondb/runtime';
 import type { AgentConfig } from '../config/agent-config.ts';
@@ -50,23 +50,7 @@ export async function startRelay(options: RelayOptions): Promise<{ close(): Prom
       ...{ client, gate, deadlineMs: PROXY_DEFAULTS.waitMs },
       choose: () => backend,
       wanted: () => true,
-      found: (_backend, socket) => {
-        const nothing = (): void => {};
-        const events = {
-          onClosed: nothing,
-          onUnmet: nothing,
-          onLeft: nothing,
-          onServerLost: nothing,
-        };
-        new Link({
-          client,
-          server: socket,
-          conversation: null,
-          endDelayMs: END_DELAY_MS,
-          ...events,
-          onUnanswerable: nothing,
-        });
-      },
+      found: (_backend, server) => new Link({ client, server, endDelayMs: END_DELAY_MS }),
       gaveUp: () => refuse(ER_SERVER_SHUTDOWN, `${member} does not accept connections`),
       left: () => {},
     });

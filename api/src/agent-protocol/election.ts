@@ -29,6 +29,8 @@ export interface MemberHealth {
   readonly synced: boolean;
   /** It is a reader that gets no new connections. */
   readonly draining?: boolean;
+  /** It is a replica that is about to close its sessions. */
+  readonly readersLeave?: boolean;
   /** `NAME-primary` may lead to its pod, so it accepts clients only as the primary. */
   readonly inWriteService?: boolean;
   /** How long this agent was late at worst, lately: it waited for a processor or a disk. Milliseconds; left out: hardly. */
@@ -104,6 +106,7 @@ const memberHealthSchema = Type.Object({
   retrieved: text,
   synced: flag,
   draining: Type.Optional(flag),
+  readersLeave: Type.Optional(flag),
   inWriteService: Type.Optional(flag),
   lateMs: Type.Optional(Type.Number({ minimum: 0 })),
   clones: Type.Optional(flag),

@@ -3,8 +3,7 @@ import { makeParser } from '../schema/checker.ts';
 import { orNull, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
-/** The port on which a member connects the proxies of others to its mysqld from a neutral address. */
-export const RELAY_PORT = 6448;
+export { RELAY_PORT } from '../proxy.ts';
 
 export interface HostPatternsAnswer {
   /** The hosts of accounts, other than `%`, that admit the caller's address. Null: not read yet. */

@@ -1,10 +1,9 @@
 /** What a proxy asks an agent about sessions, because their own accounts may not read it. */
 import { type Static, Type } from 'typebox';
+import { MOST_INSPECTED_SESSIONS } from '../proxy.ts';
 import { makeParser } from '../schema/checker.ts';
 import { count, flag, text, textOrNull } from './parts.ts';
 import { refusing } from './protocol-error.ts';
-
-export const MOST_INSPECTED_SESSIONS = 1_000;
 
 const id = Type.Integer({ minimum: 0, maximum: 2 ** 32 });
 

@@ -3,9 +3,6 @@ import { makeParser } from '../schema/checker.ts';
 import { count, flag, orNull, port, text } from './parts.ts';
 import { refusing } from './protocol-error.ts';
 
-/** The `activeSite` of a cluster that is migrating. */
-export const MIGRATION_SOURCE = 'the migration source';
-
 /** Where a member's mysqld takes connections. */
 export interface RouteTarget {
   readonly member: string;
@@ -13,6 +10,8 @@ export interface RouteTarget {
   readonly port: number;
   /** A replica that keeps its connections and gets no new ones. */
   readonly draining?: boolean;
+  /** A replica that is about to be stopped or promoted. Its sessions should move. */
+  readonly leaving?: boolean;
 }
 
 /**
@@ -32,7 +31,13 @@ export interface Route {
   readonly replicas: readonly RouteTarget[];
 }
 
-const targetSchema = Type.Object({ member: text, host: text, port, draining: Type.Optional(flag) });
+const targetSchema = Type.Object({
+  member: text,
+  host: text,
+  port,
+  draining: Type.Optional(flag),
+  leaving: Type.Optional(flag),
+});
 
 const routeSchema = Type.Object({
   epoch: count,

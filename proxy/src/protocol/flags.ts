@@ -13,24 +13,31 @@ export const CLIENT_DEPRECATE_EOF = 0x0100_0000;
 export const CLIENT_OPTIONAL_RESULTSET_METADATA = 0x0200_0000;
 export const CLIENT_ZSTD_COMPRESSION = 0x0400_0000;
 export const CLIENT_QUERY_ATTRIBUTES = 0x0800_0000;
+/** With any of these, packets and results cannot be followed. */
+export const UNREADABLE_CAPABILITIES =
+  CLIENT_COMPRESS | CLIENT_ZSTD_COMPRESSION | CLIENT_OPTIONAL_RESULTSET_METADATA;
 
 export const SERVER_STATUS_IN_TRANS = 0x0001;
 export const SERVER_MORE_RESULTS_EXISTS = 0x0008;
 export const SERVER_STATUS_CURSOR_EXISTS = 0x0040;
+export const SERVER_STATUS_LAST_ROW_SENT = 0x0080;
 export const SERVER_SESSION_STATE_CHANGED = 0x4000;
 
 export const COM = {
   quit: 0x01,
   initDb: 0x02,
   query: 0x03,
+  fieldList: 0x04,
   statistics: 0x09,
   ping: 0x0e,
+  changeUser: 0x11,
   stmtPrepare: 0x16,
   stmtExecute: 0x17,
   stmtSendLongData: 0x18,
   stmtClose: 0x19,
   stmtReset: 0x1a,
   setOption: 0x1b,
+  stmtFetch: 0x1c,
   resetConnection: 0x1f,
 } as const;
 

@@ -1,5 +1,5 @@
 /** The packets of a login, and caching_sha2_password's answer to a challenge. */
-import { createHash } from 'node:crypto';
+import { hash } from 'node:crypto';
 import { Cursor } from './cursor.ts';
 import {
   CLIENT_CONNECT_WITH_DB,
@@ -9,6 +9,10 @@ import {
 } from './flags.ts';
 
 export const CACHING_SHA2 = 'caching_sha2_password';
+/** After MORE_DATA: caching_sha2_password asks for the password itself. */
+export const FULL_AUTHENTICATION = 4;
+/** A request for TLS is the beginning of a login packet, up to the user name. */
+export const SSL_REQUEST_BYTES = 32;
 const PROTOCOL_VERSION = 10;
 const NONCE_BYTES = 20;
 
@@ -20,12 +24,13 @@ export interface Challenge {
 
 export interface Greeting extends Challenge {
   readonly version: string;
+  readonly connectionId: number;
   readonly capabilities: number;
 }
 
 /** What a client says first. */
 export interface LoginRequest {
-  /** Already without what the server does not offer only if the client did so: see `negotiated`. */
+  /** It can include capabilities that the server did not offer. */
   readonly capabilities: number;
   /** Maximum packet size, character set and filler, as they came. */
   readonly preamble: Buffer;
@@ -42,7 +47,7 @@ export function readGreeting(payload: Buffer): Greeting {
   const cursor = new Cursor(payload);
   if (cursor.int(1) !== PROTOCOL_VERSION) throw new RangeError('not protocol 10');
   const version = cursor.upToZero().toString('latin1');
-  cursor.skip(4);
+  const connectionId = cursor.int(4);
   const begin = cursor.bytes(8);
   cursor.skip(1);
   const low = cursor.int(2);
@@ -51,7 +56,25 @@ export function readGreeting(payload: Buffer): Greeting {
   cursor.skip(11);
   const nonce = Buffer.concat([begin, cursor.bytes(NONCE_BYTES - begin.length)]);
   cursor.skip(1);
-  return { version, capabilities, nonce, plugin: cursor.upToZero().toString('latin1') };
+  return {
+    version,
+    connectionId,
+    capabilities,
+    nonce,
+    plugin: cursor.upToZero().toString('latin1'),
+  };
+}
+
+/** A copy of a greeting without some capabilities, and optionally with another connection ID. */
+export function alteredGreeting(payload: Buffer, withheld: number, connectionId?: number): Buffer {
+  const offered = readGreeting(payload).capabilities & ~withheld;
+  const altered = Buffer.from(payload);
+  // After the version come the connection ID, eight bytes of the nonce and a filler.
+  const idAt = payload.indexOf(0, 1) + 1;
+  if (connectionId !== undefined) altered.writeUInt32LE(connectionId, idAt);
+  altered.writeUInt16LE(offered & 0xffff, idAt + 13);
+  altered.writeUInt16LE(offered >>> 16, idAt + 18);
+  return altered;
 }
 
 /** AuthSwitchRequest: another plugin, another challenge. @throws RangeError */
@@ -100,15 +123,22 @@ export function writeLogin(login: LoginRequest): Buffer {
 }
 
 /** XOR(SHA256(password), SHA256(SHA256(SHA256(password)), nonce)): the manual's "caching_sha2_password", fast path. */
-export function answerTo(nonce: Buffer, password: string): Buffer {
-  if (password === '') return Buffer.alloc(0);
-  const once = sha256(Buffer.from(password, 'utf8'));
-  const mask = sha256(sha256(once), nonce);
-  return Buffer.from(once.map((byte, at) => byte ^ (mask[at] ?? 0)));
+export function answerTo(nonce: Buffer, password: Buffer | string): Buffer {
+  return scramble('sha256', password, (twice) => [twice, nonce]);
 }
 
-function sha256(...parts: readonly Buffer[]): Buffer {
-  const hash = createHash('sha256');
-  for (const part of parts) hash.update(part);
-  return hash.digest();
+/** The same for mysql_native_password. */
+export function nativeAnswerTo(nonce: Buffer, password: Buffer | string): Buffer {
+  return scramble('sha1', password, (twice) => [nonce, twice]);
+}
+
+function scramble(
+  algorithm: string,
+  password: Buffer | string,
+  withNonce: (twice: Buffer) => Buffer[],
+): Buffer {
+  if (password.length === 0) return Buffer.alloc(0);
+  const once = hash(algorithm, password, 'buffer');
+  const mask = hash(algorithm, Buffer.concat(withNonce(hash(algorithm, once, 'buffer'))), 'buffer');
+  return Buffer.from(once.map((byte, at) => byte ^ (mask[at] ?? 0)));
 }

@@ -1,4 +1,4 @@
-/** The errors that the endpoint itself sends to a consumer. */
+/** The errors of a server, and those that a proxy or the binlog endpoint sends in its place. */
 
 export const ERRORS = Object.freeze({
   tooManyConnections: { errno: 1040, state: '08004' },
@@ -8,6 +8,7 @@ export const ERRORS = Object.freeze({
   /** Drivers and replicas connect again after this one. */
   tryAgain: { errno: 1053, state: '08S01' },
   unknownVariable: { errno: 1193, state: 'HY000' },
+  unsupportedAuthentication: { errno: 1251, state: '08004' },
   /** A replica stops after this one. */
   cannotReadBinlog: { errno: 1236, state: 'HY000' },
 });

@@ -13,13 +13,8 @@ import {
   SERVER_STATUS_CURSOR_EXISTS,
 } from './flags.ts';
 
-/** What an OK packet tells with CLIENT_SESSION_TRACK. */
-export interface SessionChange {
-  /** The new default schema; null: not changed. */
-  readonly schema: string | null;
-  /** `session_track_state_change`: something else in the session is not as it was. */
-  readonly state: boolean;
-}
+/** What an OK packet reports with CLIENT_SESSION_TRACK: new values of variables, and of `schema`. */
+export type SessionChange = ReadonlyMap<string, string>;
 
 type Expected = 'nothing' | 'first' | 'columns' | 'columnsEnd' | 'rows' | 'definitions' | 'single';
 
@@ -28,8 +23,8 @@ export class UnknownResponseError extends Error {
   override readonly name = 'UnknownResponseError';
 }
 
+const SESSION_TRACK_SYSTEM_VARIABLES = 0;
 const SESSION_TRACK_SCHEMA = 1;
-const SESSION_TRACK_STATE_CHANGE = 2;
 /** A classic EOF packet is shorter than that; a row that begins alike is not. */
 const EOF_BYTES = 9;
 
@@ -38,17 +33,20 @@ export class ResponseReader {
   #command = 0;
   #expected: Expected = 'nothing';
   #left = 0;
+  #asksForCursor = false;
   /** SERVER_STATUS_flags, as told last. */
   status = 0;
   /** Of the answer that is complete. */
   failed = false;
   /** The client was asked for a file, and sends it before the answer goes on. */
   wantsFile = false;
-  /** Something may have changed that the server has not told yet: only OK packets tell, and they tell all that came before. */
-  isSilent = false;
+  /** How many statements of the command have succeeded, and the warnings of the last. */
+  results = 0;
+  warnings = 0;
   change: SessionChange | null = null;
-  /** ID of the statement that was prepared last. */
+  /** The ID and the number of parameters of the statement that was prepared last. */
   statement = 0;
+  parameters = 0;
 
   constructor(capabilities: number) {
     this.#noEof = (capabilities & CLIENT_DEPRECATE_EOF) !== 0;
@@ -58,10 +56,16 @@ export class ResponseReader {
     return this.#expected === 'nothing';
   }
 
+  get isInRows(): boolean {
+    return this.#expected === 'rows';
+  }
+
   /** A command was sent. @throws UnknownResponseError */
-  begin(command: number): void {
+  begin(command: number, asksForCursor = false): void {
+    this.#asksForCursor = asksForCursor;
     this.#command = command;
     this.failed = false;
+    this.results = 0;
     this.change = null;
     this.#expected = expectedAfter(command);
   }
@@ -104,8 +108,10 @@ export class ResponseReader {
 
   #endOfColumns(first: number, status: number): void {
     if (first !== END) throw new UnknownResponseError('columns without an end');
-    if ((status & SERVER_STATUS_CURSOR_EXISTS) !== 0) throw new UnknownResponseError('a cursor');
-    this.#expected = 'rows';
+    // The rows of a cursor are fetched separately.
+    const isCursor = this.#asksForCursor && (status & SERVER_STATUS_CURSOR_EXISTS) !== 0;
+    if (isCursor) this.#ended(status);
+    else this.#expected = 'rows';
   }
 
   #first(first: number, bytes: Buffer, start: number, end: number): void {
@@ -131,7 +137,7 @@ export class ResponseReader {
       this.#ok(bytes, start, end);
       return;
     }
-    this.isSilent = true;
+    this.warnings = bytes.readUInt16LE(start + 1);
     this.#ended(eofStatus(bytes, start));
   }
 
@@ -139,19 +145,19 @@ export class ResponseReader {
     const statusAt = afterLength(bytes, afterLength(bytes, start + 1));
     const status = bytes.readUInt16LE(statusAt);
     if ((status & SERVER_SESSION_STATE_CHANGED) !== 0)
-      this.change = merged(this.change, changeIn(new Cursor(bytes, statusAt + 4, end)));
-    this.isSilent = false;
+      this.change = changeIn(new Cursor(bytes, statusAt + 4, end), this.change);
+    this.warnings = bytes.readUInt16LE(statusAt + 2);
     this.#ended(status);
   }
 
   #ended(status: number): void {
     this.status = status;
+    this.results += 1;
     this.#expected = (status & SERVER_MORE_RESULTS_EXISTS) === 0 ? 'nothing' : 'first';
   }
 
   #error(): void {
     this.failed = true;
-    this.isSilent = true;
     this.#expected = 'nothing';
   }
 
@@ -159,10 +165,11 @@ export class ResponseReader {
   #prepared(bytes: Buffer, start: number, end: number): void {
     const cursor = new Cursor(bytes, start + 1, end);
     this.statement = cursor.int(4);
-    const counts = [cursor.int(2), cursor.int(2)].filter((count) => count > 0);
+    const columns = cursor.int(2);
+    this.parameters = cursor.int(2);
+    const counts = [columns, this.parameters].filter((count) => count > 0);
     this.#left = counts.reduce((sum, count) => sum + count + (this.#noEof ? 0 : 1), 0);
     this.#expected = this.#left === 0 ? 'nothing' : 'definitions';
-    this.isSilent = true;
   }
 }
 
@@ -185,6 +192,10 @@ function expectedAfter(command: number): Expected {
       return 'nothing';
     case COM.statistics:
       return 'single';
+    case COM.fieldList:
+    case COM.stmtFetch:
+      return 'rows';
+    case COM.changeUser:
     case COM.initDb:
     case COM.query:
     case COM.ping:
@@ -199,26 +210,21 @@ function expectedAfter(command: number): Expected {
   }
 }
 
-function changeIn(cursor: Cursor): SessionChange {
+function changeIn(cursor: Cursor, earlier: SessionChange | null): SessionChange {
   // The human-readable message of the statement comes first.
   cursor.skip(cursor.length());
-  let rest = cursor.length();
-  let change: SessionChange = { schema: null, state: false };
-  while (rest > 0) {
-    const before = cursor.left;
-    const type = cursor.int(1);
-    const data = cursor.bytes(cursor.length());
-    if (type === SESSION_TRACK_SCHEMA) {
-      const name = new Cursor(data);
-      change = { ...change, schema: name.bytes(name.length()).toString('utf8') };
-    }
-    if (type === SESSION_TRACK_STATE_CHANGE) change = { ...change, state: true };
-    rest -= before - cursor.left;
+  const items = new Cursor(cursor.bytes(cursor.length()));
+  const change = new Map<string, string>();
+  while (items.left > 0) {
+    const type = items.int(1);
+    const data = new Cursor(items.bytes(items.length()));
+    const text = (): string => data.bytes(data.length()).toString('utf8');
+    if (type === SESSION_TRACK_SCHEMA) change.set('schema', text());
+    if (type === SESSION_TRACK_SYSTEM_VARIABLES) change.set(text(), text());
   }
-  return change;
-}
-
-function merged(earlier: SessionChange | null, later: SessionChange): SessionChange {
-  if (earlier === null) return later;
-  return { schema: later.schema ?? earlier.schema, state: earlier.state || later.state };
+  if (earlier === null) return change;
+  const kept = new Map(earlier);
+  // A new character set also replaces the collation, without reporting it.
+  if (change.has('character_set_connection')) kept.delete('collation_connection');
+  return new Map([...kept, ...change]);
 }

@@ -1,8 +1,14 @@
 /** Reads and writes MySQL packets on a socket. It takes no byte early, so TLS can begin at any packet. */
 import type { Socket } from 'node:net';
-import { type ConnectionOptions, connect, type TLSSocket } from 'node:tls';
-import { Cursor } from './cursor.ts';
-import { CLIENT_DEPRECATE_EOF, CLIENT_QUERY_ATTRIBUTES, COM, END, ERROR } from './flags.ts';
+import {
+  type ConnectionOptions,
+  connect,
+  createSecureContext,
+  type SecureContext,
+  type SecureVersion,
+  TLSSocket,
+} from 'node:tls';
+import { COM, ERROR } from './flags.ts';
 import { packetOf } from './packet-reader.ts';
 import { ERRORS, Refusal } from './refusal.ts';
 
@@ -19,7 +25,11 @@ export interface Packet {
 /** The limit of a packet that is held in memory, such as a login or a GTID set. */
 export const WHOLE_PACKET_BYTES = 1024 ** 2;
 
-const NULL = 0xfb;
+/** For TLS 1.2. Like mysqld, it offers only forward secrecy and authenticated encryption. */
+const CIPHERS = 'ECDHE+AESGCM:ECDHE+CHACHA20';
+
+/** Only the TCP socket below a TLS socket can be reset. */
+const plainSockets = new WeakMap<Socket, Socket>();
 
 /** Up to `most` bytes, as soon as there are any. @throws Error when the socket has closed */
 export async function readSome(socket: Socket, most = Number.POSITIVE_INFINITY): Promise<Buffer> {
@@ -45,11 +55,18 @@ export async function readHeader(socket: Socket): Promise<Header> {
   return { length: header.readUIntLE(0, 3), sequence: header.readUInt8(3) };
 }
 
-export async function readPacket(socket: Socket): Promise<Packet> {
+export async function readPacket(socket: Socket, most = WHOLE_PACKET_BYTES): Promise<Packet> {
   const { length, sequence } = await readHeader(socket);
-  if (length > WHOLE_PACKET_BYTES)
-    throw new Refusal(ERRORS.badHandshake, 'The packet exceeds the limit of 1 MiB');
+  if (length > most)
+    throw new Refusal(ERRORS.badHandshake, `The packet exceeds the limit of ${most / 1024} KiB`);
   return { payload: await readBytes(socket, length), sequence };
+}
+
+/** A packet of a server. @throws Refusal if it is an error */
+export async function readAnswer(socket: Socket): Promise<Packet> {
+  const packet = await readPacket(socket);
+  if (packet.payload[0] === ERROR) throw Refusal.from(packet.payload);
+  return packet;
 }
 
 export function send(socket: Socket, payload: Buffer, sequence: number): void {
@@ -63,35 +80,38 @@ export async function write(socket: Socket, bytes: Buffer): Promise<void> {
   if (!socket.writable) throw closed(socket);
 }
 
-/** COM_QUERY as a session with these capabilities sends it. */
-export function queryPayload(sql: string, capabilities: number): Buffer {
-  const attributes = (capabilities & CLIENT_QUERY_ATTRIBUTES) === 0 ? [] : [0, 1];
-  return Buffer.concat([Buffer.from([COM.query, ...attributes]), Buffer.from(sql)]);
+/** Destroys the socket if `work` fails or takes too long. */
+export async function withDeadline<T>(
+  socket: Socket,
+  ms: number,
+  work: () => Promise<T>,
+): Promise<T> {
+  ignoreErrors(socket);
+  const timer = setTimeout(() => socket.destroy(new Error('the server did not answer')), ms);
+  try {
+    return await work();
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
-/** Runs a statement, and returns the last column of its rows. NULL is empty. @throws Refusal */
-export async function query(socket: Socket, sql: string, capabilities: number): Promise<Buffer[]> {
-  const next = async (): Promise<Buffer> => {
-    const { payload } = await readPacket(socket);
-    if (payload[0] === ERROR) throw Refusal.from(payload);
-    return payload;
-  };
-  send(socket, queryPayload(sql, capabilities), 0);
-  const columns = new Cursor(await next()).length();
-  if (columns === 0) return [];
-  const definitions = columns + ((capabilities & CLIENT_DEPRECATE_EOF) === 0 ? 1 : 0);
-  for (let i = 0; i < definitions; i += 1) await next();
-  const values: Buffer[] = [];
-  for (let row = await next(); row[0] !== END; row = await next()) {
-    const cursor = new Cursor(row);
-    const column = (): Buffer =>
-      row[row.length - cursor.left] === NULL
-        ? cursor.bytes(1).subarray(1)
-        : cursor.bytes(cursor.length());
-    for (let i = 1; i < columns; i += 1) column();
-    values.push(column());
-  }
-  return values;
+/** For a socket whose owner acts on the 'close' that follows an error. */
+export function ignoreErrors(socket: Socket): void {
+  socket.off('error', ignored).on('error', ignored);
+}
+
+function ignored(): void {}
+
+/** Ends a connection with a TCP reset, which discards whatever has not been delivered. */
+export function reset(socket: Socket): void {
+  const plain = plainSockets.get(socket) ?? socket;
+  // While the FIN is being sent, a reset fails with EINVAL and Node never closes the descriptor.
+  const isEnding = socket.writableEnded && !socket.writableFinished && socket.writableLength === 0;
+  if (!isEnding && !socket.destroyed && !plain.destroyed) plain.resetAndDestroy();
+  socket.destroy();
 }
 
 /** Without COM_QUIT, mysqld logs and counts an aborted connection. */
@@ -99,9 +119,23 @@ export function quit(socket: Socket): void {
   if (socket.writable) socket.end(packetOf(Buffer.from([COM.quit]), 0), () => socket.destroy());
 }
 
-/** Like a replica, it never verifies the host name. Destroying `socket` also ends the result. */
+export function serverContext(cert: Buffer, key: Buffer, minVersion: SecureVersion): SecureContext {
+  return createSecureContext({ cert, key, minVersion, ciphers: CIPHERS });
+}
+
+/** The server's side of TLS, after a client has asked for it. */
+export function acceptTls(socket: Socket, secureContext: SecureContext): TLSSocket {
+  const secure = new TLSSocket(socket, { isServer: true, secureContext });
+  secure.disableRenegotiation();
+  plainSockets.set(secure, socket);
+  return secure.on('error', () => secure.destroy());
+}
+
+/** By default it verifies no host name, like a replica. Destroying `socket` also ends the result. */
 export async function startTls(socket: Socket, options: ConnectionOptions): Promise<TLSSocket> {
-  const secure = connect({ ...options, socket, checkServerIdentity: () => undefined });
+  if (socket.destroyed) throw closed(socket);
+  const secure = connect({ checkServerIdentity: () => undefined, ...options, socket });
+  plainSockets.set(secure, socket);
   secure.on('error', () => secure.destroy());
   await nextEvent(secure, 'secureConnect');
   if (secure.destroyed) throw closed(secure);

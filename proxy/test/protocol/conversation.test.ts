@@ -3,15 +3,14 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { suite, test } from 'node:test';
 import fc from 'fast-check';
+import { ClientQueue } from '../../src/protocol/client-queue.ts';
 import { Conversation } from '../../src/protocol/conversation.ts';
-import { knows } from '../../src/session-move.ts';
 
 interface Expected {
   readonly fresh?: boolean;
   readonly settled?: boolean;
-  readonly followed?: boolean;
   readonly border?: boolean;
-  readonly record?: { readonly database: string; readonly settings: readonly string[] } | null;
+  readonly statements?: number;
 }
 type Recorded = readonly ['client' | 'server', string] | readonly ['expect', Expected];
 
@@ -45,6 +44,16 @@ function load(name: string): { readonly password: string; readonly turns: readon
 /** Says it all again in pieces of these sizes, over and over, and checks what was known at the time. */
 function replay(turns: readonly Turn[], sizes: readonly number[]): Conversation {
   const conversation = new Conversation();
+  const queue = new ClientQueue();
+  const isAtBorder = () => conversation.unfinished === null && queue.size === 0;
+  const fromClient = (chunk: Buffer): void => {
+    queue.push(chunk);
+    for (let head = queue.head(); head !== null; head = queue.head()) {
+      assert.ok(conversation.accepts(head));
+      queue.takeHead(head);
+      conversation.fromClient(head);
+    }
+  };
   let piece = 0;
   for (const turn of turns) {
     if ('expected' in turn) {
@@ -55,29 +64,25 @@ function replay(turns: readonly Turn[], sizes: readonly number[]): Conversation 
     for (let at = 0; at < bytes.length; ) {
       const end = Math.min(bytes.length, at + (sizes[piece++ % sizes.length] ?? 1));
       const chunk = bytes.subarray(at, end);
-      if (who === 'client') conversation.fromClient(chunk);
+      if (who === 'client') fromClient(chunk);
       else conversation.fromServer(chunk);
       at = end;
-      if (at < bytes.length) assert.ok(!conversation.isAtBorder, 'at a border within an answer');
+      // COM_STMT_CLOSE has no answer, so a client can be at a border within its turn.
+      if (who === 'server' && at < bytes.length)
+        assert.ok(!isAtBorder(), 'at a border within an answer');
     }
-    if (who === 'client') assert.ok(!conversation.isAtBorder, 'at a border after a question');
+    if (who === 'client') assert.ok(!isAtBorder(), 'at a border after a question');
   }
   return conversation;
 }
 
 function check(conversation: Conversation, expected: Expected): void {
-  if (expected.settled === true) conversation.settled({ isPeculiar: false, status: 2 });
+  if (expected.settled === true) conversation.settled({ change: null, status: 2 });
   if (expected.fresh !== undefined) assert.equal(conversation.isFresh, expected.fresh);
-  if (expected.border !== undefined) assert.equal(conversation.isAtBorder, expected.border);
-  if (expected.followed !== undefined) assert.equal(conversation.isFollowed, expected.followed);
-  if (expected.record === undefined) return;
-  const { record } = conversation;
-  if (expected.record === null) {
-    assert.equal(record, null);
-    return;
-  }
-  assert.equal(record?.login.database?.toString(), expected.record.database);
-  assert.deepEqual(record?.settings, expected.record.settings);
+  if (expected.border !== undefined)
+    assert.equal(conversation.unfinished === null, expected.border);
+  if (expected.statements !== undefined)
+    assert.equal(conversation.statements.size, expected.statements);
 }
 
 suite('a recorded conversation', () => {
@@ -99,12 +104,10 @@ suite('a recorded conversation', () => {
 
     test(`${name}: the client showed that it knows its password, and no other`, () => {
       const { turns, password } = load(name);
-      const upToRecord = turns.findIndex((turn) => 'expected' in turn && turn.expected.record);
-      const { record } = replay(turns.slice(0, upToRecord + 1), [1_000]);
-      assert.ok(record !== null);
-      assert.ok(knows(record, password));
-      assert.ok(!knows(record, `${password}x`));
-      assert.ok(!knows(record, ''));
+      const { handshake } = replay(turns, [1_000]);
+      assert.ok(handshake.proves(password));
+      assert.ok(!handshake.proves(`${password}x`));
+      assert.ok(!handshake.proves(''));
     });
   }
 });

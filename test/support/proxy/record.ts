@@ -13,12 +13,12 @@ import { openTap, type Recorded } from './tap.ts';
 const FOLDER = fileURLToPath(new URL('../../../proxy/test/protocol/recordings/', import.meta.url));
 const SET_UP = 'SET @radondb_proxy=1, session_track_state_change=ON';
 
-/** A statement and what is known after it. `border`: outside a transaction; `record`: null when the session cannot be moved. */
+/** A statement and what is known after it. `border`: outside a transaction. */
 type Step = readonly [sql: string, expected: Readonly<Record<string, unknown>>];
 
 const STEPS: readonly Step[] = [
   [SET_UP, { settled: true, border: true }],
-  ['DO 0', { border: true, record: { database: 'shop', settings: [] } }],
+  ['DO 0', { border: true }],
   ["SET NAMES utf8mb4, time_zone = '+00:00'", { border: true }],
   ['SELECT 1 AS one, NULL AS nothing', { border: true }],
   ['SELECT * FROM t WHERE id < 0', { border: true }],
@@ -30,17 +30,8 @@ const STEPS: readonly Step[] = [
   ['COMMIT', { border: true }],
   ['CALL two_results()', { border: true }],
   ['DO 0', { border: true }],
-  [
-    'USE information_schema',
-    {
-      border: true,
-      record: {
-        database: 'information_schema',
-        settings: ["SET NAMES utf8mb4, time_zone = '+00:00'"],
-      },
-    },
-  ],
-  ['CREATE TEMPORARY TABLE shop.mine (id INT)', { border: true, record: null }],
+  ['USE information_schema', { border: true }],
+  ['CREATE TEMPORARY TABLE shop.mine (id INT)', { border: true }],
 ];
 
 async function withMysql2(member: SandboxMember, login: { user: string; password: string }) {
@@ -69,10 +60,10 @@ async function withMysql2(member: SandboxMember, login: { user: string; password
   expect({ border: true });
   await connection.execute('SELECT id FROM shop.t WHERE id = ?', [1]);
   await connection.execute('UPDATE shop.t SET v = 1 WHERE id = ?', [1]);
-  expect({ border: true, record: null });
+  expect({ border: true, statements: 2 });
   await connection.changeUser(login);
   await connection.query('SELECT 1');
-  expect({ followed: false });
+  expect({ border: true, statements: 0 });
   await connection.end();
   close();
   return recorded;

@@ -1,0 +1,272 @@
+/** The clients that have no server: new ones, those that are logging in, and sessions that are moving. */
+import type { Socket } from 'node:net';
+import { type Backend, isStandbyWrite, type ProxyKind, whyNoServer } from './backend.ts';
+import { ClientLogin } from './client-login.ts';
+import { DialGate } from './dial-gate.ts';
+import type { Introductions } from './known-accounts.ts';
+import { PROXY_DEFAULTS, type ProxyOptions } from './options.ts';
+import { Conversation } from './protocol/conversation.ts';
+import { ER_READ_ONLY, initialErrorPacket } from './protocol/error-packet.ts';
+import { UnmovableError } from './protocol/obstacle.ts';
+import { packetOf } from './protocol/packet-reader.ts';
+import { ERRORS, Refusal } from './protocol/refusal.ts';
+import { type LoggedIn, PasswordWantedError } from './protocol/server-login.ts';
+import { readAnswer, reset } from './protocol/wire.ts';
+import { Seeker } from './seeker.ts';
+import { logInAs, requireCompatible, type Session, setUp } from './session.ts';
+import type { SessionState } from './session-capture.ts';
+import { catchesUp, restore } from './session-restore.ts';
+import type { Termination } from './termination.ts';
+import { type Connected, Transfer, type TransferOptions } from './transfer.ts';
+
+export interface LobbyHost {
+  readonly introductions: Introductions | null;
+  choose(client: Socket, tried: ReadonlySet<string>, kind: ProxyKind): Backend | null;
+  wanted(backend: Backend): boolean;
+  /** @param session null if only bytes are to be copied */
+  join(client: Socket, to: Connected, session: Session | null, isMoved?: boolean): void;
+  refuse(client: Socket, packet: Buffer, message: string): void;
+  cannotMove(client: Socket, error: UnmovableError): void;
+}
+
+interface Waiter {
+  routeChanged?(): void;
+  giveUp?(failure: null): void;
+  dispose(): void;
+}
+
+/** Bytes of prepared statements that are recorded for all sessions together. */
+const STATEMENT_BYTES = 32 * 1024 ** 2;
+/** Too many connections, in all or of this account. */
+const CROWDED = [ERRORS.tooManyConnections.errno, 1203, 1226];
+
+export class Lobby {
+  readonly #options: ProxyOptions & Record<keyof typeof PROXY_DEFAULTS, number>;
+  readonly #host: LobbyHost;
+  readonly #gate = new DialGate();
+  readonly #waiters = new Map<Socket, Waiter>();
+  readonly #budget = { bytes: STATEMENT_BYTES };
+
+  constructor(options: ProxyOptions, host: LobbyHost) {
+    this.#options = { ...PROXY_DEFAULTS, ...options };
+    this.#host = host;
+  }
+
+  get size(): number {
+    return this.#waiters.size;
+  }
+
+  routeChanged(): void {
+    const { kind, routes } = this.#options;
+    // A site that has become a standby gets no primary.
+    const isInVain = isStandbyWrite(kind, routes.current());
+    for (const waiter of [...this.#waiters.values()])
+      if (isInVain) waiter.giveUp?.(null);
+      else waiter.routeChanged?.();
+  }
+
+  close(): void {
+    for (const [client, waiter] of this.#waiters) {
+      waiter.dispose();
+      reset(client);
+    }
+    this.#waiters.clear();
+  }
+
+  /** For a client that has just connected. */
+  admit(client: Socket): void {
+    const { kind, routes, maxWaiting } = this.#options;
+    if (this.size < maxWaiting) {
+      this.seek(client);
+      return;
+    }
+    const text = `too many connections are waiting for a server (${maxWaiting}): ${whyNoServer(kind, routes.current())}`;
+    this.#turnAway(client, new Refusal(ERRORS.tooManyConnections, text));
+  }
+
+  /** For a client that has not been greeted. */
+  seek(client: Socket): void {
+    const { kind, routes } = this.#options;
+    const termination = this.#options.termination?.();
+    if (isStandbyWrite(kind, routes.current())) this.#turnAway(client, null);
+    else if (!termination) this.#passThrough(client);
+    else
+      this.#transfer(client, {
+        enter: async ({ socket }) => ({ socket, greeting: (await readAnswer(socket)).payload }),
+        arrived: (backend, { socket, greeting }) =>
+          void this.#greet(client, { backend, socket }, greeting, termination),
+        gaveUp: (failure) => this.#turnAway(client, failure),
+      });
+  }
+
+  #passThrough(client: Socket): void {
+    const { accounts } = this.#options;
+    const seeker = new Seeker({
+      ...this.#seeking(client),
+      found: (backend, socket) => {
+        this.#waiters.delete(client);
+        const isFollowed = accounts !== undefined && backend.role === 'primary';
+        const session = isFollowed ? { conversation: this.#conversationOf(client), ids: [] } : null;
+        this.#host.join(client, { backend, socket }, session);
+      },
+      gaveUp: (last) => this.#turnAway(client, last === null ? null : new Error(last)),
+    });
+    this.#waiters.set(client, seeker);
+    seeker.start();
+  }
+
+  /** For a session that has left its server. */
+  move(client: Socket, session: Session, state: SessionState): void {
+    const { kind, routes, holdMs } = this.#options;
+    // A member's proxy does not follow sessions on replicas.
+    let destination = session.terminated === undefined ? 'primary' : kind;
+    this.#transfer(client, {
+      deadlineMs: holdMs,
+      choose: (tried) => this.#host.choose(client, tried, destination),
+      enter: async (to) => {
+        const loggedIn = await this.#logInAgain(to, session, state);
+        requireCompatible(session, loggedIn);
+        if (to.backend.role === 'replica' && !(await catchesUp(loggedIn, session, state))) {
+          if (routes.current().activeSite === undefined) destination = 'primary';
+          throw new Error(`${to.backend.member} lacks rows that the session may have read`);
+        }
+        await restore(loggedIn, session, state);
+        return loggedIn;
+      },
+      arrived: (backend, { socket }) => this.#host.join(client, { backend, socket }, session, true),
+      gaveUp: (failure) => {
+        const obstacle = failure instanceof Refusal ? 'LoginRefused' : 'NoServer';
+        const error = new UnmovableError(obstacle, this.#refusalFor(failure).message);
+        this.#host.cannotMove(client, failure instanceof UnmovableError ? failure : error);
+      },
+    });
+  }
+
+  async #logInAgain(to: Connected, session: Session, state: SessionState): Promise<LoggedIn> {
+    const { handshake } = session.conversation;
+    const user = handshake.user ?? '';
+    const password =
+      session.encrypted?.password ?? (await this.#options.accounts?.passwordOf(user));
+    if (!password || (typeof password === 'string' && !handshake.proves(password)))
+      throw new UnmovableError('Password');
+    const isFirstSchema = handshake.login?.database?.toString() === state.context.schema;
+    try {
+      return await logInAs(to.socket, session, password, isFirstSchema);
+    } catch (error) {
+      if (error instanceof PasswordWantedError)
+        await this.#host.introductions?.make(to.backend, { user, password: String(password) });
+      // A move waits for a free connection, where a new login fails at once.
+      const isCrowded = error instanceof Refusal && CROWDED.includes(error.errno);
+      throw isCrowded ? new Error(error.message) : error;
+    }
+  }
+
+  async #greet(plain: Socket, to: Connected, greeting: Buffer, by: Termination): Promise<void> {
+    const conversation = this.#conversationOf(plain);
+    const login = new ClientLogin(plain);
+    const timer = setTimeout(() => {
+      // A session that is not followed may have logged in unseen.
+      if (!conversation.handshake.isComplete && conversation.isFollowed) reset(login.client);
+    }, this.#options.loginMs);
+    plain.once('close', () => clearTimeout(timer));
+    this.#waiters.set(plain, { dispose: () => reset(login.client) });
+    const session = await login
+      .run(greeting, conversation, by)
+      .catch((error: unknown) =>
+        error instanceof Refusal ? error : new Refusal(ERRORS.badHandshake, 'Bad handshake'),
+      );
+    this.#waiters.delete(plain);
+    if (session instanceof Refusal) {
+      to.socket.destroy();
+      this.#refuseLogin(login, session);
+    } else if (session.encrypted !== undefined) {
+      clearTimeout(timer);
+      if (to.socket.readable) to.socket.unshift(packetOf(greeting, 0));
+      this.#logIn(login, session, session.encrypted.password, to);
+    } else if (to.socket.readable && plain.readable) {
+      this.#host.join(plain, to, session);
+    } else {
+      to.socket.destroy();
+      this.#refuseLogin(login, new Error(`${to.backend.member} closed the connection`));
+    }
+  }
+
+  /** The client is accepted only when its session is marked, so that a switchover waits for it. */
+  #logIn(login: ClientLogin, session: Session, password: Buffer, first: Connected): void {
+    const { client } = login;
+    const enter = async ({ socket }: Connected): Promise<LoggedIn> => {
+      const loggedIn = await logInAs(socket, session, password, true);
+      requireCompatible(session, loggedIn);
+      session.ids = [loggedIn.greeting.connectionId];
+      session.conversation.loggedIn(loggedIn.ok);
+      await setUp(loggedIn.socket, session);
+      return loggedIn;
+    };
+    const arrived = (backend: Backend, { socket, ok }: LoggedIn): void => {
+      login.accept(ok, session);
+      this.#host.join(client, { backend, socket }, session);
+    };
+    const gaveUp = (failure: Error | null): void => this.#refuseLogin(login, failure);
+    this.#transfer(client, { enter, arrived, gaveUp }, first);
+  }
+
+  #conversationOf(client: Socket): Conversation {
+    const conversation = new Conversation(this.#budget);
+    client.once('close', () => conversation.statements.clear());
+    return conversation;
+  }
+
+  #seeking(client: Socket): Omit<TransferOptions<unknown>, 'enter' | 'arrived' | 'gaveUp'> {
+    return {
+      client,
+      gate: this.#gate,
+      deadlineMs: this.#options.waitMs,
+      choose: (tried) => this.#host.choose(client, tried, this.#options.kind),
+      wanted: (backend) => this.#host.wanted(backend),
+      left: () => this.#waiters.delete(client),
+    };
+  }
+
+  #transfer<Entered extends { readonly socket: Socket }>(
+    client: Socket,
+    options: Pick<TransferOptions<Entered>, 'enter' | 'arrived' | 'gaveUp'> &
+      Partial<Pick<TransferOptions<Entered>, 'deadlineMs' | 'choose'>>,
+    first?: Connected,
+  ): void {
+    const transfer = new Transfer<Entered>({
+      ...this.#seeking(client),
+      ...options,
+      arrived: (backend, entered) => {
+        this.#waiters.delete(client);
+        options.arrived(backend, entered);
+      },
+      gaveUp: (failure) => {
+        this.#waiters.delete(client);
+        options.gaveUp(failure);
+      },
+    });
+    this.#waiters.set(client, transfer);
+    transfer.start(first);
+  }
+
+  #turnAway(client: Socket, failure: Error | null): void {
+    this.#waiters.delete(client);
+    const { errno, message } = this.#refusalFor(failure);
+    this.#host.refuse(client, initialErrorPacket(errno, message), message);
+  }
+
+  #refuseLogin(login: ClientLogin, failure: Error | null): void {
+    const refusal = this.#refusalFor(failure);
+    this.#host.refuse(login.client, login.packetFor(refusal), refusal.message);
+  }
+
+  #refusalFor(failure: Error | null): Refusal {
+    if (failure instanceof Refusal) return failure;
+    const { kind, routes } = this.#options;
+    const why = whyNoServer(kind, routes.current());
+    if (isStandbyWrite(kind, routes.current()))
+      return new Refusal({ errno: ER_READ_ONLY, state: 'HY000' }, why);
+    const last = failure === null ? '' : ` (last attempt: ${failure.message})`;
+    return new Refusal(ERRORS.tryAgain, `${why}${last}`);
+  }
+}

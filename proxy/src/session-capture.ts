@@ -1,0 +1,109 @@
+/** Reads the state of a session that is about to leave its server (P3). */
+import type { Socket } from 'node:net';
+import type { InspectSessionsAnswer } from '@radondb/api/agent-protocol';
+import { type Answer, exchange, succeeded } from './protocol/commands.ts';
+import type { Conversation } from './protocol/conversation.ts';
+import { OBSTACLES, type Obstacle, UnmovableError } from './protocol/obstacle.ts';
+import type { ContextValues, Statement } from './protocol/statements.ts';
+import { type Session, TRACKED } from './session.ts';
+import {
+  copiedOf,
+  readSettings,
+  type Settings,
+  settingsSql,
+  textOf,
+  VERIFIED,
+} from './session-settings.ts';
+import { inspectSessionsSql } from './session-sql.ts';
+
+export interface SessionState {
+  readonly variables: readonly string[];
+  readonly settings: Settings;
+  readonly context: ContextValues;
+  readonly statements: readonly (readonly [ContextValues, readonly Statement[]])[];
+}
+
+/** Asks the server's agent about one connection. */
+export type Inspect = (id: number) => Promise<InspectSessionsAnswer>;
+
+const ER_TABLE_NOT_LOCKED = 1100;
+const WITHOUT_LIMITS = 'SET sql_select_limit=9,sql_big_selects=1,character_set_results=NULL';
+/** Only SHOW has these counters. They include the statements of routines and triggers. */
+const COUNTERS = `SHOW SESSION STATUS WHERE Variable_name IN
+  ('Com_create_table','Com_prepare_sql','Com_dealloc_sql','Uptime','Uptime_since_flush_status')`;
+
+/**
+ * The session cannot be used on this server afterwards.
+ * @param inspect null to ask in the session itself, which needs a grant on performance_schema
+ * @throws UnmovableError, Refusal, or the error of a connection
+ */
+export async function capture(
+  server: Socket,
+  { conversation, ids, beganAtMs = 0 }: Session,
+  inspect: Inspect | null,
+): Promise<SessionState> {
+  const { capabilities } = conversation.handshake;
+  const id = ids.at(-1) ?? 0;
+  const seen = await (inspect?.(id) ?? inspectItself(server, id, capabilities));
+  const { holds = 'Unobservable' } = seen.sessions.find((it) => it.id === id) ?? {};
+  if (holds !== null)
+    throw new UnmovableError(holds in OBSTACLES ? (holds as Obstacle) : 'Unobservable');
+
+  const variables = copiedOf(seen.variables);
+  const names = [...variables, ...VERIFIED, 'executed', 'timestamp'];
+  const commands = [settingsSql(names), WITHOUT_LIMITS, COUNTERS, settingsSql(['timestamp'])];
+  const [values, , counters, later] = await exchange(server, commands, capabilities);
+  requireNoObjects(conversation, succeeded(counters), performance.now() - beganAtMs);
+  const settings = settingsIn(values, names);
+  // The time stands still only after SET timestamp.
+  if (settingsIn(later, ['timestamp']).get('timestamp') === settings.get('timestamp'))
+    variables.push('timestamp');
+
+  if (conversation.statements.size > 0 && !isTracked(settings))
+    throw new UnmovableError('PreparedStatement', 'session tracking is off');
+  const context = {
+    schema: textOf(settings, 'schema'),
+    sql_mode: textOf(settings, 'sql_mode'),
+    character_set_client: textOf(settings, 'character_set_client'),
+    collation_connection: textOf(settings, 'collation_connection'),
+  };
+  return { variables, settings, context, statements: conversation.statements.byContext(context) };
+}
+
+async function inspectItself(
+  server: Socket,
+  id: number,
+  capabilities: number,
+): Promise<InspectSessionsAnswer> {
+  const [answer] = await exchange(server, [inspectSessionsSql([id])], capabilities);
+  if (answer?.error?.errno === ER_TABLE_NOT_LOCKED) throw new UnmovableError('Lock');
+  return JSON.parse(String(succeeded(answer).rows[0]?.[0])) as InspectSessionsAnswer;
+}
+
+export function settingsIn(answer: Answer | undefined, names: readonly string[]): Settings {
+  return readSettings(names, String(succeeded(answer).rows[0]?.[0]));
+}
+
+/** MySQL does not list the temporary tables of a session, so every unexplained table counts as one. */
+function requireNoObjects({ sent }: Conversation, { rows }: Answer, ageMs: number): void {
+  const count = (name: string): number => {
+    const row = rows.find(([it]) => String(it) === name);
+    if (row === undefined) throw new UnmovableError('Unobservable');
+    return Number(String(row[1]));
+  };
+  // FLUSH STATUS resets the counters of all sessions. Its time is known to the second.
+  const wereFlushed =
+    count('Uptime_since_flush_status') < ageMs / 1_000 + 1 &&
+    count('Uptime_since_flush_status') < count('Uptime') - 1;
+  const explained = wereFlushed ? 0 : sent.permanentTables;
+  if (count('Com_create_table') > explained || (wereFlushed && sent.mayMakeTemporaryTable))
+    throw new UnmovableError('TemporaryTable');
+  if (count('Com_prepare_sql') > count('Com_dealloc_sql'))
+    throw new UnmovableError('SqlPreparedStatement');
+}
+
+function isTracked(settings: Settings): boolean {
+  const list = textOf(settings, 'session_track_system_variables').split(',');
+  const hasAll = list.includes('*') || TRACKED.every((name) => list.includes(name));
+  return hasAll && settings.get('session_track_schema') === '1';
+}

@@ -1,0 +1,196 @@
+/** A link that passes on one command at a time, so that its session can leave between two (P1). */
+import { Link, type LinkOptions } from './link.ts';
+import { ClientQueue, HEAD_BYTES } from './protocol/client-queue.ts';
+import { exchange, queryPayload } from './protocol/commands.ts';
+import type { Conversation } from './protocol/conversation.ts';
+import { COM } from './protocol/flags.ts';
+import { type Obstacle, UnmovableError } from './protocol/obstacle.ts';
+import { packetOf } from './protocol/packet-reader.ts';
+import type { Kill } from './protocol/traits.ts';
+import { withDeadline } from './protocol/wire.ts';
+import { type Session, setUp } from './session.ts';
+import type { SessionState } from './session-capture.ts';
+
+export interface SessionLinkOptions extends LinkOptions {
+  readonly session: Session;
+  /** The session was moved here, and its client has not sent a statement since. */
+  readonly isMoved: boolean;
+  /** Reads the state of the session at a border. Null: it is to be closed anyway. */
+  capture(): Promise<SessionState | null>;
+  /** Gives the statement to send instead of a KILL. Null: it is sent as it is. */
+  readonly redirect: ((kill: Kill) => Promise<string>) | null;
+  /** The server was left. The client is paused, and what the server has not got is unread again. */
+  onLeft(state: SessionState | UnmovableError | null): void;
+}
+
+/** Milliseconds for the proxy's own statements. */
+const OWN_STATEMENTS_MS = 30_000;
+/** Milliseconds that a client gets to ask for the warnings or row count of its last statement. */
+const QUESTION_MS = 50;
+/** What the last statement did can still be asked after these. */
+const NO_STATEMENTS: ReadonlySet<number | undefined> = new Set([
+  ...[COM.ping, COM.statistics, COM.stmtClose, COM.stmtReset, COM.stmtPrepare],
+]);
+
+export class SessionLink extends Link {
+  readonly session: Session;
+  readonly #options: SessionLinkOptions;
+  readonly #conversation: Conversation;
+  readonly #queue = new ClientQueue();
+  /** The server's last statement is not the client's. */
+  #isLastUnknown: boolean;
+  #question: NodeJS.Timeout | 'overdue' | null = null;
+
+  constructor(options: SessionLinkOptions) {
+    super(options);
+    this.session = options.session;
+    this.#options = options;
+    this.#conversation = options.session.conversation;
+    this.#isLastUnknown = options.isMoved;
+    this.isMet = this.#conversation.handshake.greeting !== null;
+  }
+
+  override get mayEnd(): boolean {
+    return this.isMet && this.#conversation.isFollowed;
+  }
+
+  override hold(): void {
+    super.hold();
+    this.#pump();
+  }
+
+  protected override get hasClientLeft(): boolean {
+    return super.hasClientLeft || this.#conversation.hasQuit;
+  }
+
+  protected override get obstacle(): Obstacle {
+    return this.#conversation.unfinished ?? 'Unobservable';
+  }
+
+  protected override fromServer(chunk: Buffer): void {
+    super.fromServer(this.#conversation.fromServer(chunk));
+    this.#pump();
+  }
+
+  protected override fromClient(chunk: Buffer): void {
+    this.isMet = true;
+    this.#queue.push(chunk);
+    this.#pump();
+  }
+
+  protected override clientEnded(): void {
+    this.#pump();
+  }
+
+  #pump(): void {
+    const { client, server } = this;
+    while (!this.isBorrowed && !this.isOver && server.writable && this.#step());
+    if (this.isOver) return;
+    if (server.writableNeedDrain || this.#queue.size > HEAD_BYTES) client.pause();
+    else if (client.isPaused()) client.resume();
+    if (!client.readableEnded || this.isBorrowed || !server.writable) return;
+    if (!server.readableEnded && this.#queue.head() !== null) return;
+    // What remains is an incomplete packet, which the server reports as such.
+    if (!server.readableEnded && this.#queue.size > 0) server.write(this.#queue.takeAll());
+    super.clientEnded();
+  }
+
+  /** @returns whether there may be more to do */
+  #step(): boolean {
+    const [conversation, queue] = [this.#conversation, this.#queue];
+    if (!conversation.isFollowed) return this.#copy();
+    if (!queue.isAtBorder) {
+      const rest = queue.takeRest();
+      if (rest !== null) this.server.write(rest);
+      return rest !== null;
+    }
+    if (conversation.isFresh) return this.#run(() => setUp(this.server, this.session));
+    const head = queue.head();
+    if (this.isHeld && this.#mayLeave(head)) return this.#run(() => this.#leave());
+    return head !== null && conversation.accepts(head) && this.#forward(head);
+  }
+
+  #copy(): false {
+    if (this.#queue.size === 0) return false;
+    // An ID that is not translated could name another statement.
+    if (this.#conversation.statements.areTranslated) this.cut();
+    else this.server.write(this.#queue.takeAll());
+    return false;
+  }
+
+  #forward(head: Buffer): boolean {
+    const conversation = this.#conversation;
+    const traits = conversation.traitsOf(head);
+    const command = head[4];
+    this.#stopWaiting();
+    this.#queue.takeHead(head);
+    const { redirect } = this.#options;
+    const { kill } = traits;
+    if (kill !== undefined && command === COM.query && redirect !== null)
+      return this.#run(async () => {
+        const payload = queryPayload(await redirect(kill), conversation.handshake.capabilities);
+        this.server.write(conversation.fromClient(packetOf(payload, 0)));
+      });
+    try {
+      if (this.#isLastUnknown) {
+        if (traits.asksForLast === true) throw new UnmovableError('LastStatement');
+        this.#isLastUnknown = NO_STATEMENTS.has(command);
+      }
+      this.server.write(conversation.fromClient(head, traits));
+    } catch (error) {
+      if (!(error instanceof UnmovableError)) throw error;
+      this.#quit(error, head);
+    }
+    return true;
+  }
+
+  #mayLeave(next: Buffer | null): boolean {
+    const conversation = this.#conversation;
+    if (conversation.unfinished !== null || this.hasClientLeft || this.server.readableEnded)
+      return false;
+    if (next?.[4] === COM.quit || next?.[4] === COM.stmtClose) return false;
+    if (this.#isLastUnknown) return true;
+    if (next !== null) return conversation.traitsOf(next).asksForLast !== true;
+    if (!conversation.expectsQuestion || this.#question === 'overdue') return true;
+    this.#question ??= setTimeout(() => {
+      this.#question = 'overdue';
+      this.#pump();
+    }, QUESTION_MS);
+    return false;
+  }
+
+  #stopWaiting(): void {
+    if (this.#question !== null && this.#question !== 'overdue') clearTimeout(this.#question);
+    this.#question = null;
+  }
+
+  async #leave(): Promise<void> {
+    const conversation = this.#conversation;
+    if (conversation.mayBeInTransaction) {
+      const [answer] = await exchange(this.server, ['DO 0'], conversation.handshake.capabilities);
+      this.#isLastUnknown = true;
+      if (answer?.error === null) return conversation.settled(answer);
+      return this.#quit(new UnmovableError('Unobservable'));
+    }
+    const state = await this.#options.capture().catch((error: unknown) => {
+      if (error instanceof UnmovableError) return error;
+      return new UnmovableError('Unobservable', error instanceof Error ? error.message : undefined);
+    });
+    this.#quit(state);
+  }
+
+  #quit(state: SessionState | UnmovableError | null, unsent = this.#queue.takeAll()): void {
+    if (this.isOver || !this.client.writable) return;
+    this.server.end(packetOf(Buffer.from([COM.quit]), 0));
+    if (this.hasClientLeft) return;
+    this.letGo();
+    if (unsent.length > 0) this.client.unshift(unsent);
+    this.#options.onLeft(state);
+  }
+
+  #run(work: () => Promise<void>): false {
+    const timed = (): Promise<void> => withDeadline(this.server, OWN_STATEMENTS_MS, work);
+    void this.borrow(timed).then(() => this.#pump());
+    return false;
+  }
+}

@@ -1,0 +1,266 @@
+/** A proxy that terminates TLS, on real servers: logins, cancels, replicas and limits. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect } from 'node:net';
+import { after, afterEach, before, beforeEach, describe, it } from 'node:test';
+import { rootCertificates } from 'node:tls';
+import {
+  BASIC_CAPABILITIES,
+  basicLogin,
+  CLIENT_DEPRECATE_EOF,
+  CLIENT_QUERY_ATTRIBUTES,
+  COM,
+  exchange,
+  logIn,
+  query,
+  readAnswer,
+  readPacket,
+  send,
+  succeeded,
+} from '@radondb/proxy/protocol';
+import { eventually, findRealMysqld } from '../support/mysqld-sandbox.ts';
+import { ask, LIMITED, ProxiedPair } from '../support/proxy/pair.ts';
+
+const found = await findRealMysqld();
+const skip = 'reason' in found ? found.reason : false;
+
+const pair = new ProxiedPair();
+let proxy;
+let ssl;
+
+const aProxy = (options = {}, changes = {}) =>
+  pair.proxy({ termination: () => ({ ...pair.termination, ...changes }), ...options });
+const aClient = (options = {}, to = proxy) => pair.connect(to, { ...LIMITED, ssl, ...options });
+const aSocket = ({ host, port } = proxy) => connect({ host, port }).on('error', () => {});
+
+async function anAccount(name, clauses = '', how = "IDENTIFIED BY 'x'") {
+  await pair.sql(`CREATE USER ${name} ${how} ${clauses}`, `GRANT SELECT ON shop.* TO ${name}`);
+  return { user: name.split('@')[0], password: 'x' };
+}
+
+function logins() {
+  it('mysqld decides, with its own errors', async () => {
+    await assert.rejects(aClient({ password: 'wrong' }), { errno: 1045, sqlState: '28000' });
+    await assert.rejects(aClient({ password: '' }), { errno: 1045 });
+    await assert.rejects(aClient({ database: 'mysql' }), { errno: 1044 });
+    await assert.rejects(aClient(await anAccount('locked', 'ACCOUNT LOCK')), { errno: 3118 });
+    await assert.rejects(aClient(await anAccount("far@'10.%'")), { errno: 1045 });
+    const x509 = await anAccount('certified', 'REQUIRE X509');
+    await assert.rejects(aClient({ ...x509, ssl: { ...pair.termination.tls() } }), { errno: 1045 });
+    const encrypted = await anAccount('encrypted', 'REQUIRE SSL');
+    await aClient(encrypted);
+    await assert.rejects(aClient({ ...encrypted, ssl: undefined }), { errno: 1045 });
+  });
+
+  it('mysqld gets TLS exactly when the client uses it, and in the same version', async (t) => {
+    for (const version of ['TLSv1.2', 'TLSv1.3']) {
+      const client = await aClient({ ssl: { ...ssl, minVersion: version, maxVersion: version } });
+      assert.equal((await client.query("SHOW STATUS LIKE 'Ssl_version'"))[0][0].Value, version);
+    }
+    await pair.admins[0].query('SET GLOBAL require_secure_transport = ON');
+    t.after(() => pair.admins[0].query('SET GLOBAL require_secure_transport = OFF'));
+    await assert.rejects(aClient({ ssl: undefined }), { errno: 3159 });
+  });
+
+  it('an account without a password or with another plugin moves too', async () => {
+    const clients = [
+      await aClient({ ...(await anAccount('bare', '', '')), password: '' }),
+      await aClient(await anAccount('older', '', "IDENTIFIED WITH sha256_password BY 'x'")),
+    ];
+    if (found.installation.version.startsWith('8.'))
+      clients.push(
+        await aClient(await anAccount('n', '', "IDENTIFIED WITH mysql_native_password BY 'x'")),
+      );
+    await pair.switchOver();
+    for (const client of clients) assert.equal(await ask(client, '@@port'), pair.target(1).port);
+  });
+
+  it('a move does not revive a locked account or a discarded password', async () => {
+    const [locked, rotated] = [await anAccount('later'), await anAccount('rotated')];
+    const [first, old] = [await aClient(locked), await aClient(rotated)];
+    await pair.sql(
+      'ALTER USER later ACCOUNT LOCK',
+      "ALTER USER rotated IDENTIFIED BY 'y' RETAIN CURRENT PASSWORD",
+    );
+    const current = await aClient({ ...rotated, password: 'y' });
+    await pair.switchOver();
+    await Promise.all([first.ended, old.query('DO 0')]);
+    await pair.sql('ALTER USER rotated DISCARD OLD PASSWORD');
+    await pair.switchOver();
+    await Promise.all([old.ended, current.query('DO 0')]);
+    assert.equal(proxy.counters().unmoved.LoginRefused, 2);
+  });
+
+  it('no password goes to a server with another CA or name', async () => {
+    const foreign = { ...pair.termination.tls(), ca: Buffer.from(rootCertificates[0]) };
+    for (const changes of [{ tls: () => foreign }, { serverName: 'another' }])
+      await assert.rejects(aClient({}, await aProxy({}, changes)), {
+        errno: 1053,
+        message: /cert/,
+      });
+  });
+
+  it('a login that began on the former primary ends on the new one', async () => {
+    const plain = aSocket();
+    await once(plain, 'readable');
+    pair.failOver();
+    const { socket } = await logIn(plain, basicLogin(LIMITED.user), LIMITED.password, ssl);
+    const port = await query(socket, 'SELECT @@port', BASIC_CAPABILITIES);
+    assert.equal(Number(port), pair.target(1).port);
+  });
+
+  it('a client that is silent, too verbose or no MySQL client is disconnected', async () => {
+    const silent = aSocket(await aProxy({ loginMs: 50 })).resume();
+    await new Promise((resolve) => silent.once('close', resolve));
+    for (const bytes of ['GET / HTTP/1.1\r\n\r\n', Buffer.from([1, 0, 0, 1, 0])]) {
+      const socket = aSocket();
+      await readPacket(socket);
+      socket.write(bytes);
+      await assert.rejects(readAnswer(socket), { errno: 1043 });
+    }
+    assert.equal(proxy.counters().waiting, 0);
+  });
+}
+
+/** `result` is 1 if the query is interrupted. */
+async function sleep(client) {
+  const [id, port] = [await ask(client, 'CONNECTION_ID()'), await ask(client, '@@port')];
+  const admin = pair.admins[port === pair.target(0).port ? 0 : 1];
+  const state = `(SELECT STATE FROM information_schema.processlist WHERE ID = ${id})`;
+  const isRunning = async () => (await ask(admin, state)) === 'User sleep';
+  const result = ask(client, 'SLEEP(60)');
+  await eventually('it sleeps', isRunning);
+  return { id, result, isRunning };
+}
+
+function cancels() {
+  it('reaches its own query after a move, through another proxy and from another member', async () => {
+    const [client, neighbour] = [await aClient(), await aClient()];
+    await pair.switchOver();
+    pair.route({ replicas: [pair.target(0)] });
+    const other = await sleep(neighbour);
+    for (const to of [proxy, await aProxy(), await aProxy({ kind: 'replicas' })]) {
+      const { result } = await sleep(client);
+      await (await aClient({}, to)).query(`/* timeout */ KILL QUERY ${client.threadId}`);
+      assert.deepEqual([await result, await other.isRunning()], [1, true]);
+    }
+    await client.query(`KILL QUERY ${neighbour.threadId}`);
+    await other.result;
+    await client.query(`kill ${neighbour.threadId};`);
+    await neighbour.ended;
+  });
+
+  it('fails if it is not permitted, or could reach another session', async () => {
+    const client = await aClient();
+    const former = await ask(client, 'CONNECTION_ID()');
+    do await pair.switchOver();
+    while ((await ask(client, 'CONNECTION_ID()')) === former);
+    pair.route({ replicas: [pair.target(1 - pair.at)] });
+    const reads = await aProxy({ kind: 'replicas' });
+    const mute = await aProxy({}, { locate: () => Promise.reject(new Error('timeout')) });
+    const stranger = await anAccount('stranger');
+    const { id, result, isRunning } = await sleep(client);
+    const kill = async (target, ...how) =>
+      await (await aClient(...how)).query(`KILL QUERY ${target}`);
+    await assert.rejects(kill(former), { errno: 1094, message: /on another server/ });
+    await assert.rejects(kill(id, {}, reads), /on another server/);
+    await assert.rejects(kill(client.threadId, {}, mute), /does not answer/);
+    await assert.rejects(kill(client.threadId, { ssl: undefined }, reads), /no TLS/);
+    for (const to of [proxy, reads])
+      await assert.rejects(kill(client.threadId, stranger, to), { errno: 1095 });
+    assert.ok(await isRunning());
+    await kill(id, pair.sandbox.credentials.agent);
+    assert.equal(await result, 1);
+  });
+}
+
+function replicas() {
+  it('moves before the replica stops, and when it leaves the route', async () => {
+    const reads = await aProxy({ kind: 'replicas' });
+    for (const replicas of [[{ ...pair.target(1), leaving: true }], []]) {
+      pair.route({ replicas: [pair.target(1)] });
+      const port = await (await aClient({}, reads)).prepare('SELECT @@port AS value');
+      assert.equal((await port.execute([]))[0][0].value, pair.target(1).port);
+      pair.route({ replicas });
+      assert.equal((await port.execute([]))[0][0].value, pair.target(0).port);
+    }
+  });
+
+  it('never moves to a replica that lacks rows which it has read', async (t) => {
+    const client = await aClient({}, await aProxy({ kind: 'replicas' }));
+    const move = async () => {
+      pair.route({ handsOver: true, replicas: [pair.target(1)] });
+      await eventually('it has left', async () => (await pair.proxied()) === 0);
+      pair.route({ replicas: [pair.target(1)] });
+      return await ask(client, '@@port');
+    };
+    await pair.admins[1].query('STOP REPLICA SQL_THREAD');
+    t.after(() => pair.admins[1].query('START REPLICA SQL_THREAD'));
+    await pair.admins[0].query('INSERT INTO shop.t (v) VALUES (9)');
+    assert.equal(await move(), pair.target(0).port);
+    await pair.admins[1].query('START REPLICA SQL_THREAD');
+    await pair.sql();
+    assert.equal(await move(), pair.target(1).port);
+  });
+}
+
+/** mysql2 always sends parameter types and has no cursors, unlike libmysqlclient and Connector/J. */
+function binaryProtocol(more) {
+  const capabilities = BASIC_CAPABILITIES | more;
+  const named = (more & CLIENT_QUERY_ATTRIBUTES) === 0 ? [] : [1];
+  const prepare = async (sql) => {
+    const login = { ...basicLogin(LIMITED.user), capabilities };
+    const { socket } = await logIn(aSocket(), login, LIMITED.password, ssl);
+    const run = async (bytes) =>
+      succeeded((await exchange(socket, [Buffer.from(bytes)], capabilities))[0]);
+    const { statement } = await run([COM.stmtPrepare, ...Buffer.from(sql)]);
+    return { socket, run, id: [statement, 0, 0, 0] };
+  };
+
+  it('sends the parameter types only once', async () => {
+    const { socket, run, id } = await prepare('DO LAST_INSERT_ID(?)');
+    const execute = [COM.stmtExecute, ...id, 0, 1, 0, 0, 0, ...named, 0];
+    await run([...execute, 1, 1, 0x80, ...named.map(() => 0), 7]);
+    for (const value of [200, 201]) {
+      await pair.switchOver();
+      await run([...execute, 0, value]);
+      assert.equal(Number(await query(socket, 'SELECT LAST_INSERT_ID()', capabilities)), value);
+    }
+  });
+
+  it('moves only after it has read its cursor to the end', async () => {
+    const { socket, id } = await prepare('SELECT id FROM shop.t WHERE id < 3');
+    const packetsOf = async (bytes) => {
+      send(socket, Buffer.from(bytes), 0);
+      let count = 0;
+      while ((await readAnswer(socket)).payload[0] !== 0xfe) count += 1;
+      return count;
+    };
+    for (let turn = 0; turn < 2; turn += 1) {
+      await packetsOf([COM.stmtExecute, ...id, 1, 1, 0, 0, 0]);
+      pair.route({ handsOver: true });
+      for (const rows of [1, 9])
+        assert.equal(await packetsOf([COM.stmtFetch, ...id, rows, 0, 0, 0]), 1);
+      await pair.switchOver();
+    }
+    assert.equal(proxy.counters().moved, 2);
+  });
+}
+
+describe('a proxy that terminates TLS', { skip }, () => {
+  before(async () => {
+    await pair.open(found.installation, ['loose-mysql-native-password=ON']);
+    ssl = { ca: pair.termination.tls().ca };
+  });
+  beforeEach(async () => {
+    proxy = await aProxy();
+  });
+  afterEach(() => pair.reset());
+  after(() => pair.sandbox?.close());
+
+  describe('a login', logins);
+  describe('a cancel', cancels);
+  describe('a session of the read port', replicas);
+  describe('an older driver', () => binaryProtocol(0));
+  describe('a newer driver', () => binaryProtocol(CLIENT_DEPRECATE_EOF | CLIENT_QUERY_ATTRIBUTES));
+});
