@@ -77,6 +77,11 @@ export function anyServiceName(cluster: ClusterRef): string {
   return `${nameOf(cluster)}-any`;
 }
 
+/** Service, Deployment and Secret of `spec.routing.proxy`. */
+export function proxyName(cluster: ClusterRef): string {
+  return `${nameOf(cluster)}-proxy`;
+}
+
 /** Service of the binlog endpoint, which runs on the primary. */
 export function binlogServiceName(cluster: ClusterRef): string {
   return `${nameOf(cluster)}-binlog`;
@@ -119,6 +124,8 @@ export function clusterLabels(cluster: ClusterRef): Readonly<Record<string, stri
 
 /** Which cluster an object belongs to. */
 export const CLUSTER_LABEL = 'radondb.com/cluster';
+/** Takes the place of CLUSTER_LABEL on proxy pods, so that nothing selects them as members. */
+export const PROXY_OF_LABEL = 'radondb.com/proxy-of';
 /** On the pods of readers, and on no others. */
 export const READER_LABEL = 'radondb.com/reader';
 /** `primary`, `replica`, or `delayed` for a reader that lags on purpose; on pods, kept by the agents. Services select by it. */

@@ -14,6 +14,29 @@ export const TLS_FILES = Object.freeze({
   revision: 'revision',
 });
 
+/** The certificate `proxy/NAME`, in the Secrets `NAME-ca` and `NAME-proxy`. */
+export const PROXY_FILES = Object.freeze({ certificate: 'proxy.crt', key: 'proxy.key' });
+
+type Texts = Readonly<Record<string, string | undefined>>;
+
+/**
+ * All that a proxy gets of the Secrets `NAME-ca` and `NAME-tls`. `server.crt` is what it presents
+ * to clients. Null until its certificate is issued.
+ */
+export function proxyTlsFiles(authority: Texts, tls: Texts) {
+  const [certificate, key] = [authority[PROXY_FILES.certificate], authority[PROXY_FILES.key]];
+  const ca = tls[TLS_FILES.ca];
+  if (certificate === undefined || key === undefined || ca === undefined) return null;
+  return {
+    [TLS_FILES.ca]: ca,
+    [PROXY_FILES.certificate]: certificate,
+    [PROXY_FILES.key]: key,
+    [TLS_FILES.mysqlCa]: tls[TLS_FILES.mysqlCa] ?? ca,
+    [TLS_FILES.serverCertificate]: tls[TLS_FILES.serverCertificate] ?? certificate,
+    [TLS_FILES.serverKey]: tls[TLS_FILES.serverKey] ?? key,
+  };
+}
+
 /** The key of the Secret `NAME-ca` that holds the CAs of the other site. No member trusts them. */
 export const PEER_CA_FILE = 'peer-ca.crt';
 

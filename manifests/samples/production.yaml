@@ -48,6 +48,10 @@ spec:
   # Clients must use TLS. The Secret shop-mysql has the CA certificate.
   tls:
     mode: required
+  # Two proxy pods keep sessions open through switchovers and rolling restarts.
+  routing:
+    proxy:
+      enabled: true
   # Without this field, the operator does not restrict which pods connect (docs/guides/security.md).
   # networkPolicy:
   #   clients:

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox';
-import { choiceOf, listOf } from './containers.ts';
+import { choiceOf, containerResourcesSchema, listOf } from './containers.ts';
 import { labelKey } from './labels.ts';
 import { noReservedKeys } from './pod.ts';
 import { closed } from './structural.ts';
@@ -37,7 +37,10 @@ const serviceSchema = Type.Object(
     ),
     ...commonFields,
   },
-  { ...closed, description: 'The Services NAME-primary, NAME-replicas, NAME-any and NAME-binlog.' },
+  {
+    ...closed,
+    description: 'The Services NAME-primary, NAME-replicas, NAME-any, NAME-proxy and NAME-binlog.',
+  },
 );
 
 const oneServiceSchema = (name: string) =>
@@ -56,12 +59,44 @@ const oneServiceSchema = (name: string) =>
     },
   );
 
+export const DEFAULT_PROXY_REPLICAS = 2;
+
+const proxySchema = Type.Object(
+  {
+    enabled: Type.Optional(
+      Type.Boolean({ description: 'Whether the cluster has the proxy. Default: false.' }),
+    ),
+    replicas: Type.Optional(
+      Type.Integer({
+        minimum: 1,
+        maximum: 32,
+        description: `Number of proxy pods. Default: ${DEFAULT_PROXY_REPLICAS}.`,
+      }),
+    ),
+    resources: Type.Optional(
+      containerResourcesSchema(
+        'CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 512Mi for 5,000 idle sessions.',
+      ),
+    ),
+    ...oneServiceSchema('proxy').properties,
+    labels: Type.Optional(
+      textMap('labels', 'Additional labels for the Service and the proxy pods.', noReservedKeys),
+    ),
+  },
+  {
+    ...closed,
+    description:
+      'A proxy Deployment behind the Service NAME-proxy, with port 3306 for writes and 3307 for reads. It terminates TLS and keeps sessions open through switchovers and rolling restarts. Its Service fields override those of routing.service. A change restarts no member.',
+  },
+);
+
 export const routingSchema = Type.Object(
   {
     service: Type.Optional(serviceSchema),
     primary: Type.Optional(oneServiceSchema('primary')),
     replicas: Type.Optional(oneServiceSchema('replicas')),
     any: Type.Optional(oneServiceSchema('any')),
+    proxy: Type.Optional(proxySchema),
     binlog: Type.Optional(oneServiceSchema('binlog')),
   },
   { ...closed, description: 'How clients reach the members.' },
@@ -69,7 +104,7 @@ export const routingSchema = Type.Object(
 
 export type Routing = Static<typeof routingSchema>;
 
-export const CLIENT_SERVICES = ['primary', 'replicas', 'any', 'binlog'] as const;
+export const CLIENT_SERVICES = ['primary', 'replicas', 'any', 'binlog', 'proxy'] as const;
 export type ClientService = (typeof CLIENT_SERVICES)[number];
 
 /** The settings that apply to one Service. */

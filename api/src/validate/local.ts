@@ -18,10 +18,21 @@ export const IGNORED_LOCALLY: readonly string[] = [
 ];
 
 export function warnOfIgnored(cluster: MysqlCluster): readonly FieldWarning[] {
-  return IGNORED_LOCALLY.filter((path) => hasField(cluster, path.split('.'))).map((field) => ({
-    field,
-    message: 'has no effect without Kubernetes',
-  }));
+  const given = IGNORED_LOCALLY.filter((path) => hasField(cluster, path.split('.')));
+  return given
+    .flatMap((path) => (path === 'spec.routing' ? ignoredRouting(cluster) : path))
+    .map((field) => ({
+      field,
+      message: 'has no effect without Kubernetes',
+    }));
+}
+
+/** A local cluster honors only `proxy.enabled`. */
+function ignoredRouting({ spec }: MysqlCluster): readonly string[] {
+  const { proxy, ...services } = spec.routing ?? {};
+  if (proxy === undefined) return ['spec.routing'];
+  const ofProxy = Object.keys(proxy).flatMap((key) => (key === 'enabled' ? [] : `proxy.${key}`));
+  return [...Object.keys(services), ...ofProxy].map((key) => `spec.routing.${key}`);
 }
 
 /** What Kubernetes can do and one machine cannot. */

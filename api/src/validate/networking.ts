@@ -10,7 +10,10 @@ import type { ChangeRule, ProblemRule, WarningRule } from './rule.ts';
 
 /** The Services for clients that this cluster has. */
 function servicesOf({ spec }: CompleteMysqlCluster): readonly ClientService[] {
-  return CLIENT_SERVICES.filter((name) => name !== 'binlog' || spec.binlog?.endpoint === true);
+  return CLIENT_SERVICES.filter((name) => {
+    if (name === 'proxy') return spec.routing.proxy?.enabled === true;
+    return name !== 'binlog' || spec.binlog?.endpoint === true;
+  });
 }
 
 export const checkServices: ProblemRule = (cluster) => {

@@ -1,9 +1,11 @@
 import type { CompleteMysqlCluster } from '../defaults/mysql-cluster.ts';
 import { parseQuantity } from '../quantity.ts';
 import type { FieldProblem } from '../schema/field-problem.ts';
+import type { ContainerAmounts } from '../v1/containers.ts';
 import type { ProblemRule } from './rule.ts';
 
 const LEAST_MEMORY = '512Mi';
+const LEAST_PROXY_MEMORY = '128Mi';
 
 export const checkResources: ProblemRule = ({ spec }) => [
   ...checkAmounts('spec.mysql.resources', spec.mysql.resources),
@@ -15,7 +17,17 @@ export const checkResources: ProblemRule = ({ spec }) => [
     { requests: {}, limits: {}, ...spec.monitoring?.exporter?.resources },
     '0',
   ),
+  ...checkProxyAmounts(spec.routing.proxy?.resources),
 ];
+
+function checkProxyAmounts(resources: ContainerAmounts = {}): readonly FieldProblem[] {
+  const path = 'spec.routing.proxy.resources';
+  const { requests = {}, limits = {} } = resources;
+  if (parseQuantity(limits.memory ?? LEAST_PROXY_MEMORY) >= parseQuantity(LEAST_PROXY_MEMORY))
+    return checkAmounts(path, { requests, limits }, '0');
+  const message = `must be at least ${LEAST_PROXY_MEMORY}: the proxy runs out of memory with less`;
+  return [{ field: `${path}.limits.memory`, reason: 'FieldValueInvalid', message }];
+}
 
 export function checkAmounts(
   path: string,

@@ -1,7 +1,8 @@
 /** What this machine needs of a cluster's Secrets, as files: commands read them also while nothing runs. */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { clientBundle, TLS_FILES } from '@radondb/api';
+import type { TlsMaterial } from '@radondb/agent-client';
+import { clientBundle, proxyTlsFiles, TLS_FILES } from '@radondb/api';
 import type { KubeObject } from '@radondb/kube';
 import type { ClusterLayout } from '../data-folder/layout.ts';
 import { writeFileAtomic } from '../files/write-file-atomic.ts';
@@ -18,6 +19,8 @@ export interface ClusterSecrets {
   /** For MySQL connections. It can include a user's CA and that of the other site. */
   readonly mysqlCaPem: string;
   readonly operator: { readonly certPem: string; readonly keyPem: string };
+  /** What the endpoints terminate TLS with. Null without `spec.routing.proxy`. */
+  readonly proxy: TlsMaterial | null;
 }
 
 /** Null while one of them is not there or not complete. */
@@ -33,11 +36,17 @@ export function readClusterSecrets(secrets: {
   const caPem = texts(secrets.tls)[TLS_FILES.ca];
   const all = [user, password, certPem, keyPem, caPem];
   if (all.some((it) => it === undefined)) return null;
+  const proxy = proxyTlsFiles(authority, texts(secrets.tls));
   return {
     application: { user: user ?? '', password: password ?? '', database: database || null },
     caPem: caPem ?? '',
     mysqlCaPem: clientBundle((secret, key) => texts(secrets[secret])[key]) ?? '',
     operator: { certPem: certPem ?? '', keyPem: keyPem ?? '' },
+    proxy: proxy && {
+      ca: Buffer.from(proxy[TLS_FILES.mysqlCa]),
+      cert: Buffer.from(proxy[TLS_FILES.serverCertificate]),
+      key: Buffer.from(proxy[TLS_FILES.serverKey]),
+    },
   };
 }
 

@@ -1,5 +1,5 @@
-import { createProxy, type KnownAccounts, type RouteSource, type TcpProxy } from '@radondb/proxy';
-import { codeOf, type EventLog } from '@radondb/runtime';
+import { createProxy, type ProxyOptions, type TcpProxy } from '@radondb/proxy';
+import { codeOf } from '@radondb/runtime';
 import { PortInUseError } from '../errors.ts';
 import { LOOPBACK } from '../ports/free-port.ts';
 import type { ClusterPorts } from '../ports/port-plan.ts';
@@ -14,9 +14,7 @@ export interface Endpoints {
 /** @throws PortInUseError when somebody took a port since it was looked at. */
 export async function openEndpoints(
   ports: ClusterPorts,
-  routes: RouteSource,
-  accounts: KnownAccounts,
-  log: EventLog,
+  shared: Omit<ProxyOptions, 'listen' | 'kind'>,
 ): Promise<Endpoints> {
   const opened: TcpProxy[] = [];
   const close = async (): Promise<void> => {
@@ -24,7 +22,7 @@ export async function openEndpoints(
   };
   for (const kind of ['primary', 'replicas'] as const) {
     const port = ports[kind];
-    const proxy = createProxy({ listen: { host: LOOPBACK, port }, kind, routes, accounts, log });
+    const proxy = createProxy({ ...shared, listen: { host: LOOPBACK, port }, kind });
     try {
       await proxy.start();
     } catch (cause) {

@@ -1,7 +1,12 @@
 /** What a cluster of the API looks like from this machine: endpoints on the loopback, and what its members say, every moment. */
 
 import { readFile } from 'node:fs/promises';
-import { createPeerClient, type PeerClient, type PeerEndpoint } from '@radondb/agent-client';
+import {
+  createPeerClient,
+  type PeerClient,
+  type PeerEndpoint,
+  type TlsMaterial,
+} from '@radondb/agent-client';
 import {
   CONDITION_REASONS,
   type Condition,
@@ -31,6 +36,7 @@ import { readCredentials } from './credentials.ts';
 import { type Endpoints, openEndpoints } from './endpoints.ts';
 import { type FailoverHistory, openFailoverHistory } from './failover-history.ts';
 import type { LocalState } from './local-state.ts';
+import { type LocalTermination, localTermination } from './local-termination.ts';
 import { type MemberPoller, pollMembers } from './member-poller.ts';
 import { orderSwitchover } from './switchover.ts';
 import { viewOf, withAgents } from './view-of.ts';
@@ -50,6 +56,9 @@ export interface LocalClusterOptions {
   readonly files: ClusterLayout;
   /** Of an operator of this cluster. */
   readonly tls: TlsFiles;
+  /** Null without `spec.routing.proxy`. */
+  readonly proxyTls: TlsMaterial | null;
+  readonly addressOf: (member: string) => string;
   readonly agent: (member: string) => AgentState;
   readonly log: Logger;
   readonly onChange: () => void;
@@ -59,6 +68,7 @@ interface Parts {
   readonly client: PeerClient;
   readonly history: FailoverHistory;
   readonly endpoints: Endpoints;
+  readonly termination: LocalTermination;
   readonly direct: ServiceProxy;
   readonly binlog: BinlogEndpoint;
 }
@@ -108,6 +118,10 @@ export class LocalCluster {
     }
     this.#routeBinlog();
     this.#observe();
+  }
+
+  useProxyTls(tls: TlsMaterial | null): void {
+    this.#parts.termination.use(tls);
   }
 
   /** Undefined while the binlog endpoint is disabled. */
@@ -256,11 +270,21 @@ export async function openLocalCluster(options: LocalClusterOptions): Promise<Lo
     log.warn({ reason: messageOf(error) }, 'the failover history cannot be kept'),
   );
   const routes = new RouteTable();
-  const endpoints = await openEndpoints(state.ports, routes, knownAccounts(files), log);
-  const direct = new ServiceProxy(log);
   const client = createPeerClient({ tls, log });
+  const termination = localTermination(options.cluster, client, options.addressOf);
+  termination.use(options.proxyTls);
+  const shared = { routes, accounts: knownAccounts(files), termination: termination.current, log };
+  const endpoints = await openEndpoints(state.ports, shared).catch((error: unknown) => {
+    client.close();
+    throw error;
+  });
+  const direct = new ServiceProxy(log);
   const binlog = new BinlogEndpoint(log);
-  return new LocalCluster(options, { client, history, endpoints, direct, binlog }, routes);
+  return new LocalCluster(
+    options,
+    { client, history, endpoints, termination, direct, binlog },
+    routes,
+  );
 }
 
 /** Read when it is needed: the password may have changed. */

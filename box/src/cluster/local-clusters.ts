@@ -144,6 +144,7 @@ export class LocalClusters {
     const cluster = object as unknown as MysqlCluster;
     const found = this.#found(object);
     if (found === null) return;
+    open?.useProxyTls(found.secrets.proxy);
     const { layout, log, agent, addressOf } = this.#options;
     const { namespace = 'default' } = object.metadata;
     const files = clusterLayout(layout, name);
@@ -164,6 +165,8 @@ export class LocalClusters {
       state,
       files,
       tls,
+      proxyTls: found.secrets.proxy,
+      addressOf: (member) => addressOf({ namespace, name: member }),
       agent: (member) => agent({ namespace, name: member }),
       log,
       onChange: this.#options.onChange,

@@ -3,7 +3,7 @@
  * Secret is derived from it, apart from the members' own certificates.
  */
 import { randomBytes } from 'node:crypto';
-import { TLS_FILES } from '@radondb/api';
+import { PROXY_FILES, TLS_FILES } from '@radondb/api';
 import type { SecretTexts } from '@radondb/kube/clusters';
 import {
   AUTHORITY_LIFETIME_MS,
@@ -15,7 +15,7 @@ import {
 import { contentDigest } from '../content-digest.ts';
 import { type AuthorityStep, type CertificateDecision, decideCertificates } from './decide.ts';
 import { readCertificate } from './facts.ts';
-import { type ClusterNames, type Leaf, memberLeaf, OPERATOR_LEAF } from './names.ts';
+import { type ClusterNames, memberLeaf, OPERATOR_LEAF, proxyLeaf } from './names.ts';
 import { servedCertificate, serverTrust } from './server-step.ts';
 
 export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
@@ -23,7 +23,7 @@ export const LEAF_LIFETIME_MS = 365 * 24 * 60 * 60 * 1_000;
 export interface CertificateSecrets {
   /**
    * `ca.crt`, `ca.key`, `operator.crt` and `operator.key`; during a rotation `next.crt` and
-   * `next.key`, or `old.crt`; `STATE_KEYS`; `PEER_CA_FILE`; and the keys of `server-step.ts`.
+   * `next.key`, or `old.crt`; `STATE_KEYS`; `PROXY_FILES`; `PEER_CA_FILE`; and the keys of `server-step.ts`.
    */
   readonly authority: SecretTexts;
   /** `TLS_FILES`, and `NAME.crt` and `NAME.key` of each member. */
@@ -77,6 +77,7 @@ export function planCertificates(
     bundleIsCurrent: isDerived({ authority, members }),
     leaves: [
       { leaf: OPERATOR_LEAF, facts: facts(authority, 'operator') },
+      ...(cluster.proxy ? [{ leaf: proxyLeaf(cluster), facts: facts(authority, 'proxy') }] : []),
       ...cluster.members.map((member) => ({
         leaf: memberLeaf(cluster, member),
         facts: facts(members, member),
@@ -101,6 +102,7 @@ export async function renewCertificates(
   const authority: Record<string, string> = {
     ...secrets.authority,
     ...more.changes,
+    ...(!cluster.proxy && { [PROXY_FILES.certificate]: '', [PROXY_FILES.key]: '' }),
     ...(await authorityChanges(cluster, secrets.authority, decision.authority, nowMs)),
     ...(rotation?.id !== undefined && { [STATE_KEYS.rotation]: rotation.id }),
     ...(rotation && { [STATE_KEYS.promoteAt]: new Date(rotation.promoteAtMs).toISOString() }),
@@ -117,7 +119,8 @@ export async function renewCertificates(
     const { key, certificate } = await issueLeaf(signer, leaf.commonName, leaf.names, {
       validity: validFor(LEAF_LIFETIME_MS, nowMs),
     });
-    const [into, file] = leaf === OPERATOR_LEAF ? [authority, 'operator'] : [leaves, fileOf(leaf)];
+    const [kind, name] = leaf.commonName.split('/');
+    const [into, file] = kind === 'member' ? [leaves, name] : [authority, kind];
     into[`${file}.key`] = key;
     into[`${file}.crt`] = certificate;
   }
@@ -141,10 +144,6 @@ export function certificatesDigest(members: SecretTexts): string {
     .filter((file) => file.endsWith('-0.crt'))
     .sort();
   return contentDigest([members['ca.crt'], members[first ?? '']]);
-}
-
-function fileOf({ commonName }: Leaf): string {
-  return commonName.slice(commonName.indexOf('/') + 1);
 }
 
 function isDerived({ authority, members }: CertificateSecrets): boolean {

@@ -3,6 +3,7 @@ import {
   binlogServiceName,
   membersServiceName,
   primaryServiceName,
+  proxyName,
   replicasServiceName,
 } from '@radondb/api';
 
@@ -25,6 +26,8 @@ export interface ClusterNames {
   readonly extraNames?: readonly string[] | undefined;
   /** `spec.binlog.endpoint` */
   readonly binlogEndpoint?: boolean | undefined;
+  /** `spec.routing.proxy.enabled` */
+  readonly proxy?: boolean | undefined;
 }
 
 const SERVICES = [primaryServiceName, replicasServiceName, anyServiceName];
@@ -36,7 +39,17 @@ export function memberLeaf(cluster: ClusterNames, member: string): Leaf {
   return { commonName: `member/${member}`, names: [...names] };
 }
 
-/** Every name that applications may connect to. */
+/** It has no name of a member, so it cannot pass for mysqld. */
+export function proxyLeaf(cluster: ClusterNames): Leaf {
+  const names = new Set(['localhost', ...proxyNames(cluster), ...(cluster.extraNames ?? [])]);
+  return { commonName: `proxy/${cluster.name}`, names: [...names] };
+}
+
+export function proxyNames(cluster: ClusterNames): readonly string[] {
+  return cluster.proxy ? formsOf(proxyName(cluster.name), cluster) : [];
+}
+
+/** Every name under which applications reach a member. */
 export function serviceNames(cluster: ClusterNames): readonly string[] {
   const services = cluster.binlogEndpoint ? [...SERVICES, binlogServiceName] : SERVICES;
   const names = services.flatMap((nameOf) => formsOf(nameOf(cluster.name), cluster));

@@ -968,7 +968,7 @@ spec:
                   properties:
                     service:
                       type: object
-                      description: The Services NAME-primary, NAME-replicas, NAME-any and NAME-binlog.
+                      description: The Services NAME-primary, NAME-replicas, NAME-any, NAME-proxy and NAME-binlog.
                       properties:
                         type:
                           enum:
@@ -1198,6 +1198,136 @@ spec:
                           type: object
                           maxProperties: 64
                           description: Additional labels.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                            - rule: self.all(key, !key.startsWith('radondb.com/') && !(key in ['app.kubernetes.io/name', 'app.kubernetes.io/instance', 'app.kubernetes.io/managed-by']))
+                              message: "radondb.com/… and app.kubernetes.io/name, app.kubernetes.io/instance, app.kubernetes.io/managed-by are set by the operator: use other keys"
+                              reason: FieldValueForbidden
+                          additionalProperties:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches("^([A-Za-z0-9]([-A-Za-z0-9_.]*[A-Za-z0-9])?)?$")
+                                message: 'must be a label value: at most 63 letters, digits, "-", "_" and "."; quote numbers and booleans in YAML'
+                                reason: FieldValueInvalid
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          description: Networks that the load balancer admits.
+                          items:
+                            type: string
+                            maxLength: 49
+                            pattern: ^[0-9A-Fa-f.:]+/[0-9]{1,3}$
+                            description: A network such as 10.0.0.0/16.
+                        loadBalancerClass:
+                          type: string
+                          minLength: 1
+                          maxLength: 317
+                          description: The load balancer implementation.
+                          x-kubernetes-validations:
+                            - rule: self.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$")
+                              message: must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                        externalTrafficPolicy:
+                          enum:
+                            - Cluster
+                            - Local
+                          type: string
+                          description: Local preserves client addresses.
+                        nodePort:
+                          type: integer
+                          minimum: 1
+                          maximum: 65535
+                          description: Node port for port 3306.
+                    proxy:
+                      type: object
+                      description: A proxy Deployment behind the Service NAME-proxy, with port 3306 for writes and 3307 for reads. It terminates TLS and keeps sessions open through switchovers and rolling restarts. Its Service fields override those of routing.service. A change restarts no member.
+                      properties:
+                        enabled:
+                          type: boolean
+                          description: "Whether the cluster has the proxy. Default: false."
+                        replicas:
+                          type: integer
+                          minimum: 1
+                          maximum: 32
+                          description: "Number of proxy pods. Default: 2."
+                        resources:
+                          type: object
+                          description: "CPU and memory of each proxy pod. Default: requests of 100m and 128Mi. A pod uses at most about one core, and 512Mi for 5,000 idle sessions."
+                          properties:
+                            requests:
+                              type: object
+                              description: Reserved resources.
+                              properties:
+                                cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 100m.
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 128Mi.
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                            limits:
+                              type: object
+                              description: Maximum resources.
+                              properties:
+                                cpu:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: CPU cores, such as 100m.
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                                memory:
+                                  pattern: ^[0-9]{1,15}(\.[0-9]{1,9})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$
+                                  maxLength: 32
+                                  minimum: 0
+                                  maximum: 9007199254740991
+                                  description: Memory in bytes, such as 128Mi.
+                                  x-kubernetes-int-or-string: true
+                                  anyOf:
+                                    - type: integer
+                                    - type: string
+                        type:
+                          enum:
+                            - ClusterIP
+                            - NodePort
+                            - LoadBalancer
+                          type: string
+                          description: Type of this Service.
+                        annotations:
+                          type: object
+                          maxProperties: 64
+                          description: Annotations for this Service.
+                          x-kubernetes-validations:
+                            - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
+                              message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/
+                              reason: FieldValueInvalid
+                          additionalProperties:
+                            type: string
+                            maxLength: 16384
+                        labels:
+                          type: object
+                          maxProperties: 64
+                          description: Additional labels for the Service and the proxy pods.
                           x-kubernetes-validations:
                             - rule: self.all(key, key.matches("^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$"))
                               message: keys must be at most 63 letters, digits, "-", "_" and ".", after an optional prefix like example.com/

@@ -67,6 +67,7 @@ export function planTls(
     clusterDomain,
     extraNames: settings.extraNames,
     binlogEndpoint: settings.binlogEndpoint,
+    proxy: settings.proxy,
   };
   const secrets = { authority: authority ?? {}, members: files ?? {} };
   const decision = planCertificates(names, secrets, {
@@ -117,7 +118,11 @@ export function planTls(
 function wantedSettings({ spec }: CompleteMysqlCluster, state: TlsState): TlsSettings {
   const mayAdd =
     state.unable.length === 0 || storedSettings(state.authority).binlogEndpoint === true;
-  return { ...spec.tls, binlogEndpoint: spec.binlog?.endpoint === true && mayAdd };
+  return {
+    ...spec.tls,
+    binlogEndpoint: spec.binlog?.endpoint === true && mayAdd,
+    proxy: spec.routing.proxy?.enabled === true,
+  };
 }
 
 function wantedServer({ serverSource }: Observation, secretName: string | null): WantedServer {

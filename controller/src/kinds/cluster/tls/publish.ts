@@ -13,7 +13,7 @@ import {
 import type { KubeObject } from '@radondb/kube';
 import { objectKey, secretTexts } from '@radondb/kube/clusters';
 import { CONFIG_MAPS, PODS, SECRETS } from '@radondb/kube/resources';
-import { type ClusterNames, serviceNames } from '../../../certificates/names.ts';
+import { type ClusterNames, proxyNames, serviceNames } from '../../../certificates/names.ts';
 import type { Action } from '../actions.ts';
 import type { Observation } from '../observation.ts';
 import { covers } from '../resources/covers.ts';
@@ -95,7 +95,7 @@ function certificate(
   { issuerRef }: NonNullable<TlsSettings['certManager']>,
 ): DesiredObject {
   const name = certManagerName(owner.name);
-  const all = serviceNames(names);
+  const all = [...serviceNames(names), ...proxyNames(names)];
   const ipAddresses = all.filter((it) => isIP(it) !== 0);
   const spec = {
     secretName: name,

@@ -3,16 +3,20 @@ import type { TlsSpec } from '@radondb/api/v1';
 import type { SecretTexts } from '@radondb/kube/clusters';
 import { STATE_KEYS } from '../../../certificates/certificates.ts';
 
-export type TlsSettings = Omit<TlsSpec, 'mode'> & { readonly binlogEndpoint?: boolean };
+export type TlsSettings = Omit<TlsSpec, 'mode'> & {
+  readonly binlogEndpoint?: boolean;
+  readonly proxy?: boolean;
+};
 
 /** Empty for the defaults. */
 export function formatSettings(settings: TlsSettings = {}): string {
-  const { extraNames = [], secretName, certManager, binlogEndpoint } = settings;
+  const { extraNames = [], secretName, certManager, binlogEndpoint, proxy } = settings;
   const text = JSON.stringify({
     ...(extraNames.length > 0 && { extraNames }),
     secretName,
     certManager,
     ...(binlogEndpoint && { binlogEndpoint }),
+    ...(proxy && { proxy }),
   });
   return text === '{}' ? '' : text;
 }

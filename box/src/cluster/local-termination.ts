@@ -1,0 +1,35 @@
+/** `spec.routing.proxy` in a local cluster: its two endpoints take the place of the Deployment. */
+import { isDeepStrictEqual } from 'node:util';
+import type { PeerClient, TlsMaterial } from '@radondb/agent-client';
+import { MEMBER_PORTS, type MysqlCluster, primaryServiceName } from '@radondb/api';
+import type { Termination } from '@radondb/proxy';
+
+export interface LocalTermination {
+  /** For a new connection. Null: TLS passes through. */
+  readonly current: () => Termination | null;
+  /** Null disables it. Open sessions keep the last certificates, so that they can still move. */
+  use(tls: TlsMaterial | null): void;
+}
+
+export function localTermination(
+  { metadata }: MysqlCluster,
+  client: PeerClient,
+  addressOf: (member: string) => string,
+): LocalTermination {
+  let material: TlsMaterial;
+  let isEnabled = false;
+  const peer = (name: string) => ({ name, host: addressOf(name), apiPort: MEMBER_PORTS.api });
+  const termination: Termination = {
+    tls: () => material,
+    serverName: `${primaryServiceName(metadata.name)}.${metadata.namespace ?? 'default'}.svc`,
+    inspect: (member, ids) => client.inspectSessions(peer(member), { ids }),
+    locate: (member, id) => client.locateSession(peer(member), { id }),
+  };
+  return {
+    current: () => (isEnabled ? termination : null),
+    use: (tls) => {
+      isEnabled = tls !== null;
+      if (tls !== null && !isDeepStrictEqual(tls, material)) material = tls;
+    },
+  };
+}
