@@ -41,7 +41,7 @@ export const AGENT: ImageSpec = {
   repository: `${DEFAULT_REGISTRY}/mysql-agent`,
   title: 'RadonDB MySQL agent',
   description: 'Copies node and the agent into a volume, for the container of a stock MySQL image.',
-  programs: AGENT_PROGRAMS,
+  programs: [...AGENT_PROGRAMS, { source: 'proxy/src/standalone/main.ts', file: 'proxy.mjs' }],
   entrypoint: [NODE, `${FOLDER}/install.mjs`],
   cmd: ['/payload'],
 };
