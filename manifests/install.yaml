@@ -6768,6 +6768,9 @@ spec:
                     replicas:
                       type: string
                       description: Address for reads, as host:port.
+                    proxy:
+                      type: string
+                      description: Address of the proxy for writes, as host:port. Set while the connection Secrets name it.
                     binlog:
                       type: string
                       description: Address of the binlog endpoint, as host:port.
@@ -8327,10 +8330,14 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
+  # Only for clusters with spec.routing.proxy.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, create, patch]
   - apiGroups: [""]
     resources: [configmaps, serviceaccounts]
     verbs: [get, list, watch, create, patch]
-  # delete: only the Service NAME-binlog, when spec.binlog.endpoint is switched off.
+  # delete: only the Services NAME-binlog and NAME-proxy, when they are switched off.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, patch, delete]

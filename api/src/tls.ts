@@ -17,6 +17,9 @@ export const TLS_FILES = Object.freeze({
 /** The certificate `proxy/NAME`, in the Secrets `NAME-ca` and `NAME-proxy`. */
 export const PROXY_FILES = Object.freeze({ certificate: 'proxy.crt', key: 'proxy.key' });
 
+/** On the metrics port of a proxy: the `revision` of the Secret that it has loaded. */
+export const PROXY_REVISION_PATH = '/tls-revision';
+
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /**

@@ -107,6 +107,17 @@ const REFUSED = [
     'storage.annotations[pv.kubernetes.io/bind-completed]',
     /Kubernetes/,
   ],
+  [{ routing: { proxy: { nodePort: 30_000 } } }, 'routing.proxy.nodePort', /requires type/],
+  [
+    { routing: { proxy: { resources: { limits: { memory: '64Mi' } } } } },
+    'routing.proxy.resources.limits.memory',
+    /at least 128Mi/,
+  ],
+  [
+    { routing: { proxy: { resources: { requests: { cpu: 2 }, limits: { cpu: 1 } } } } },
+    'routing.proxy.resources.requests.cpu',
+    /at most/,
+  ],
   [{ routing: { any: { nodePort: 30_000 } } }, 'routing.any.nodePort', /requires type/],
   [
     {

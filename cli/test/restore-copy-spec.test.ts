@@ -35,6 +35,12 @@ describe('the copy of a running cluster', () => {
     });
   });
 
+  it('keeps the proxy, without the settings of its Service', () => {
+    const proxy = { enabled: true, replicas: 3 };
+    const routing = { proxy: { ...proxy, type: 'NodePort', nodePort: 30_000 } };
+    assert.deepEqual(copy({ cluster: live({ routing }) }).spec.routing, { proxy });
+  });
+
   it('gets the size that the original has grown to', () => {
     const expand = { maximum: '100Gi' };
     const storageOf = (size) =>

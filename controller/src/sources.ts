@@ -15,6 +15,7 @@ import * as resources from '@radondb/kube/resources';
 import type { Logger } from 'pino';
 import { cachedPart } from './cached-objects.ts';
 import type { ReadObject } from './kinds/cluster/observe.ts';
+import { BY_PROXIED_CLUSTER, proxiedClusterKeys } from './kinds/cluster/proxy/observe.ts';
 import type { Caches } from './kinds/kind.ts';
 import { KINDS } from './kinds/table.ts';
 
@@ -59,7 +60,11 @@ export function createSources(options: {
     if (byKind.has(child.kind)) continue;
     byKind.set(
       child.kind,
-      follow(child, { keeping: 'as-text', selection: { labelSelector: OURS } }),
+      follow(child, {
+        keeping: 'as-text',
+        selection: { labelSelector: OURS },
+        ...(child === resources.PODS && { indices: { [BY_PROXIED_CLUSTER]: proxiedClusterKeys } }),
+      }),
     );
   }
   byKind.set(resources.NAMESPACES.kind, follow(resources.NAMESPACES));

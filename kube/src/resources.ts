@@ -37,6 +37,9 @@ export const STATEFUL_SETS: Resource = {
   namespaced: true,
 };
 
+/** Never watched, because the controller's role of an earlier release does not allow it. */
+export const DEPLOYMENTS: Resource = { ...core('deployments', 'Deployment'), group: 'apps' };
+
 export const JOBS: Resource = { ...core('jobs', 'Job'), group: 'batch' };
 
 /** Its CRD may not be installed, so it is never watched. */

@@ -39,10 +39,14 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
+  # Only for clusters with spec.routing.proxy.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, create, patch]
   - apiGroups: [""]
     resources: [configmaps, serviceaccounts]
     verbs: [get, list, watch, create, patch]
-  # delete: only the Service NAME-binlog, when spec.binlog.endpoint is switched off.
+  # delete: only the Services NAME-binlog and NAME-proxy, when they are switched off.
   - apiGroups: [""]
     resources: [services]
     verbs: [get, list, watch, create, patch, delete]

@@ -5986,6 +5986,9 @@ spec:
                     replicas:
                       type: string
                       description: Address for reads, as host:port.
+                    proxy:
+                      type: string
+                      description: Address of the proxy for writes, as host:port. Set while the connection Secrets name it.
                     binlog:
                       type: string
                       description: Address of the binlog endpoint, as host:port.

@@ -53,6 +53,29 @@ spec:
         - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_cluster]
           targetLabel: mysql_cluster
 ---
+# The pods that spec.routing.proxy adds.
+apiVersion: monitoring.coreos.com/v1
+kind: PodMonitor
+metadata:
+  name: radondb-proxies
+  labels:
+    app.kubernetes.io/name: radondb-mysql
+spec:
+  namespaceSelector:
+    any: true
+  selector:
+    matchExpressions:
+      - key: radondb.com/proxy-of
+        operator: Exists
+  podMetricsEndpoints:
+    - port: metrics
+      interval: 15s
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_proxy_of]
+          targetLabel: cluster
+        - sourceLabels: [__meta_kubernetes_pod_label_radondb_com_proxy_of]
+          targetLabel: mysql_cluster
+---
 # The controller and the webhook.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -255,6 +255,30 @@ spec:
             summary: The server that {{ $labels.namespace }}/{{ $labels.mysql_cluster }} has replaced is writable or has taken writes
             description: "Writes to that server do not reach the cluster. See the condition SourceInUse: kubectl describe myc {{ $labels.mysql_cluster }} -n {{ $labels.namespace }}."
             runbook: docs/runbook/migration.md#radondbmigrationsourceinuse
+    - name: radondb-proxy
+      rules:
+        - alert: RadonDBProxyDown
+          expr: |
+            (
+              max by (namespace, cluster, mysql_cluster) (radondb_automation_condition{condition="ProxyReady",reason="ProxyUnavailable"}) > 0
+              or (max by (namespace, cluster, mysql_cluster) (radondb_proxy_has_primary) < 1 unless on (namespace, cluster, mysql_cluster) radondb_site_active == 0)
+            ) and on (namespace, cluster, mysql_cluster) radondb_primary * radondb_open == 1
+          for: 2m
+          labels:
+            severity: critical
+          annotations:
+            summary: The proxy of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} does not reach the primary
+            description: The database is up, but no proxy pod can serve applications. Run kubectl radondb status and check the condition ProxyReady.
+            runbook: docs/runbook/proxy.md#radondbproxydown
+        - alert: RadonDBProxyDegraded
+          expr: max by (namespace, cluster, mysql_cluster, reason) (radondb_automation_condition{condition="ProxyReady",reason!~"ProxyAvailable|ProxyUnavailable|Hibernated"}) > 0
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The proxy of {{ $labels.namespace }}/{{ $labels.mysql_cluster }} needs attention: {{ $labels.reason }}"
+            description: Run kubectl radondb status and check the condition ProxyReady.
+            runbook: docs/runbook/proxy.md#radondbproxydegraded
     - name: radondb-server
       rules:
         - alert: RadonDBConnectionsNearLimit

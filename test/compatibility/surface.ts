@@ -100,7 +100,7 @@ async function* metrics({ read, load, has }) {
   const list = 'agent/src/tasks/index.ts';
   const tasks = has(list) ? (await load(list)).BACKGROUND_TASKS : [];
   for (const { name } of tasks.flatMap((task) => task.metrics ?? [])) yield `metric agent ${name}`;
-  const packages = { controller: '{controller,kube}', webhook: 'webhook' };
+  const packages = { controller: '{controller,kube}', webhook: 'webhook', proxy: 'proxy' };
   for (const [program, folder] of Object.entries(packages))
     for (const [, name] of matches(read(`${folder}/src/**/metrics.ts`), /'([a-z]+(?:_[a-z]+)+)'/g))
       yield `metric ${program} ${name}`;

@@ -44,6 +44,7 @@ const ALLOWED: readonly {
       'patch mysqlusers/status.radondb.com',
       'update mysqlclusters/finalizers.radondb.com',
       'create,delete,get,list,patch,watch statefulsets.apps',
+      'create,get,patch deployments.apps',
       'create,get,list,patch,watch configmaps',
       'create,get,list,patch,watch serviceaccounts',
       'create,delete,get,list,patch,watch services',

@@ -17,6 +17,7 @@ const HEALTHY_WHEN_TRUE: ReadonlySet<string> = new Set([
   'StandbyCurrent',
   'AccountsChecked',
   'BinlogEndpointReady',
+  'ProxyReady',
 ]);
 const HEALTHY_WHEN_FALSE: ReadonlySet<string> = new Set([
   'Stalled',

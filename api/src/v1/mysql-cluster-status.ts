@@ -212,6 +212,11 @@ export const mysqlClusterStatusSchema = Type.Object(
         {
           primary: text('Address for writes, as host:port.'),
           replicas: text('Address for reads, as host:port.'),
+          proxy: Type.Optional(
+            text(
+              'Address of the proxy for writes, as host:port. Set while the connection Secrets name it.',
+            ),
+          ),
           binlog: Type.Optional(text('Address of the binlog endpoint, as host:port.')),
         },
         { description: 'Client endpoints.' },

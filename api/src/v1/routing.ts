@@ -113,6 +113,7 @@ export function serviceSettings(routing: Routing, name: ClientService) {
   return {
     ...shared,
     ...own,
+    nodePort: own?.nodePort,
     type: own?.type ?? shared?.type ?? 'ClusterIP',
     labels: { ...shared?.labels, ...own?.labels },
     annotations: { ...shared?.annotations, ...own?.annotations },

@@ -17,6 +17,7 @@ const NOTICES = [
   'PrimaryPlaced',
   'Autoscaling',
   'BinlogEndpointReady',
+  'ProxyReady',
 ];
 
 /** The reasons for which no primary is elected, or no commit is acknowledged (I10). */
@@ -84,6 +85,8 @@ export function healthOf(cluster: MysqlCluster, terminal: Terminal): string {
   const ready = isReadOnly ? 'Ready, read-only' : 'Ready';
   if (has(CONDITION_REASONS.applierStopped))
     return terminal.paint('red', `${service}, replication has stopped`);
+  if (has('ProxyUnavailable') && cluster.status?.endpoints?.proxy !== undefined)
+    return terminal.paint('red', `${service}, but no proxy pod is ready`);
   if (!isTrue(cluster, 'Ready'))
     return terminal.paint('yellow', `${service}, not all members are ready`);
   return has(CONDITION_REASONS.replicaLagging)

@@ -1,7 +1,7 @@
 /** Everything that helps somebody else to understand a cluster from afar: objects, events, statuses, logs. Nothing leaves here unredacted. */
 
 import { readFile } from 'node:fs/promises';
-import { CLUSTER_LABEL, type MysqlCluster, recordOf, textOf } from '@radondb/api';
+import { CLUSTER_LABEL, type MysqlCluster, PROXY_OF_LABEL, recordOf, textOf } from '@radondb/api';
 import { KINDS, MYSQL_CLUSTER } from '@radondb/api/crd';
 import { escapeLines } from '@radondb/api/logs';
 import { type BoxLayout, clusterLayout, memberLayout } from '@radondb/box';
@@ -76,6 +76,7 @@ export async function collectReport(
     objectsFile('objects', resources.MYSQL_CLUSTERS, asObjects(scope.clusters), redact),
     ...(await eventFiles(await list(resources.EVENTS, namespace), redact)),
     ...(await memberLogs(access, scope, missing)),
+    ...(await proxyFiles(access, scope, { list, redact, missing })),
     ...(await operatorFiles(access, scope, { list, redact, missing })),
   );
   const files = raw.filter(({ text }) => text !== '');
@@ -221,6 +222,22 @@ async function podLogs(
       if (!previous) missing.push(`log of pod ${pod}: ${messageOf(error)}`);
     }
   }
+  return files;
+}
+
+async function proxyFiles(
+  access: KubeAccess,
+  scope: ReportScope,
+  given: { readonly list: List; readonly redact: Redactor; readonly missing: string[] },
+): Promise<readonly ReportFile[]> {
+  const { list, redact, missing } = given;
+  const { namespace } = access;
+  const all = await list(resources.PODS, namespace, PROXY_OF_LABEL);
+  const pods = all.filter(({ metadata }) => isOf(scope, metadata.labels?.[PROXY_OF_LABEL]));
+  const files = [objectsFile('objects/proxy', resources.PODS, pods, redact)];
+  const query = { namespace, container: 'proxy', logLines: scope.logLines, missing };
+  for (const { metadata } of pods)
+    files.push(...(await podLogs(access, { ...query, pod: metadata.name })));
   return files;
 }
 

@@ -90,6 +90,7 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
   const spec: Spec = {
     ...Object.fromEntries(kept),
     ...(replicas && { replicas }),
+    ...proxyOf(original),
     ...(data && { mysql: mysqlOf(original, data) }),
     storage: storageOf(
       { spec: original, ...(cluster?.status && { status: cluster.status }) },
@@ -112,6 +113,15 @@ export function copyOf(origin: Origin, wanted: NewCluster): Copy {
       `An earlier cluster named ${wanted.name} has left timeline ${earlier} in the store. It is kept, and the copy does not contain its writes.`,
   ];
   return { spec, warnings: warnings.filter((it) => it !== false) };
+}
+
+/** The settings of the Service are left out: a copy must not take over a node port or a DNS name. */
+function proxyOf({ routing }: Spec): Spec {
+  const { enabled, replicas, resources } = routing?.proxy ?? {};
+  if (!enabled) return {};
+  return {
+    routing: { proxy: { enabled, ...(replicas && { replicas }), ...(resources && { resources }) } },
+  };
 }
 
 /** A running cluster knows its spec best, unless it only has the name of the one that is restored. */

@@ -90,5 +90,8 @@ function operationLines({ status }: MysqlCluster, terminal: Terminal): readonly 
 function endpointLines({ status }: MysqlCluster, terminal: Terminal): readonly string[] {
   const { endpoints } = status ?? {};
   if (endpoints === undefined) return [];
-  return [terminal.paint('dim', `writes: ${endpoints.primary}, reads: ${endpoints.replicas}`)];
+  const proxy = endpoints.proxy === undefined ? '' : `, proxy: ${endpoints.proxy}`;
+  return [
+    terminal.paint('dim', `writes: ${endpoints.primary}, reads: ${endpoints.replicas}${proxy}`),
+  ];
 }

@@ -14,6 +14,7 @@ import { AccountSweeps } from './accounts/sweep/sweeps.ts';
 import { ClusterBackups } from './backup/cluster-backups.ts';
 import { EVENT_REASONS } from './cluster/actions.ts';
 import { reportIncompleteArchives } from './cluster/archive-events.ts';
+import { BY_PROXIED_CLUSTER, proxiedClusterKeys, revisionAt } from './cluster/proxy/observe.ts';
 import { createMysqlClusterReconcile } from './cluster/reconcile.ts';
 import type { Kind } from './kind.ts';
 import { backupsOf, changedBeyondProgress, clusterKeyOf } from './stored-backups.ts';
@@ -51,6 +52,7 @@ export const mysqlClusterKind: Kind = {
     ...[resources.MYSQL_USERS, resources.MYSQL_DATABASES].map((declared) =>
       keysFrom({ source: caches.of(declared), keysOf: declaredIn, isDependent: true }),
     ),
+    keysFrom({ source: caches.of(resources.PODS), keysOf: proxiedClusterKeys, isDependent: true }),
     ...CHILDREN.map((child) =>
       keysFrom({ source: caches.of(child), keysOf: clusterKeys, isDependent: true }),
     ),
@@ -79,6 +81,11 @@ export const mysqlClusterKind: Kind = {
           .of(resources.RESTORES)
           .store.byIndex('cluster', keyOf(metadata)) as unknown as Restore[],
       backupsOf: ({ metadata }) => backupsOf(caches.of(resources.BACKUPS).store, keyOf(metadata)),
+      proxyPods: {
+        of: ({ metadata }) =>
+          caches.of(resources.PODS).store.byIndex(BY_PROXIED_CLUSTER, keyOf(metadata)),
+        revisionAt,
+      },
       clusters: () => caches.of(resources.MYSQL_CLUSTERS).store.size,
     });
   },

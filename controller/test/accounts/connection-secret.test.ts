@@ -90,6 +90,20 @@ describe('the connection Secret', () => {
     assert.equal(texts(world).host, 'demo-primary.shop.svc');
   });
 
+  for (const [spec, service] of [
+    [{ tls: { require: 'ssl' } }, 'proxy'],
+    [{ tls: { subject: '/CN=app' } }, 'any'],
+    [{ hosts: ['10.0.%'] }, 'primary'],
+  ])
+    it(`names demo-${service} for ${JSON.stringify(spec)} once there is a proxy`, async () => {
+      await using world = await aWorld(spec);
+      await reconcile(world);
+      const endpoints = { proxy: 'demo-proxy.shop.svc:3306' };
+      await world.setStatus(MYSQL_CLUSTERS, CLUSTER, { primary: 'demo-1', endpoints });
+      await reconcile(world);
+      assert.equal(texts(world).host, `demo-${service}.shop.svc`);
+    });
+
   it('appears only when the account can log in, which a missing table does not prevent', async () => {
     await using world = await aWorld();
     const problem = (code) => ({

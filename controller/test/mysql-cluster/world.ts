@@ -58,6 +58,8 @@ export class World extends AgentWorld {
   }
 
   operator: OperatorSettings = OPERATOR;
+  /** `revision` names the certificates that a pod has loaded. */
+  proxies: { name: string; revision: string | null }[] = [];
 
   async observe(): Promise<Observation> {
     const { readCached: read, members } = this;
@@ -67,6 +69,10 @@ export class World extends AgentWorld {
       client: this.client,
       operator: this.operator,
       now: () => this.nowMs,
+      proxyPods: {
+        of: () => this.proxies.map(({ name }) => read(PODS, { namespace: 'shop', name })),
+        revisionAt: async (host) => this.proxies.find(({ name }) => name === host).revision,
+      },
       backupsOf: () => this.all(BACKUPS),
     };
     const cluster = read(MYSQL_CLUSTERS, { namespace: 'shop', name: 'demo' });

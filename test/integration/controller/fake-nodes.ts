@@ -57,6 +57,7 @@ export class FakeNodes {
   readonly #plane: ControlPlane;
   readonly #namespace: string;
   readonly #node: string | null;
+  capabilities: readonly string[] | undefined;
   readonly #stop = new AbortController();
   readonly #agents = new Map<string, { readonly server: Server; readonly uid: string }>();
   readonly #addresses = new Map<string, string>();
@@ -96,7 +97,7 @@ export class FakeNodes {
   async #turn(): Promise<void> {
     const sets = await this.#get('/apis/apps/v1', 'statefulsets');
     for (const set of sets.items) await this.#keepPods(set);
-    const pods = await this.#get('/api/v1', 'pods');
+    const pods = await this.#get('/api/v1', `pods?labelSelector=${CLUSTER_LABEL}`);
     const there = new Map<string, Json>(pods.items.map((pod: Json) => [pod.metadata.name, pod]));
     for (const [name, { uid }] of [...this.#agents]) {
       if (there.get(name)?.metadata.uid === uid) continue;
@@ -263,7 +264,7 @@ export class FakeNodes {
       const voters = Array.from({ length: size }, (_, i) => `${cluster}-${i}`);
       const w = voters.length - this.#quorumOf(cluster);
       const fenced = this.fenced.has(name);
-      const report = reportOf(name, { ...log, voters, w });
+      const report = { capabilities: this.capabilities, ...reportOf(name, { ...log, voters, w }) };
       const id = this.rebuilt.get(name);
       const rebuild = id === undefined ? null : { id, state: 'done' };
       return { status: 200, body: { ...report, fenced, fencedByHand: fenced, rebuild } };

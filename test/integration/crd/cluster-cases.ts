@@ -296,6 +296,18 @@ const NEW: readonly ClusterCase[] = [
     refused: [{ field: 'spec.routing.service.type', message: '"ClusterIP"' }],
   },
   {
+    name: 'a proxy without pods',
+    good: { routing: { proxy: { enabled: true, replicas: 1, resources: { limits: { cpu: 1 } } } } },
+    bad: { routing: { proxy: { enabled: true, replicas: 0 } } },
+    refused: [{ field: 'spec.routing.proxy.replicas', message: '1' }],
+  },
+  {
+    name: 'a proxy with the label of a member',
+    good: { routing: { proxy: { labels: { team: 'shop' } } } },
+    bad: { routing: { proxy: { labels: { 'radondb.com/cluster': 'demo' } } } },
+    refused: [{ field: 'spec.routing.proxy.labels', message: 'set by the operator' }],
+  },
+  {
     name: "the operator's own labels and annotations",
     good: pod({ labels: { team: 'shop' }, annotations: { 'example.com/a': 'b' } }),
     bad: pod({

@@ -165,6 +165,7 @@ function whatMatters(cluster: KubeObject): unknown {
     binlogEndpoint: recordOf(binlog)['endpoint'],
     ...activeSiteOf(cluster),
     primary: recordOf(status)['primary'],
+    proxy: recordOf(recordOf(status)['endpoints'])['proxy'],
     // Pairing gives the cluster a key to share passwords with.
     link: recordOf(recordOf(status)['sites'])['link'],
     lead: recordOf(recordOf(status)['sites'])['lead'],

@@ -25,6 +25,7 @@ import type { Observation } from './observation.ts';
 import type { QuorumLoss } from './operations/quorum-loss.ts';
 import { bootstrapConditions } from './plan-bootstrap.ts';
 import type { PodFacts } from './pod-facts.ts';
+import { type ProxyStatus, proxyStatus } from './proxy/status.ts';
 import { memberSelector } from './resources/metadata.ts';
 import { describeStep, type RolloutStep } from './rollout.ts';
 import { failedAgentConditions } from './status/failed-agents.ts';
@@ -63,6 +64,8 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
   const previous = observation.cluster['status'] as MysqlClusterStatus | undefined;
   const at = (service: string) => `${service}.${metadata.namespace ?? 'default'}.svc:3306`;
   const cluster = declared(input);
+  const isNew = input.kept?.bootstrap === true || !previous?.epoch;
+  const proxy = proxyStatus(observation, input.cluster, isNew);
   const status = computeStatus({
     cluster,
     reports: observation.reports,
@@ -72,6 +75,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
     endpoints: {
       primary: at(primaryServiceName(metadata.name)),
       replicas: at(replicasServiceName(metadata.name)),
+      ...(proxy.endpoint && { proxy: proxy.endpoint }),
       ...(cluster.spec.binlog?.endpoint && { binlog: at(binlogServiceName(metadata.name)) }),
     },
     isMigrating: input.kept?.migrates === true,
@@ -97,7 +101,7 @@ export function computeClusterStatus(input: ClusterStatusInput): MysqlClusterSta
       ...Object.entries(memberSelector(metadata)).map(([key, value]) => `${key}=${value}`),
       `!${READER_LABEL}`,
     ].join(','),
-    conditions: conditions(input, status, archive.conditions),
+    conditions: conditions(input, status, archive.conditions, proxy),
   };
 }
 
@@ -123,6 +127,7 @@ function conditions(
   input: ClusterStatusInput,
   computed: MysqlClusterStatus,
   more: readonly Draft[],
+  proxy: ProxyStatus,
 ): Condition[] {
   const { observation } = input;
   const { restore, migration } = input.features.fields;
@@ -146,8 +151,10 @@ function conditions(
     ...input.features.conditions,
     ...notApplied(input),
     ...more,
+    ...(proxy.condition ? [proxy.condition] : []),
   ];
   for (const draft of changed) drafts.set(draft.type, draft);
+  if (proxy.notReady && drafts.get('Ready')?.status === 'True') drafts.set('Ready', proxy.notReady);
   return [...drafts.values()].map(({ type, status, reason, message }) => {
     const known = before?.find((condition) => condition.type === type);
     return {

@@ -13,6 +13,7 @@ const TYPES: readonly string[] = [
   T.autoscaling,
   T.maintenancePending,
   T.primaryPlaced,
+  T.proxyReady,
   SITE_CONDITIONS.backupsMatch,
   SITE_CONDITIONS.certificatesMatch,
 ];
@@ -20,7 +21,7 @@ const TYPES: readonly string[] = [
 export function registerConditionMetrics(registry: Registry, caches: Pick<Sources, 'of'>): void {
   new Gauge({
     name: 'radondb_automation_condition',
-    help: '1 for each condition of storage, autoscaling, maintenance, roles and sites, with its reason.',
+    help: '1 for each condition of storage, autoscaling, maintenance, roles, the proxy and sites, with its reason.',
     labelNames: ['namespace', 'cluster', 'mysql_cluster', 'condition', 'reason'],
     registers: [registry],
     collect() {

@@ -22,6 +22,15 @@ export interface SnapshotSource {
   readonly size: string;
 }
 
+export interface ProxyObservation {
+  /** Null: it does not exist. A text says why it cannot be read. */
+  readonly deployment: KubeObject | string | null;
+  /** Those that are not terminating. */
+  readonly pods: readonly KubeObject[];
+  /** By pod, the certificates that it has loaded. Null: no answer. Only while a CA changes. */
+  readonly revisions: ReadonlyMap<string, string | null>;
+}
+
 export interface Observation {
   readonly nowMs: number;
   /** RFC 3339. */
@@ -39,6 +48,8 @@ export interface Observation {
   readonly serverSource?: ServerSource;
   /** Only with `spec.ha.replaceLostMembers`: the members whose node is gone, or may be. */
   readonly nodes?: ReadonlyMap<string, NodeVerdict>;
+  /** Only with `spec.routing.proxy`, and never in a local cluster. */
+  readonly proxy?: ProxyObservation;
   /** The in-place Restores of this cluster. */
   readonly restores?: readonly Restore[];
   /** Only while `status.upgrade` is set. */

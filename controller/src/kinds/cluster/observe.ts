@@ -16,6 +16,7 @@ import {
   membersServiceName,
   possibleMembers,
   primaryServiceName,
+  proxyName,
   readersSetName,
   replicasServiceName,
   statefulSetName,
@@ -29,8 +30,10 @@ import type { StoredBackup } from '../stored-backups.ts';
 import { agentImageFor } from './agent-image.ts';
 import { observeMigration } from './migration/settings.ts';
 import type { Observation } from './observation.ts';
+import { observeProxy, type ProxyPods } from './proxy/observe.ts';
 import { backupPolicyName } from './resources/backup-network-policy.ts';
 import type { OperatorSettings } from './resources/model-of.ts';
+import { proxyPolicyName } from './resources/proxy.ts';
 import { observeBootstrap } from './restore/observe-bootstrap.ts';
 import { observeZones } from './roles/observe-zones.ts';
 import { observeNodes } from './storage/observe-nodes.ts';
@@ -51,6 +54,7 @@ export interface ObserveDeps {
   readonly client?: Pick<KubeReader, 'get' | 'list'>;
   readonly restoresOf?: (cluster: KubeObject) => readonly Restore[];
   readonly backupsOf?: (cluster: KubeObject) => readonly StoredBackup[];
+  readonly proxyPods?: ProxyPods;
   /** Unix milliseconds. */
   readonly now: () => number;
 }
@@ -73,6 +77,7 @@ export async function observe(
     ...(await observeBootstrap(deps, cluster, signal)),
     ...(await observeMigration(deps.client, cluster, signal)),
     ...(await observeServerSource(deps.client, { cluster, objects, nowMs }, signal)),
+    ...(await observeProxy(deps, { cluster, objects }, signal)),
     ...(await observeNodes(deps.client, { cluster, objects }, signal)),
     ...(await observeZones(deps.client, { cluster, objects, nowMs }, signal)),
   };
@@ -107,8 +112,8 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
     [resources.SERVICE_ACCOUNTS, [set]],
     [resources.ROLES, [set]],
     [resources.ROLE_BINDINGS, [set]],
-    [resources.POD_DISRUPTION_BUDGETS, [set]],
-    [resources.NETWORK_POLICIES, [set, backupPolicyName(name)]],
+    [resources.POD_DISRUPTION_BUDGETS, [set, proxyPolicyName(name)]],
+    [resources.NETWORK_POLICIES, [set, backupPolicyName(name), proxyPolicyName(name)]],
     [resources.STATEFUL_SETS, [set, readersSetName(name)]],
     [resources.CONFIG_MAPS, [configMapName(name), caBundleName(name)]],
     [
@@ -120,13 +125,18 @@ function objectsOf(read: ReadObject, cluster: KubeObject): ReadonlyMap<string, K
         anyServiceName,
         binlogServiceName,
         linkServiceName,
+        proxyName,
       ].map((of) => of(name)),
     ],
     [
       resources.SECRETS,
-      [internalSecretName, credentialsSecretName, tlsSecretName, authoritySecretName].map((of) =>
-        of(name),
-      ),
+      [
+        internalSecretName,
+        credentialsSecretName,
+        tlsSecretName,
+        authoritySecretName,
+        proxyName,
+      ].map((of) => of(name)),
     ],
     [resources.PODS, members],
     [resources.PERSISTENT_VOLUME_CLAIMS, members.map(claimName)],

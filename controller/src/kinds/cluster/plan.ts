@@ -34,6 +34,7 @@ import { planSecrets } from './plan-secrets.ts';
 import { planSites } from './plan-sites.ts';
 import { planVoters } from './plan-voters.ts';
 import { type PodFacts, podFacts } from './pod-facts.ts';
+import { planProxy } from './proxy/plan.ts';
 import { clusterConfig, dynamicConfig, haSettings } from './resources/config-map.ts';
 import { modelOf } from './resources/model-of.ts';
 import { AGENT_UPDATE, isCurrent, restartsOf } from './restart-causes.ts';
@@ -116,6 +117,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     planRestore(planBootstrap(observation, cluster, kept), rollout),
     tlsStatus(observation, inForce, tls),
     siteGaps(observation, cluster),
+    planProxy(observation, inForce, tls),
   ]);
   const status = computeClusterStatus({
     ...{ observation, cluster, kept, problems: all, isPaused, quorumLoss },

@@ -1,6 +1,7 @@
-import { authoritySecretName, TLS_FILES, tlsSecretName } from '@radondb/api';
+import { authoritySecretName, proxyTlsFiles, TLS_FILES, tlsSecretName } from '@radondb/api';
 import { type SecretTexts, secretTexts } from '@radondb/kube/clusters';
 import { STATE_KEYS } from '../../certificates/certificates.ts';
+import { contentDigest } from '../../content-digest.ts';
 import type { Observation } from './observation.ts';
 import { podFacts } from './pod-facts.ts';
 
@@ -8,7 +9,7 @@ import { podFacts } from './pod-facts.ts';
 export interface TlsState {
   /** Empty while the Secret does not exist. */
   readonly authority: SecretTexts;
-  /** Members that have not loaded the current certificates, or do not answer. */
+  /** Members and proxy pods that have not loaded the current certificates, or do not answer. */
   readonly behind: readonly string[];
   /** Members whose agent is too old to reload certificates or to apply `spec.tls`. */
   readonly unable: readonly string[];
@@ -32,8 +33,24 @@ export function tlsStateOf(observation: Observation, members: readonly string[])
   );
   return {
     authority,
-    behind: behind.map(({ name }) => name),
+    behind: [...behind.map(({ name }) => name), ...proxiesBehind(observation)],
     unable: unable.map(({ name }) => name),
     outdated: outdated.map(({ name }) => name),
   };
+}
+
+/** What the Secret `NAME-proxy` should hold. Null until the proxy's certificate is issued. */
+export function proxySecretTexts(observation: Observation): SecretTexts | null {
+  const { name } = observation.cluster.metadata;
+  const files = proxyTlsFiles(
+    secretTexts(observation, authoritySecretName(name)) ?? {},
+    secretTexts(observation, tlsSecretName(name)) ?? {},
+  );
+  return files && { ...files, [TLS_FILES.revision]: contentDigest(files) };
+}
+
+function proxiesBehind(observation: Observation): readonly string[] {
+  return [...(observation.proxy?.revisions ?? [])]
+    .filter(([, loaded]) => loaded !== proxySecretTexts(observation)?.[TLS_FILES.revision])
+    .map(([pod]) => pod);
 }

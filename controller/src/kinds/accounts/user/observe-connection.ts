@@ -7,10 +7,12 @@ import {
   defaultConnectionSecretName,
   internalSecretName,
   primaryServiceName,
+  proxyName,
+  recordOf,
   tlsSecretName,
 } from '@radondb/api';
 import { isNotFound, type KubeReader, unless } from '@radondb/kube';
-import { SECRETS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, SECRETS } from '@radondb/kube/resources';
 import type { ReadObject } from '../../cluster/observe.ts';
 import type { OperatorSettings } from '../../cluster/resources/model-of.ts';
 import {
@@ -75,11 +77,15 @@ function clusterSecret(
 }
 
 async function endpointOf(
-  { operator }: ObserveConnectionDeps,
-  { spec: { clusterRef, hosts } }: CompleteMysqlUser,
+  { operator, read }: ObserveConnectionDeps,
+  { spec: { clusterRef, hosts, tls } }: CompleteMysqlUser,
 ): Promise<Endpoint | null> {
   if (operator?.localEndpoint !== undefined) return await operator.localEndpoint(clusterRef);
+  const { endpoints } = recordOf(read(MYSQL_CLUSTERS, clusterRef)?.['status']);
+  // The proxy Deployment terminates TLS, so mysqld would not see a client's certificate.
+  const isServed = recordOf(endpoints)['proxy'] !== undefined && tls.require !== 'x509';
+  const proxy = isServed ? proxyName : anyServiceName;
   // Connection pools recover by themselves behind the proxy, but it hides the client's address.
-  const service = hosts.includes('%') ? anyServiceName : primaryServiceName;
+  const service = hosts.includes('%') ? proxy : primaryServiceName;
   return { host: `${service(clusterRef.name)}.${clusterRef.namespace}.svc`, port: 3306 };
 }

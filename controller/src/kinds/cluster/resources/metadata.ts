@@ -7,6 +7,7 @@ import {
   FIRST_DEFAULTS_VERSION,
   MYSQL_CLUSTER_KIND,
   OPERATION_ANNOTATIONS,
+  PROXY_OF_LABEL,
   READER_LABEL,
 } from '@radondb/api';
 import {
@@ -62,6 +63,11 @@ export function memberSelector({ name }: Pick<ClusterModel, 'name'>): Record<str
   return { 'app.kubernetes.io/name': 'mysql', [CLUSTER_LABEL]: name };
 }
 
+/** No selector of the members matches these. */
+export function proxySelector({ name }: Pick<ClusterModel, 'name'>): Record<string, string> {
+  return { 'app.kubernetes.io/name': 'mysql-proxy', [PROXY_OF_LABEL]: name };
+}
+
 /** The voters alone: of readers any number may be away. */
 export function voterSelector(model: Pick<ClusterModel, 'name'>) {
   return {
@@ -84,6 +90,8 @@ export function objectOf(options: {
   readonly annotations?: Readonly<Record<string, string>>;
   /** It stays when the MysqlCluster goes. */
   readonly outlives?: boolean;
+  /** Default: the MysqlCluster. */
+  readonly owner?: OwnerReference;
   readonly fields: Readonly<Record<string, unknown>>;
 }): DesiredObject {
   const { resource, model, name, annotations = {}, outlives = false, fields } = options;
@@ -95,7 +103,7 @@ export function objectOf(options: {
       namespace: model.namespace,
       labels: { ...options.labels, ...clusterLabels(model.name) },
       annotations,
-      ...(outlives ? {} : { ownerReferences: [ownerReference(model)] }),
+      ...(outlives ? {} : { ownerReferences: [options.owner ?? ownerReference(model)] }),
     },
     ...fields,
   };

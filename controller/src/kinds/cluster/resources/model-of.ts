@@ -173,7 +173,7 @@ function serverIdBase(clusterId: string): number {
   return Math.max(256, (digest.readUInt32BE(0) & 0xff_ff_ff_00) >>> 0);
 }
 
-function resourcesOf({
+export function resourcesOf({
   requests,
   limits,
 }: CompleteMysqlCluster['spec']['mysql']['resources']): ContainerResources {

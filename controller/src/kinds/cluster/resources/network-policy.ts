@@ -9,8 +9,9 @@ import { BINLOG_PORT, RELAY_PORT } from '@radondb/api/agent-protocol';
 import { EXPORTER_PORT } from '@radondb/api/v1';
 import { NETWORK_POLICIES } from '@radondb/kube/resources';
 import { backupPodLabels } from './backup-network-policy.ts';
-import { memberSelector, objectOf } from './metadata.ts';
+import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
+import { proxyPolicyName } from './proxy.ts';
 
 /** Label of the controller's pods. */
 export const CONTROLLER_LABELS = Object.freeze({ 'app.kubernetes.io/name': 'radondb-controller' });
@@ -35,9 +36,13 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
   const sidecars = (model.pod.sidecars ?? [])
     .flatMap(({ ports = [] }) => ports)
     .map(({ protocol = 'TCP', containerPort }) => ({ protocol, port: containerPort }));
+  const proxies = model.routing.proxy?.enabled
+    ? [{ podSelector: { matchLabels: proxySelector(model) } }]
+    : [];
   const internal = [
     { from: [members], ports: [...portsOf('raft'), tcp(RELAY_PORT)] },
     { from: [members, controllerPeer(model), ...jobs], ports: portsOf('api') },
+    ...rule(proxies, [...portsOf('mysql', 'api'), tcp(RELAY_PORT)]),
     // The other site's address is not known in advance. The port requires a client certificate.
     ...rule(spec?.sites, sites ? [tcp(LINK_PORT)] : []),
   ];
@@ -59,6 +64,22 @@ export function networkPolicy(model: ClusterModel): DesiredObject {
     model,
     name: statefulSetName(model.name),
     fields: { spec: { podSelector: members.podSelector, policyTypes: ['Ingress'], ingress } },
+  });
+}
+
+/** The controller asks the metrics port which certificates a proxy has loaded. */
+export function proxyNetworkPolicy(model: ClusterModel): DesiredObject {
+  const { networkPolicy: spec } = model;
+  const ingress = [
+    ...rule(spec && (spec.clients ?? []), portsOf('primaryProxy', 'replicasProxy')),
+    ...rule(spec && [controllerPeer(model), ...(spec.metrics ?? [])], portsOf('metrics')),
+  ];
+  const podSelector = { matchLabels: proxySelector(model) };
+  return objectOf({
+    resource: NETWORK_POLICIES,
+    model,
+    name: proxyPolicyName(model.name),
+    fields: { spec: { podSelector, policyTypes: ['Ingress'], ingress } },
   });
 }
 

@@ -6,7 +6,12 @@ import { configMap } from './config-map.ts';
 import { linkService } from './link.ts';
 import { membersService } from './members-service.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
-import { controllerPeer, hasNetworkPolicy, networkPolicy } from './network-policy.ts';
+import {
+  controllerPeer,
+  hasNetworkPolicy,
+  networkPolicy,
+  proxyNetworkPolicy,
+} from './network-policy.ts';
 import { podDisruptionBudget } from './pod-disruption-budget.ts';
 import { primaryService } from './primary-service.ts';
 import { replicasService } from './replicas-service.ts';
@@ -38,5 +43,6 @@ export function desiredObjects(model: ClusterModel): readonly DesiredObject[] {
 function networkPolicies(model: ClusterModel): readonly DesiredObject[] {
   if (!hasNetworkPolicy(model)) return [];
   const ofJobs = model.backup ? [backupNetworkPolicy(model, controllerPeer(model))] : [];
-  return [networkPolicy(model), ...ofJobs];
+  const ofProxy = model.routing.proxy?.enabled ? [proxyNetworkPolicy(model)] : [];
+  return [networkPolicy(model), ...ofJobs, ...ofProxy];
 }

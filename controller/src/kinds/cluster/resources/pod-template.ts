@@ -17,7 +17,7 @@ import { withExporter } from './exporter.ts';
 import { initSqlPodParts } from './init-sql.ts';
 import { linkPodParts } from './link.ts';
 import { RESTART_ANNOTATION, readerSelector, voterSelector } from './metadata.ts';
-import type { ClusterModel, ContainerResources } from './model.ts';
+import type { Amounts, ClusterModel, ContainerResources } from './model.ts';
 import { affinityOf, initResourcesOf, meshMetadata } from './platform-defaults.ts';
 import { podSecurity, withPodSettings } from './pod-settings.ts';
 import { storeAccess } from './store-access.ts';
@@ -227,8 +227,10 @@ function mysql(model: ClusterModel, resources: ContainerResources) {
  */
 const REQUESTS = { cpu: '250m', memory: '512Mi' } as const;
 
-export function withRequests({ requests, limits }: ClusterModel['resources']) {
-  const { cpu, memory } = REQUESTS;
+export function withRequests(
+  { requests, limits }: ClusterModel['resources'],
+  { cpu, memory }: Required<Amounts> = REQUESTS,
+) {
   const asked = {
     ...(limits.cpu === undefined ? { cpu } : {}),
     ...(limits.memory === undefined ? { memory } : {}),
@@ -244,7 +246,7 @@ export function withRequests({ requests, limits }: ClusterModel['resources']) {
  * Live: the agent's process answers, whatever its mysqld does; a replica, a cloning or a fenced member is never killed for that.
  * Ready: clients may be sent here. Probes only read (I9).
  */
-function probes() {
+export function probes() {
   const httpGet = (path: string) => ({ httpGet: { path, port: MEMBER_PORTS.metrics } });
   return {
     startupProbe: {
@@ -302,6 +304,6 @@ function spread(model: ClusterModel, labelSelector: Part['selector']) {
 }
 
 /** `primaryProxy` → `primary-proxy`: names of ports are labels of at most 15 characters. */
-function portName(name: string): string {
+export function portName(name: string): string {
   return name.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
 }

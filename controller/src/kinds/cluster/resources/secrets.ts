@@ -8,6 +8,7 @@ import {
   internalSecretName,
   OPERATION_ANNOTATIONS,
   primaryServiceName,
+  proxyName,
   replicasServiceName,
   tlsSecretName,
 } from '@radondb/api';
@@ -36,17 +37,20 @@ export function credentialsSecret(
     readonly password: string;
     readonly database: string;
     readonly rotation: string;
+    /** Of the existing Secret. */
+    readonly host?: string;
   },
 ): DesiredObject {
   const { rotation, ...account } = credentials;
   const at = (service: string) => `${service}.${model.namespace}.svc`;
+  const proxy = at(proxyName(model.name));
   const annotations = rotation === '' ? {} : { [ROTATE_ANNOTATION]: rotation };
   return secret(
     model,
     credentialsSecretName(model.name),
     {
       ...account,
-      host: at(primaryServiceName(model.name)),
+      host: account.host === proxy ? proxy : at(primaryServiceName(model.name)),
       'replicas-host': at(replicasServiceName(model.name)),
       port: '3306',
     },

@@ -4,7 +4,7 @@ import { MEMBER_PORTS, type MemberPortName } from '@radondb/api';
 import { BINLOG_PORT } from '@radondb/api/agent-protocol';
 import { type ClientService, serviceSettings } from '@radondb/api/v1';
 import { SERVICES } from '@radondb/kube/resources';
-import { memberSelector, objectOf } from './metadata.ts';
+import { memberSelector, objectOf, proxySelector } from './metadata.ts';
 import type { ClusterModel, DesiredObject } from './model.ts';
 
 export interface ServicePort {
@@ -17,7 +17,7 @@ export interface ServicePort {
 }
 
 export function clientService(
-  model: ClusterModel,
+  model: Pick<ClusterModel, 'name' | 'namespace' | 'uid' | 'routing'>,
   options: {
     readonly service: ClientService;
     readonly name: string;
@@ -43,7 +43,10 @@ export function clientService(
         ...(isExternal && externalTrafficPolicy && { externalTrafficPolicy }),
         ...(isBalanced && loadBalancerSourceRanges && { loadBalancerSourceRanges }),
         ...(isBalanced && loadBalancerClass && { loadBalancerClass }),
-        selector: { ...memberSelector(model), ...options.selector },
+        selector: {
+          ...(options.service === 'proxy' ? proxySelector : memberSelector)(model),
+          ...options.selector,
+        },
         ports: options.ports.map((port) => ({
           ...servicePort(port),
           ...(nodePort && port.port === 3306 && { nodePort }),

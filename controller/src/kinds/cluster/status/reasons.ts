@@ -20,6 +20,8 @@ export const CONTROLLER_CONDITIONS = Object.freeze({
   autoscaling: 'Autoscaling',
   /** No client can write. Absent until spec.readOnly has been true. */
   readOnly: 'ReadOnly',
+  /** All pods of spec.routing.proxy serve clients. */
+  proxyReady: 'ProxyReady',
 });
 
 export const CONTROLLER_REASONS = Object.freeze({
@@ -93,6 +95,11 @@ export const CONTROLLER_REASONS = Object.freeze({
   readOnlyEnding: 'ReadOnlyEnding',
   readOnlyReplicating: 'StillReplicating',
   readWrite: 'ReadWrite',
+  /** ProxyReady. ProxyUnavailable is also a reason of Ready. */
+  proxyAvailable: 'ProxyAvailable',
+  proxyDegraded: 'ProxyDegraded',
+  proxyUnavailable: 'ProxyUnavailable',
+  proxyNotManaged: 'ProxyNotManaged',
   /** SiteBackupsMatch. */
   siteHasNoBackups: 'SiteHasNoBackups',
   peerHasNoBackups: 'PeerHasNoBackups',

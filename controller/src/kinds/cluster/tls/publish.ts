@@ -7,6 +7,7 @@ import {
   clientBundle,
   credentialsSecretName,
   primaryServiceName,
+  proxyName,
   TLS_FILES,
   tlsSecretName,
 } from '@radondb/api';
@@ -20,12 +21,13 @@ import { covers } from '../resources/covers.ts';
 import { APPLIED_ANNOTATION, objectOf } from '../resources/metadata.ts';
 import type { DesiredObject } from '../resources/model.ts';
 import type { SecretOwner } from '../resources/secrets.ts';
+import { storedStatus } from '../status/part.ts';
 import type { TlsState } from '../tls-state.ts';
 import { storedSettings, type TlsSettings } from './settings.ts';
 import { CERTIFICATES } from './source.ts';
 
 /** A change of a pod makes the kubelet refresh its volumes at once instead of within a minute. */
-const REFRESH_ANNOTATION = 'radondb.com/tls-revision';
+export const REFRESH_ANNOTATION = 'radondb.com/tls-revision';
 
 export function planPublication(
   observation: Observation,
@@ -65,7 +67,7 @@ export function planPublication(
   ];
 }
 
-function publish(desired: DesiredObject, found: KubeObject | null | undefined): Action[] {
+export function publish(desired: DesiredObject, found: KubeObject | null | undefined): Action[] {
   const applied = desired.object.metadata.annotations?.[APPLIED_ANNOTATION];
   const isSame =
     found?.metadata.annotations?.[APPLIED_ANNOTATION] === applied && covers(found, desired.object);
@@ -80,7 +82,14 @@ function completeCredentials(
 ): Action[] {
   const name = credentialsSecretName(cluster);
   const found = secretTexts(observation, name);
-  const wanted = { 'any-host': `${anyServiceName(cluster)}.${namespace}.svc`, ...bundle };
+  const at = (nameOf: (cluster: string) => string): string => `${nameOf(cluster)}.${namespace}.svc`;
+  const hasProxy = storedStatus(observation).endpoints?.proxy !== undefined;
+  const isOurHost = [primaryServiceName, proxyName].some((it) => found?.['host'] === at(it));
+  const wanted = {
+    ...(isOurHost && { host: at(hasProxy ? proxyName : primaryServiceName) }),
+    'any-host': at(hasProxy ? proxyName : anyServiceName),
+    ...bundle,
+  };
   const isImmutable = observation.objects.get(objectKey('Secret', name))?.['immutable'] === true;
   if (found === null || isImmutable || covers(found, wanted)) return [];
   const data = Object.fromEntries(

@@ -1,0 +1,169 @@
+/**
+ * The objects of `spec.routing.proxy`. The Service owns the others, so Kubernetes deletes them with
+ * it, and the controller needs no right to delete Secrets.
+ */
+import {
+  CLUSTER_CONFIG_FILE,
+  configMapName,
+  credentialsSecretName,
+  MEMBER_PORTS,
+  proxyName,
+} from '@radondb/api';
+import type { OwnerReference } from '@radondb/kube';
+import type { SecretTexts } from '@radondb/kube/clusters';
+import { DEPLOYMENTS, POD_DISRUPTION_BUDGETS, SECRETS } from '@radondb/kube/resources';
+import { PROXY_PORTS } from './any-service.ts';
+import { objectOf, proxySelector } from './metadata.ts';
+import type { ClusterModel, DesiredObject } from './model.ts';
+import { resourcesOf } from './model-of.ts';
+import { OUTSIDE_MESH } from './platform-defaults.ts';
+import { podSecurity, withPullSettings } from './pod-settings.ts';
+import {
+  PAYLOAD,
+  portName,
+  probes,
+  RESTRICTED,
+  SECRET_MODE,
+  withRequests,
+} from './pod-template.ts';
+import { clientService } from './service.ts';
+
+type Named = Pick<ClusterModel, 'name' | 'namespace' | 'uid'>;
+
+/** It has nothing of the members, mysqld or the certificates, which must not restart a proxy. */
+export interface ProxyModel extends Named, Pick<ClusterModel, 'routing' | 'pod'> {
+  readonly image: string;
+  readonly replicas: number;
+}
+
+const MOUNTS = '/etc/radondb';
+const REQUESTS = { cpu: '100m', memory: '128Mi' };
+/** The program waits 5 s for the Service and 20 s for transactions. */
+const STOP_SECONDS = 30;
+
+/** Of the network policy and the disruption budget. Another cluster could be named NAME-proxy. */
+export function proxyPolicyName(cluster: string): string {
+  return `${cluster}.proxy`;
+}
+
+export function proxyService(model: ProxyModel): DesiredObject {
+  return clientService(model, {
+    service: 'proxy',
+    name: proxyName(model.name),
+    ports: PROXY_PORTS,
+  });
+}
+
+export function proxySecret(
+  model: Named,
+  owner: OwnerReference,
+  files: SecretTexts,
+): DesiredObject {
+  const data = Object.fromEntries(
+    Object.entries(files).map(([key, text]) => [key, Buffer.from(text).toString('base64')]),
+  );
+  const fields = { type: 'Opaque', data };
+  return objectOf({ resource: SECRETS, model, owner, name: proxyName(model.name), fields });
+}
+
+export function proxyBudget(model: Named, owner: OwnerReference): DesiredObject {
+  const spec = {
+    maxUnavailable: 1,
+    selector: { matchLabels: proxySelector(model) },
+    // While the members are down, no proxy is ready. That must not block the drain of a node.
+    unhealthyPodEvictionPolicy: 'AlwaysAllow',
+  };
+  const name = proxyPolicyName(model.name);
+  return objectOf({ resource: POD_DISRUPTION_BUDGETS, model, owner, name, fields: { spec } });
+}
+
+export function proxyDeployment(model: ProxyModel, owner: OwnerReference): DesiredObject {
+  // The members' own labels stay off, because users select members by them.
+  const labels = {
+    ...OUTSIDE_MESH.labels,
+    ...model.routing.proxy?.labels,
+    'app.kubernetes.io/managed-by': 'radondb-mysql',
+    ...proxySelector(model),
+  };
+  const spec = {
+    replicas: model.replicas,
+    revisionHistoryLimit: 2,
+    strategy: { type: 'RollingUpdate', rollingUpdate: { maxUnavailable: 0, maxSurge: 1 } },
+    selector: { matchLabels: proxySelector(model) },
+    template: {
+      metadata: { labels, annotations: OUTSIDE_MESH.annotations },
+      spec: withPullSettings(podSpec(model), model.pod),
+    },
+  };
+  const name = proxyName(model.name);
+  return objectOf({ resource: DEPLOYMENTS, model, owner, name, fields: { spec } });
+}
+
+function podSpec(model: ProxyModel) {
+  const { name, pod } = model;
+  const defaultMode = SECRET_MODE;
+  const volumes = [
+    {
+      name: 'config',
+      // The ConfigMap can also hold spec.initSql.
+      configMap: {
+        name: configMapName(name),
+        defaultMode,
+        items: [{ key: CLUSTER_CONFIG_FILE, path: CLUSTER_CONFIG_FILE }],
+      },
+    },
+    { name: 'tls', secret: { secretName: proxyName(name), defaultMode } },
+    { name: 'credentials', secret: { secretName: credentialsSecretName(name), defaultMode } },
+  ];
+  const resources = resourcesOf({ requests: {}, limits: {}, ...model.routing.proxy?.resources });
+  const container = {
+    name: 'proxy',
+    image: model.image,
+    command: [
+      `${PAYLOAD}/node`,
+      `${PAYLOAD}/proxy.mjs`,
+      `--cluster=${name}`,
+      `--namespace=${model.namespace}`,
+      `--mounts=${MOUNTS}`,
+    ],
+    ports: (['primaryProxy', 'replicasProxy', 'metrics'] as const).map((port) => ({
+      name: portName(port),
+      containerPort: MEMBER_PORTS[port],
+      protocol: 'TCP',
+    })),
+    resources: withRequests(resources, REQUESTS),
+    ...probes(),
+    securityContext: RESTRICTED,
+    volumeMounts: volumes.map((it) => ({
+      name: it.name,
+      mountPath: `${MOUNTS}/${it.name}`,
+      readOnly: true,
+    })),
+  };
+  return {
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: STOP_SECONDS,
+    securityContext: podSecurity(pod),
+    containers: [container],
+    volumes,
+    affinity: affinity(model),
+    ...(Object.keys(pod.nodeSelector).length > 0 && { nodeSelector: pod.nodeSelector }),
+    ...(pod.tolerations.length > 0 && { tolerations: pod.tolerations }),
+    ...(pod.priorityClassName && { priorityClassName: pod.priorityClassName }),
+  };
+}
+
+/** Unlike spread constraints, anti-affinity also works on nodes without a zone label. */
+function affinity(model: ProxyModel) {
+  const { nodeAffinity } = model.pod.affinity ?? {};
+  const labelSelector = { matchLabels: proxySelector(model) };
+  const apart = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
+    weight: 100,
+    podAffinityTerm: { topologyKey, labelSelector },
+  }));
+  return {
+    ...(nodeAffinity && { nodeAffinity }),
+    podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: apart },
+  };
+}
