@@ -2,7 +2,8 @@
  * Each client inserts the rows (ID, 1), (ID, 2), ... five times a second and never retries one.
  * The programs in other languages read their clients from the variable CLIENTS, one per line with
  * the tab-separated fields id, settings, port, user and password. They print `ID ok N` or
- * `ID error MESSAGE`, also separated by tabs.
+ * `ID error MESSAGE`, also separated by tabs. With the settings `transactions`, each insert is in a
+ * transaction, TLS is verified, and a second connection counts as an error.
  */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -24,6 +25,8 @@ export interface Run {
   readonly caFile: string;
   readonly trustStore: string;
   readonly mysql: { readonly file: string; readonly args: readonly string[] };
+  /** DB_HOST and JDBC_URL replace localhost. */
+  readonly env?: NodeJS.ProcessEnv;
   readonly signal: AbortSignal;
   report(id: number, outcome: string, text: string): void;
 }
@@ -32,31 +35,64 @@ const HERE = import.meta.dirname;
 const BUILD = join(HERE, '../../.build/drivers');
 const PACE_MS = 200;
 
-/** Downloads the pinned drivers and compiles the programs. */
-export function build(): void {
-  const run = (folder: string, file: string, ...args: string[]) =>
-    execFileSync(file, args, { cwd: join(HERE, folder), stdio: ['ignore', 2, 2] });
+const runIn = (folder: string, file: string, ...args: string[]) =>
+  execFileSync(file, args, { cwd: join(HERE, folder), stdio: ['ignore', 2, 2] });
+
+export function buildJava(): void {
   const copy = 'org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies';
   if (!existsSync(`${BUILD}/java`))
-    run('java', 'mvn', '-q', copy, `-DoutputDirectory=${BUILD}/java`);
-  run('java', 'javac', '-cp', `${BUILD}/java/*`, '-d', `${BUILD}/java`, 'Writer.java');
-  if (!existsSync(`${BUILD}/python`))
-    run('python', 'pip', 'install', '-q', '--target', `${BUILD}/python`, '-r', 'requirements.txt');
-  run('go', 'go', 'build', '-buildvcs=false', '-o', `${BUILD}/go-writer`, '.');
+    runIn('java', 'mvn', '-q', copy, `-DoutputDirectory=${BUILD}/java`);
+  runIn(
+    'java',
+    'javac',
+    '-cp',
+    `${BUILD}/java/*`,
+    '-d',
+    `${BUILD}/java`,
+    'Writer.java',
+    'Cancel.java',
+  );
 }
 
-const program =
+/** Downloads the pinned drivers and compiles the programs. */
+export function build(): void {
+  buildJava();
+  if (!existsSync(`${BUILD}/python`))
+    runIn(
+      'python',
+      'pip',
+      'install',
+      '-q',
+      '--target',
+      `${BUILD}/python`,
+      '-r',
+      'requirements.txt',
+    );
+  runIn('go', 'go', 'build', '-buildvcs=false', '-o', `${BUILD}/go-writer`, '.');
+}
+
+export const program =
   (file: string, ...args: string[]) =>
-  (clients: readonly Client[], { caFile, trustStore, signal, report }: Run): void => {
+  (clients: readonly Client[], run: Omit<Run, 'mysql'>): void => {
+    const { caFile, trustStore, signal, report } = run;
     const lines = clients.map((it) => [it.id, it.settings, it.port, it.user, it.password]);
     const env = {
       ...process.env,
+      DB_HOST: 'localhost',
+      ...run.env,
       CLIENTS: lines.map((fields) => fields.join('\t')).join('\n'),
       CA_FILE: caFile,
       TRUST_STORE: trustStore,
       PYTHONPATH: `${BUILD}/python`,
     };
-    const child = spawn(file, args, { env, stdio: ['ignore', 'pipe', 'inherit'] });
+    const child = spawn('setpriv', ['--pdeathsig', 'KILL', file, ...args], {
+      env,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    child.on('close', (code, killedBy) => {
+      if (signal.aborted) return;
+      for (const { id } of clients) report(id, 'error', `${file} exited with ${code ?? killedBy}`);
+    });
     signal.addEventListener('abort', () => child.kill());
     createInterface(child.stdout).on('line', (line) => {
       const [id, outcome = '', text = ''] = line.split('\t');
@@ -136,7 +172,7 @@ const each =
     for (const client of clients) void write(client, run);
   };
 
-const JAVA = [
+export const JAVA = [
   '-XX:TieredStopAtLevel=1',
   '-XX:+UseSerialGC',
   '-cp',

@@ -2,6 +2,7 @@
 package main
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"database/sql"
@@ -15,9 +16,10 @@ import (
 )
 
 var settings = map[string]string{
-	"default":     "",
-	"interpolate": "interpolateParams=true",
-	"recommended": "tls=cluster&rejectReadOnly=true&timeout=2s&readTimeout=5s&writeTimeout=5s",
+	"default":      "",
+	"interpolate":  "interpolateParams=true",
+	"transactions": "tls=cluster",
+	"recommended":  "tls=cluster&rejectReadOnly=true&timeout=2s&readTimeout=5s&writeTimeout=5s",
 }
 
 func main() {
@@ -32,19 +34,46 @@ func main() {
 	}
 	for _, line := range strings.Split(os.Getenv("CLIENTS"), "\n") {
 		client := strings.Split(line, "\t")
-		dsn := fmt.Sprintf("%s:%s@tcp(localhost:%s)/app?%s", client[3], client[4], client[2], settings[client[1]])
+		dsn := fmt.Sprintf("%s:%s@tcp(%s:%s)/app?%s", client[3], client[4], os.Getenv("DB_HOST"), client[2], settings[client[1]])
 		db, err := sql.Open("mysql", dsn)
 		if err != nil {
 			log.Fatal(err)
 		}
-		go write(client[0], db)
+		insert := "INSERT INTO w VALUES (" + client[0] + ", ?)"
+		if client[1] == "transactions" {
+			go write(client[0], inTransactions(db, insert))
+			continue
+		}
+		go write(client[0], func(n int) error {
+			_, err := db.Exec(insert, n)
+			return err
+		})
 	}
 	select {}
 }
 
-func write(id string, db *sql.DB) {
+// It holds one connection, because the pool would silently retry on another.
+func inTransactions(db *sql.DB, insert string) func(int) error {
+	connection, refusal := db.Conn(context.Background())
+	return func(n int) error {
+		if refusal != nil {
+			return refusal
+		}
+		tx, err := connection.BeginTx(context.Background(), nil)
+		if err != nil {
+			return err
+		}
+		defer tx.Rollback()
+		if _, err := tx.Exec(insert, n); err != nil {
+			return err
+		}
+		return tx.Commit()
+	}
+}
+
+func write(id string, insert func(int) error) {
 	for n := 1; ; n++ {
-		if _, err := db.Exec("INSERT INTO w VALUES ("+id+", ?)", n); err != nil {
+		if err := insert(n); err != nil {
 			fmt.Printf("%s\terror\t%v\n", id, err)
 		} else {
 			fmt.Printf("%s\tok\t%d\n", id, n)
