@@ -33,6 +33,7 @@ import { NODE_SCENARIOS } from './scenarios/nodes.ts';
 import { IMAGES, OPERATOR_SCENARIOS, UPGRADE_SCENARIOS } from './scenarios/operator.ts';
 import { POLICY_SCENARIOS } from './scenarios/policies.ts';
 import { PROCESS_SCENARIOS } from './scenarios/processes.ts';
+import { PROXY_SCENARIOS } from './scenarios/proxy.ts';
 import { ROLE_SCENARIOS } from './scenarios/roles.ts';
 import { SITE_SCENARIOS } from './scenarios/sites.ts';
 import { STORAGE_SCENARIOS } from './scenarios/storage.ts';
@@ -43,6 +44,7 @@ const USAGE = `npm run test:e2e -- [--short] [--logs] [--times N] [--from REVISI
 const SCENARIOS: readonly Scenario[] = [
   // First, so that their own cluster is gone before the shared one starts.
   ...TLS_SCENARIOS,
+  ...PROXY_SCENARIOS,
   ...LOG_SCENARIOS,
   ...HOST_SCENARIOS,
   ...BINLOG_SCENARIOS,
@@ -123,11 +125,14 @@ async function main(): Promise<number> {
     ...(await findPrograms(process.env)),
     ...(hasPolicies && { kubeRouter: await findKubeRouter(process.env) }),
   };
-  const { images, previous, start } = await enterOwnMachine(async () => ({
-    start: earlier.start,
-    images: await prepareImages(),
-    previous: from === undefined ? null : await previousVersion(from),
-  }));
+  const { images, previous, start } = await enterOwnMachine(async () => {
+    for (const scenario of needed.flat()) scenario.prepare?.();
+    return {
+      start: earlier.start,
+      images: await prepareImages(),
+      previous: from === undefined ? null : await previousVersion(from),
+    };
+  });
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const)
     process.once(name, () => stop.abort(new Error(`${name} was received`)));

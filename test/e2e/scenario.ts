@@ -40,6 +40,8 @@ export interface Scenario {
   readonly wholeWithinMs?: number;
   /** It plays on a cluster of its own, in a namespace with this quota. Its clients use TLS. */
   readonly cluster?: { readonly spec: object; readonly quota: readonly string[] };
+  /** Downloads what it needs. The scenario itself runs without the machine's network. */
+  prepare?(): void;
   /** If it is the first on the shared cluster, it creates that with the spec that it needs. */
   create?(nodes: NodeCluster, create: (spec: object) => Promise<void>): Promise<void>;
   act(stage: Stage): Promise<void>;
