@@ -1,11 +1,11 @@
 /** The proxy that terminates TLS, or a plain relay that does the same, in a process of its own. */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
-import type { TlsMaterial } from '@radondb/agent-client';
-import type { Route } from '@radondb/api';
-import type { InspectSessionsAnswer } from '@radondb/api/agent-protocol';
-import { createProxy, RouteTable, type Termination } from '@radondb/proxy';
-import { acceptTls, readPacket, send, serverContext, startTls } from '@radondb/proxy/protocol';
+import type { TlsMaterial } from '../../agent-client/src/index.ts';
+import type { Route } from '../../api/src/index.ts';
+import type { InspectSessionsAnswer } from '../../api/src/agent-protocol.ts';
+import { createProxy, RouteTable, type Termination } from '../../proxy/src/index.ts';
+import { acceptTls, readPacket, send, serverContext, startTls } from '../../proxy/src/protocol/index.ts';
 
 const HOST = '127.0.0.1';
 

@@ -66,8 +66,8 @@ const CLOSED = [
 ];
 
 const pair = new ProxiedPair();
-let proxy;
-let login;
+let proxy = null;
+let login = null;
 
 const aClient = (options = {}) => pair.connect(proxy, { ...login, ...options });
 const run = async (statement, ...values) => (await statement.execute(values))[0][0].value;

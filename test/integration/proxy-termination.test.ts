@@ -25,8 +25,8 @@ const found = await findRealMysqld();
 const skip = 'reason' in found ? found.reason : false;
 
 const pair = new ProxiedPair();
-let proxy;
-let ssl;
+let proxy = null;
+let ssl = null;
 
 const aProxy = (options = {}, changes = {}) =>
   pair.proxy({ termination: () => ({ ...pair.termination, ...changes }), ...options });
