@@ -54,6 +54,7 @@ const KEPT = [
 
 const CLOSED = [
   ['UserVariable', 'SET @mine = 1'],
+  ['UserVariable', "SET @mine = ''"],
   ['UserVariable', 'SELECT @mine := 1'],
   ['TemporaryTable', 'CREATE TEMPORARY TABLE mine (id INT)'],
   ['TemporaryTable', `${' '.repeat(5_000)}CREATE TEMPORARY TABLE mine SELECT 1`],
@@ -130,6 +131,19 @@ function settings() {
       const client = await aClient();
       await client.query(sql);
       await assertClosed(client, reason);
+    });
+
+  for (const statements of [
+    ['CREATE TEMPORARY TABLE mine (id INT)', 'DROP TEMPORARY TABLE mine'],
+    ['SET TRANSACTION READ ONLY', 'SELECT * FROM t', 'COMMIT'],
+    ["SET session_track_system_variables = CONCAT(@@global.session_track_system_variables, ',transaction_isolation')"],
+  ])
+    it(`still moves after ${statements.join('; ')}`, async () => {
+      const client = await aClient();
+      for (const sql of statements) await client.query(sql);
+      const port = await client.prepare('SELECT @@port AS value');
+      await pair.switchOver();
+      assert.equal(await run(port), pair.target(1).port);
     });
 
   it('is closed with a temporary table that FLUSH STATUS has hidden', async () => {
@@ -245,6 +259,14 @@ function timing() {
     const waits = ask(client, '@@port');
     pair.route();
     assert.equal(await waits, pair.target(0).port);
+  });
+
+  it('still asks about an earlier statement of the same command', async () => {
+    const client = await aClient({ multipleStatements: true });
+    await client.query('DO 0');
+    await pair.switchOver();
+    const [[, rows]] = await client.query("DO 'show errors'; SELECT ROW_COUNT() AS value");
+    assert.deepEqual(rows, [{ value: 0 }]);
   });
 
   it('is not told about its last statement by another server', async () => {

@@ -7,6 +7,7 @@ import { rootCertificates } from 'node:tls';
 import {
   BASIC_CAPABILITIES,
   basicLogin,
+  CLIENT_COMPRESS,
   CLIENT_DEPRECATE_EOF,
   CLIENT_QUERY_ATTRIBUTES,
   COM,
@@ -52,7 +53,7 @@ function logins() {
     await assert.rejects(aClient({ ...encrypted, ssl: undefined }), { errno: 1045 });
   });
 
-  it('mysqld gets TLS exactly when the client uses it, and in the same version', async (t) => {
+  it('mysqld gets TLS exactly when the client uses it, and in no higher version', async (t) => {
     for (const version of ['TLSv1.2', 'TLSv1.3']) {
       const client = await aClient({ ssl: { ...ssl, minVersion: version, maxVersion: version } });
       assert.equal((await client.query("SHOW STATUS LIKE 'Ssl_version'"))[0][0].Value, version);
@@ -60,6 +61,33 @@ function logins() {
     await pair.admins[0].query('SET GLOBAL require_secure_transport = ON');
     t.after(() => pair.admins[0].query('SET GLOBAL require_secure_transport = OFF'));
     await assert.rejects(aClient({ ssl: undefined }), { errno: 3159 });
+  });
+
+  it('still follows the tls_version of mysqld', async (t) => {
+    const allow = async (versions) => {
+      await pair.admins[0].query(`SET GLOBAL tls_version = '${versions}'`);
+      await pair.admins[0].query('ALTER INSTANCE RELOAD TLS');
+    };
+    t.after(() => allow('TLSv1.2,TLSv1.3'));
+    await allow('TLSv1.2');
+    await aClient();
+    await allow('TLSv1.3');
+    await assert.rejects(aClient({ ssl: { ...ssl, maxVersion: 'TLSv1.2' } }), /protocol version/);
+  });
+
+  it('a client that still asks for compression is told why it is refused', async () => {
+    const login = { ...basicLogin(LIMITED.user), capabilities: BASIC_CAPABILITIES | CLIENT_COMPRESS };
+    for (const tls of [ssl, null])
+      await assert.rejects(logIn(aSocket(), login, LIMITED.password, tls), /compression/);
+  });
+
+  it('still waits while more sessions move than new clients may wait', async () => {
+    const small = await aProxy({ maxWaiting: 1 });
+    await aClient({}, small);
+    pair.route({ handsOver: true });
+    await eventually('it has left', () => small.counters().waiting === 1);
+    const arrival = eventually('another comes', () => small.counters().accepted === 2);
+    await Promise.all([aClient({}, small), arrival.then(() => pair.switchOver())]);
   });
 
   it('an account without a password or with another plugin moves too', async () => {
@@ -150,6 +178,15 @@ function cancels() {
     await neighbour.ended;
   });
 
+  it('is still redirected as a prepared statement, and refused if its ID cannot be read', async () => {
+    const [client, killer] = [await aClient(), await aClient({ multipleStatements: true })];
+    const { id, result } = await sleep(client);
+    for (const sql of [`KILL QUERY ${id} + 0`, `KILL QUERY ${id}; DO 0`])
+      await assert.rejects(killer.query(sql), /literal/);
+    await killer.execute(`KILL QUERY ${client.threadId}`);
+    assert.equal(await result, 1);
+  });
+
   it('fails if it is not permitted, or could reach another session', async () => {
     const client = await aClient();
     const former = await ask(client, 'CONNECTION_ID()');
@@ -163,7 +200,7 @@ function cancels() {
     const kill = async (target, ...how) =>
       await (await aClient(...how)).query(`KILL QUERY ${target}`);
     await assert.rejects(kill(former), { errno: 1094, message: /on another server/ });
-    await assert.rejects(kill(id, {}, reads), /on another server/);
+    await assert.rejects(kill(id, {}, reads), /read port/);
     await assert.rejects(kill(client.threadId, {}, mute), /does not answer/);
     await assert.rejects(kill(client.threadId, { ssl: undefined }, reads), /no TLS/);
     for (const to of [proxy, reads])
@@ -184,6 +221,25 @@ function replicas() {
       pair.route({ replicas });
       assert.equal((await port.execute([]))[0][0].value, pair.target(0).port);
     }
+  });
+
+  it('can still release its lock, and then moves', async () => {
+    pair.route({ replicas: [pair.target(1)] });
+    const client = await aClient({}, await aProxy({ kind: 'replicas' }));
+    await client.query("DO GET_LOCK('job', 0)");
+    pair.route({ replicas: [{ ...pair.target(1), leaving: true }] });
+    assert.equal(await ask(client, "RELEASE_LOCK('job')"), 1);
+    assert.equal(await ask(client, '@@port'), pair.target(0).port);
+  });
+
+  it('still moves, to the primary, if the replicas have no free connection', async (t) => {
+    const client = await aClient({}, await aProxy({ kind: 'replicas' }));
+    await pair.admins[1].query('SET GLOBAL max_connections = 1');
+    t.after(() => pair.admins[1].query('SET GLOBAL max_connections = 50'));
+    pair.route({ handsOver: true, replicas: [pair.target(1)] });
+    await eventually('it has left', async () => (await pair.proxied()) === 0);
+    pair.route({ replicas: [pair.target(1)] });
+    assert.equal(await ask(client, '@@port'), pair.target(0).port);
   });
 
   it('never moves to a replica that lacks rows which it has read', async (t) => {
