@@ -22,7 +22,7 @@ test('the production settings win over a sample, and a test wins over them', () 
   const own = { ha: { failover: { delay: '77s' } } };
   assert.deepEqual(profile.spec(own).ha, { ...profile.spec().ha, ...own.ha });
   assert.deepEqual(profile.over({ spec: own }).spec, profile.spec());
-  assert.deepEqual(Object.keys(profile.spec()).sort(), ['ha', 'mysql', 'tls']);
+  assert.deepEqual(Object.keys(profile.spec()).sort(), ['ha', 'mysql', 'routing', 'tls']);
   assert.equal(new Profile({}, {}).spec(own), own);
   assert.throws(() => new Profile({}, { RADONDB_TEST_SETTINGS: 'prod' }), /not prod/);
   assert.throws(() => new Profile({}, { RADONDB_TEST_SYNC_MS: '2ms' }), /must be a number/);

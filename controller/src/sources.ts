@@ -63,7 +63,7 @@ export function createSources(options: {
       follow(child, {
         keeping: 'as-text',
         selection: { labelSelector: OURS },
-        ...(child === resources.PODS && { indices: { [BY_PROXIED_CLUSTER]: proxiedClusterKeys } }),
+        ...(child === resources.PODS && { indexes: { [BY_PROXIED_CLUSTER]: proxiedClusterKeys } }),
       }),
     );
   }

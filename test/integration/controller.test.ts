@@ -187,15 +187,9 @@ describe('the controller on a real kube-apiserver', { skip: await whyNoControlPl
       (await get(['deploy,svc,secret,pdb'])).items.filter((it: Json) =>
         it.metadata.name.endsWith('proxy'),
       );
-    nodes.capabilities = ['proxy-v1'];
     await enable(true);
     await until('its objects exist', async () => (await objects()).length === 4);
     const logged = controller.log().length;
-    const { metadata, spec } = (await get(['deploy/demo-proxy'])).spec.template;
-    const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { ...metadata, name: 'one' }, spec };
-    await run(['create', '-n', NAMESPACE, '-f', '-'], JSON.stringify(pod));
-    const status = JSON.stringify({ status: { conditions: [{ type: 'Ready', status: 'True' }] } });
-    await run(['patch', '-n', NAMESPACE, 'pod/one', '--subresource=status', '-p', status]);
     const host = async () => atob((await get(['secret/demo-credentials'])).data.host);
     await until('the Secret names it', async () => (await host()) === 'demo-proxy.shop.svc');
     await until('nothing is applied again', async () =>
@@ -203,7 +197,6 @@ describe('the controller on a real kube-apiserver', { skip: await whyNoControlPl
     );
     const { uid } = (await get(['service/demo-proxy'])).metadata;
     await enable(false);
-    await run(['delete', '-n', NAMESPACE, 'pod/one']);
     // This control plane has no garbage collector.
     await until('only what the Service owned is left', async () =>
       (await objects()).every((it) => it.metadata.ownerReferences[0].uid === uid),

@@ -59,8 +59,18 @@ test('the commands of the manual uninstall everything, whatever has a finalizer'
   await run(['apply', '-f', `${MANIFESTS}crds`, '-f', `${MANIFESTS}base/namespace.yaml`]);
   await run(['create', 'namespace', NAMESPACE]);
   nodes.start();
-  controller = startController(server.kubeconfigPath);
   await run(['apply', '-n', NAMESPACE, '-f', `${MANIFESTS}samples/production.yaml`]);
+  // This API server has no Deployments.
+  await run([
+    'patch',
+    '-n',
+    NAMESPACE,
+    'myc/shop',
+    '--type=merge',
+    '-p',
+    '{"spec":{"routing":null}}',
+  ]);
+  controller = startController(server.kubeconfigPath);
   await run(['wait', '-n', NAMESPACE, '--for=condition=Ready', 'myc/shop', '--timeout=120s']);
 
   const clusterRef = { name: 'shop' };

@@ -74,6 +74,7 @@ test('waits for new agents, is named once it is ready, and restarts no member', 
     ['True AllMembersReady', 'demo-primary', 'demo-any'],
   );
   startPods(world, 'a');
+  assert.equal((await reconcileOnce(world)).requeueAfterMs, 1_000);
   assert.equal(await run(world), 'False ProxyDegraded');
   assert.deepEqual(
     [ready(world), ...hosts(world)],

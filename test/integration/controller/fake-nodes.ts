@@ -57,7 +57,6 @@ export class FakeNodes {
   readonly #plane: ControlPlane;
   readonly #namespace: string;
   readonly #node: string | null;
-  capabilities: readonly string[] | undefined;
   readonly #stop = new AbortController();
   readonly #agents = new Map<string, { readonly server: Server; readonly uid: string }>();
   readonly #addresses = new Map<string, string>();
@@ -97,6 +96,8 @@ export class FakeNodes {
   async #turn(): Promise<void> {
     const sets = await this.#get('/apis/apps/v1', 'statefulsets');
     for (const set of sets.items) await this.#keepPods(set);
+    const proxies = await this.#get('/apis/apps/v1', `deployments?labelSelector=${CLUSTER_LABEL}`);
+    for (const deployment of proxies?.items ?? []) await this.#keepProxies(deployment);
     const pods = await this.#get('/api/v1', `pods?labelSelector=${CLUSTER_LABEL}`);
     const there = new Map<string, Json>(pods.items.map((pod: Json) => [pod.metadata.name, pod]));
     for (const [name, { uid }] of [...this.#agents]) {
@@ -149,6 +150,27 @@ export class FakeNodes {
     const status = { observedGeneration: generation, replicas };
     const path = this.#path('/apis/apps/v1', `statefulsets/${name}/status`);
     await apiCall(this.#plane, 'PATCH', path, { status });
+  }
+
+  /** Its pods are ready at once, and nothing runs in them. */
+  async #keepProxies({ metadata: { name, uid, generation }, spec, status }: Json): Promise<void> {
+    if (status?.observedGeneration === generation) return;
+    const report = (group: string, what: string, fields: object) =>
+      apiCall(this.#plane, 'PATCH', this.#path(group, `${what}/status`), { status: fields });
+    await this.#create('serviceaccounts', {
+      apiVersion: 'v1',
+      kind: 'ServiceAccount',
+      metadata: { name: 'default' },
+    });
+    const ownerReferences = [{ apiVersion: 'apps/v1', kind: 'Deployment', name, uid }];
+    for (let i = 0; i < spec.replicas; i += 1) {
+      const metadata = { ...spec.template.metadata, name: `${name}-x${i}`, ownerReferences };
+      await this.#create('pods', { apiVersion: 'v1', kind: 'Pod', ...spec.template, metadata });
+      await report('/api/v1', `pods/${metadata.name}`, {
+        conditions: [{ type: 'Ready', status: 'True' }],
+      });
+    }
+    await report('/apis/apps/v1', `deployments/${name}`, { observedGeneration: generation });
   }
 
   async #startAgent(pod: Json): Promise<void> {
@@ -264,7 +286,7 @@ export class FakeNodes {
       const voters = Array.from({ length: size }, (_, i) => `${cluster}-${i}`);
       const w = voters.length - this.#quorumOf(cluster);
       const fenced = this.fenced.has(name);
-      const report = { capabilities: this.capabilities, ...reportOf(name, { ...log, voters, w }) };
+      const report = { capabilities: ['proxy-v1'], ...reportOf(name, { ...log, voters, w }) };
       const id = this.rebuilt.get(name);
       const rebuild = id === undefined ? null : { id, state: 'done' };
       return { status: 200, body: { ...report, fenced, fencedByHand: fenced, rebuild } };

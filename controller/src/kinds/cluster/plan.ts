@@ -42,6 +42,7 @@ import { fencedForRestore } from './restores.ts';
 import { electionSettings, selectRoles } from './roles/select.ts';
 import type { RolloutStep } from './rollout.ts';
 import { keptProblems } from './spec-problems.ts';
+import { storedStatus } from './status/part.ts';
 import { siteGaps } from './status/site-gaps.ts';
 import { judgeFit } from './storage/fit.ts';
 import { keepStorage, planStorage } from './storage/plan.ts';
@@ -135,7 +136,7 @@ export function planMysqlCluster(observation: Observation): Plan {
     actions: [...steps, ...events, ...features.background],
     status,
     outcome: outcomeOf({ problems: all, isPaused, actions, rollout }),
-    requeueAfterMs: requeueAfter(features, status),
+    requeueAfterMs: requeueAfter(observation, features, status),
   };
 }
 
@@ -155,9 +156,15 @@ function planRestore({ status, actions }: BootstrapPlan, rollout: RolloutStep | 
   };
 }
 
-function requeueAfter(features: Required<FeaturePlan>, status: Plan['status']): number {
+function requeueAfter(
+  observation: Observation,
+  features: Required<FeaturePlan>,
+  status: Plan['status'],
+): number {
   const isReady = status.conditions?.some((it) => it.type === 'Ready' && it.status === 'True');
-  if (features.isBusy || !isReady) return Math.min(features.busyRequeueMs, SOON_MS);
+  // The credentials Secret follows the stored status, whose change causes no reconcile.
+  const hasNewHost = status.endpoints?.proxy !== storedStatus(observation).endpoints?.proxy;
+  if (features.isBusy || hasNewHost || !isReady) return Math.min(features.busyRequeueMs, SOON_MS);
   const isLinked = status.sites !== undefined || isMigrating({ status });
   return Math.min(features.idleRequeueMs, isLinked ? SITES_MS : STEADY_MS);
 }
