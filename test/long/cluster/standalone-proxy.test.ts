@@ -125,7 +125,7 @@ describe('the standalone proxy', { skip }, () => {
     await locking.query("DO GET_LOCK('job', 0)");
     await assertMoves(await open());
     await plain.query('INSERT INTO t VALUES ()');
-    await assert.rejects(locking.query('DO 1'));
+    await assert.rejects(locking.query('DO 1'), /closed|lost/);
     const metrics = await (await page('/metrics')).text();
     assert.match(metrics, /^radondb_proxy_moved_total\{proxy="primary"\} 2$/m);
     assert.match(metrics, /^radondb_proxy_unmoved_total\{proxy="primary",reason="\w+"\} 1$/m);

@@ -37,6 +37,7 @@ export interface ProxyModel extends Named, Pick<ClusterModel, 'routing' | 'pod'>
 }
 
 const MOUNTS = '/etc/radondb';
+const TOPOLOGIES = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'];
 const REQUESTS = { cpu: '100m', memory: '128Mi' };
 /** The program waits 5 s for the Service and 20 s for transactions. */
 const STOP_SECONDS = 30;
@@ -148,6 +149,14 @@ function podSpec(model: ProxyModel) {
     containers: [container],
     volumes,
     affinity: affinity(model),
+    topologySpreadConstraints: TOPOLOGIES.map((topologyKey) => ({
+      topologyKey,
+      maxSkew: 1,
+      whenUnsatisfiable: 'ScheduleAnyway',
+      labelSelector: { matchLabels: proxySelector(model) },
+      // If the old pods counted, an update could leave all new ones on one node.
+      matchLabelKeys: ['pod-template-hash'],
+    })),
     ...(Object.keys(pod.nodeSelector).length > 0 && { nodeSelector: pod.nodeSelector }),
     ...(pod.tolerations.length > 0 && { tolerations: pod.tolerations }),
     ...(pod.priorityClassName && { priorityClassName: pod.priorityClassName }),
@@ -158,7 +167,7 @@ function podSpec(model: ProxyModel) {
 function affinity(model: ProxyModel) {
   const { nodeAffinity } = model.pod.affinity ?? {};
   const labelSelector = { matchLabels: proxySelector(model) };
-  const apart = ['kubernetes.io/hostname', 'topology.kubernetes.io/zone'].map((topologyKey) => ({
+  const apart = TOPOLOGIES.map((topologyKey) => ({
     weight: 100,
     podAffinityTerm: { topologyKey, labelSelector },
   }));
