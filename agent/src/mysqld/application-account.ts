@@ -41,6 +41,30 @@ export async function ensureApplicationAccount(
   session: Session,
   account: ApplicationAccount,
 ): Promise<void> {
+  await updateAccount(session, account);
+  await lockFormerAccounts(session, account.user);
+}
+
+/**
+ * They are not dropped, because they may define stored objects. The empty fingerprint marks them as
+ * former, and makes `updateAccount` unlock one whose name is used again.
+ */
+async function lockFormerAccounts(session: Session, current: string): Promise<void> {
+  const former = await session.rows(
+    `SELECT User AS user FROM mysql.user WHERE Host = '%' AND User <> ${quote(current)}
+       AND User_attributes->>'$.metadata.radondb.password' <> ''
+       AND User_attributes->'$.metadata.radondb.owner' IS NULL`,
+  );
+  for (const { user } of former) {
+    await requireAcknowledgers(session);
+    await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
+    await session.execute(
+      `ALTER USER ${quoteAccount(String(user), '%')} ACCOUNT LOCK ${attribute({ password: '' })}`,
+    );
+  }
+}
+
+async function updateAccount(session: Session, account: ApplicationAccount): Promise<void> {
   const { user, password, database } = account;
   const before = await readApplicationState(session, user);
   const isDeclared = before !== null && (await isPasswordOf(password, before.fingerprint));

@@ -1,4 +1,4 @@
-/** Ends the sessions of MysqlUsers that were locked or dropped, or have lost a schema, on this member. */
+/** Ends the sessions of MysqlUsers that were locked or dropped, or have lost a privilege, on this member. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Access,
@@ -30,7 +30,7 @@ export function withdrawnSessions(): BackgroundTask {
           for (const user of new Set(ended.map((it) => it.user)))
             log.info({ user }, 'ended the sessions of a withdrawn account');
           const connected = new Set(sessions.map(({ user }) => user));
-          before = new Map([...now].filter(([user, has]) => has !== null || connected.has(user)));
+          before = new Map([...now].filter(([user, has]) => has.length > 0 || connected.has(user)));
         });
       }
     },

@@ -1,28 +1,53 @@
 /** MySQL leaves a session open, with the privileges that it has cached, when its access is withdrawn. */
-import { listMarked } from './marked.ts';
-import { listAccounts, type WriteSession } from './observe.ts';
+import { admits } from '@radondb/api';
+import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
+import { GRANT_OPTION } from './desired-grants.ts';
+import type { WriteSession } from './observe.ts';
+import { nameOf } from './parse-rows.ts';
+import { PRIVILEGE_COLUMNS } from './privileges.ts';
 
 const UNKNOWN_SESSION = 1094;
 
 export interface ClientSession {
   readonly id: number;
   readonly user: string;
+  readonly address: string;
   /** The default schema. */
   readonly schema: string | null;
 }
 
-/** By the user name of each MysqlUser: the schemas that it has privileges on, or null if it cannot log in. */
-export type Access = ReadonlyMap<string, ReadonlySet<string> | null>;
+interface AccountAccess {
+  readonly host: string;
+  readonly locked: boolean;
+  /** By schema, with '' for global privileges: Y or N for each privilege that a session caches. */
+  readonly privileges: Map<string, string>;
+}
+
+/** All accounts with the user name of a MysqlUser or of a former application account. */
+export type Access = ReadonlyMap<string, readonly AccountAccess[]>;
+
+const SCHEMA_COLUMNS = [...SCHEMA_PRIVILEGES, GRANT_OPTION].map((it) => PRIVILEGE_COLUMNS[it]);
+/** A migrated account has an owner that ends with an asterisk until a MysqlUser takes it over. */
+const ACCOUNTS = `SELECT User, Host, account_locked, CONCAT(${Object.values(PRIVILEGE_COLUMNS).join()}) AS flags,
+    COALESCE(User_attributes->>'$.metadata.radondb.owner' NOT LIKE '%/*',
+      User_attributes->>'$.metadata.radondb.password' = '') AS is_managed
+  FROM mysql.user`;
+/** Privileges on tables and routines are not cached, so only the loss of the last one counts. */
+const SCHEMAS = `SELECT User, Host, Db, MAX(flags) AS flags FROM (
+    SELECT User, Host, Db, CONCAT('Y', ${SCHEMA_COLUMNS.join()}) AS flags FROM mysql.db
+    UNION SELECT User, Host, Db, 'Y' FROM mysql.tables_priv
+    UNION SELECT User, Host, Db, 'Y' FROM mysql.procs_priv) AS granted GROUP BY User, Host, Db`;
 
 export async function listSessions(session: WriteSession): Promise<readonly ClientSession[]> {
   const rows = await session.rows(
-    `SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_DB AS db
+    `SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_HOST AS host, PROCESSLIST_DB AS db
      FROM performance_schema.threads
      WHERE NAME = 'thread/sql/one_connection' AND PROCESSLIST_USER IS NOT NULL`,
   );
-  return rows.map(({ id, user, db }) => ({
+  return rows.map(({ id, user, host, db }) => ({
     id: Number(id),
     user: String(user),
+    address: String(host),
     schema: typeof db === 'string' ? db : null,
   }));
 }
@@ -39,28 +64,51 @@ export async function endSessions(
   }
 }
 
-/** @param known user names of an earlier result, which count as locked if they have been dropped */
+/** @param known user names of an earlier result, which are listed even if they have been dropped */
 export async function readAccess(session: WriteSession, known: Iterable<string>): Promise<Access> {
-  const access = new Map<string, ReadonlySet<string> | null>();
-  for (const user of known) access.set(user, null);
-  for (const { user, locked, schemas } of await listMarked(session)) {
-    const ofOtherHosts = access.get(user) ?? null;
-    access.set(user, locked ? ofOtherHosts : new Set([...(ofOtherHosts ?? []), ...schemas]));
+  const rows = await session.rows(ACCOUNTS);
+  const managed = rows
+    .filter((row) => Number(row['is_managed']) === 1)
+    .map((row) => nameOf(row).user);
+  const access = new Map(
+    [...known, ...managed].map((user): [string, AccountAccess[]] => [user, []]),
+  );
+  if (access.size === 0) return access;
+  for (const row of rows) {
+    const { user, host } = nameOf(row);
+    const privileges = new Map([['', String(row['flags'])]]);
+    access.get(user)?.push({ host, locked: row['account_locked'] === 'Y', privileges });
   }
-  if (![...access.values()].includes(null)) return access;
-  // A session does not show its account, and another host of the user can have a migrated one.
-  for (const { name, locked } of await listAccounts(session))
-    if (!locked && access.get(name.user) === null) access.delete(name.user);
+  for (const row of await session.rows(SCHEMAS)) {
+    const { user, host } = nameOf(row);
+    const account = access.get(user)?.find((it) => it.host === host);
+    account?.privileges.set(String(row['Db']), String(row['flags']));
+  }
   return access;
 }
 
 /**
- * A session keeps its global privileges, and those on its default schema. An account is also locked
- * for a moment while its global grants change, so a lock counts only when it is seen twice.
+ * A session keeps its global privileges, and those on its default schema. It does not show its
+ * account, so every account that admits its address counts. An account is also locked for a moment
+ * while its global grants change, so a lock counts only when it is seen twice.
  */
-export function isWithdrawn({ user, schema }: ClientSession, before: Access, now: Access): boolean {
-  const [had, has] = [before.get(user), now.get(user)];
-  if (has === null) return had === null;
-  if (had == null || has === undefined || has.has('*')) return false;
-  return had.has('*') || (schema !== null && had.has(schema) && !has.has(schema));
+export function isWithdrawn(
+  { user, address, schema }: ClientSession,
+  before: Access,
+  now: Access,
+): boolean {
+  const [had, has] = [before, now].map((it) =>
+    it.get(user)?.filter(({ host }) => admits(host, address)),
+  );
+  if (had === undefined || has === undefined) return false;
+  if ([...had, ...has].every(({ locked }) => locked)) return true;
+  return had.some(({ host, privileges }) => {
+    const left = has.find((it) => it.host === host)?.privileges;
+    if (left === undefined) return true;
+    return ['', schema ?? ''].some((on) => isNarrowed(privileges.get(on), left.get(on)));
+  });
+}
+
+function isNarrowed(before = '', now = ''): boolean {
+  return before !== now && before.split('').some((flag, at) => flag === 'Y' && now[at] !== 'Y');
 }

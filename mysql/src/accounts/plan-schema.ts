@@ -83,6 +83,7 @@ function conflictOf(
 ): readonly AccountProblem[] {
   if (claim?.owner === owner.name || isMigratedFor(owner, claim?.owner)) return [];
   if (mayTakeOver(owner, claim)) return [];
+  if (claim?.retained === true && (!exists || adopt === true)) return [];
   const conflict = (message: string): readonly AccountProblem[] => [
     { code: 'CONFLICT', field: 'schema', message },
   ];
@@ -98,7 +99,7 @@ function conflictOf(
     );
   return conflict(
     claim.retained
-      ? `schema ${schema} was kept when ${claim.owner} was deleted: only an object of that name may have it back; choose another name, or drop it`
+      ? `schema ${schema} was kept when ${claim.owner} was deleted: create that object again, set spec.adopt to take it over from the cluster's namespace, or choose another name`
       : `schema ${schema} is declared by ${claim.owner}: choose another name, or change that object`,
   );
 }

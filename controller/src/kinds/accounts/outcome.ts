@@ -66,9 +66,9 @@ export function isUnknownToAgent(outcome: Outcome): boolean {
   return outcome.kind === 'unreachable' && outcome.why.includes('must be one of ensureAccount');
 }
 
-/** How released agents, which do not know `adopt`, report what it would take over. */
+/** How released agents report what `adopt` would now take over. */
 const OLD_UNMANAGED =
-  /(?<=was not (?:created|made) by the operator: )choose another name, or drop [a-z ]+$/;
+  /(?<=was not (?:created|made) by the operator: )choose another name, or drop [a-z ]+$|only an object of that name may have it back; choose another name, or drop it$/;
 
 /** Replaces an old agent's advice to drop an account or schema with what adoption needs. */
 export function withAdoptionAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
