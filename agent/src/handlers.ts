@@ -23,6 +23,7 @@ import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts';
+import { unprotectedMembers } from './member/unprotected.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import type { HostRestrictions } from './proxy/host-restrictions.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
@@ -49,6 +50,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
     onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
     isReadOnly: () => staysReadOnly(context),
+    unprotected: () => unprotectedMembers(context),
     get applicationUser() {
       return credentials.application.user;
     },

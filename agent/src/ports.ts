@@ -316,6 +316,11 @@ export interface MysqldSql {
   nudge(epoch: number, deadlineMs: number): Promise<void>;
   /** super_read_only OFF, and read_only too unless it is to stay (offline_mode untouched). */
   allowWrites(staysReadOnly?: boolean): Promise<void>;
+  /**
+   * Makes the internal accounts usable, outside the binlog. Resolves to a statement that must be
+   * committed before clients are let in, or null.
+   */
+  secureAccounts(): Promise<string | null>;
   /** read_only ON and the event scheduler OFF. Resolves to what can still write, or null. */
   enforceReadOnly(signal: AbortSignal, onEnded: (sessions: number) => void): Promise<string | null>;
   /** Writes one transaction of this epoch and waits for its acknowledgements. Returns its GTID. Rejects at the deadline (the transaction stays in doubt). */

@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { seededRandom } from '../checker/random.ts';
+import { AccountLoop, declareAdministrator } from './account-loop.ts';
 import { measureBareServers } from './bare-servers.ts';
 import { keepBusy } from './busy.ts';
 import { needsInterposer, needsOwnNetwork, planFaults } from './fault-plan.ts';
@@ -32,10 +33,12 @@ async function main(options: ChaosOptions, signal: AbortSignal): Promise<number>
   await mkdir(base, { recursive: true });
   // As /proc shows it in the arguments of the processes.
   const folder = await realpath(base);
+  const manifestFile = await writeManifest(REPOSITORY, folder, options.replicas);
+  if (options.accounts) await declareAdministrator(manifestFile);
   const cluster = new LocalCluster({
     program: radondbProgram(REPOSITORY),
     dataFolder: join(folder, 'data'),
-    manifestFile: await writeManifest(REPOSITORY, folder, options.replicas),
+    manifestFile,
     keepData: options.keep,
     network: isNetworkOurs(options) ? await LoopbackNetwork.open(join(folder, 'network')) : null,
     distanceMs: options.distanceMs,
@@ -87,6 +90,10 @@ async function measure(
   await cluster.start(signal);
   print(`the cluster is Ready after ${((nowMs() - startedAtMs) / 1_000).toFixed(1)} s`);
   const database = new MysqlDatabase(await cluster.credentials(), options.megabytes);
+  const accounts = options.accounts
+    ? new AccountLoop(await cluster.credentials(), options.healMs)
+    : null;
+  await accounts?.start();
   const busy = keepBusy(options.busy);
   const result = await runChaos(
     {
@@ -103,8 +110,11 @@ async function measure(
       minimumFaults: options.minimumFaults,
       limitMs: options.limitMs,
     },
-    { cluster, database, print, signal },
-  ).finally(busy.end);
+    { cluster, database, print, signal, beforeJudging: async () => await accounts?.stop() },
+  )
+    .finally(busy.end)
+    .finally(() => accounts?.stop());
+  if (accounts !== null) print(await accounts.check());
   return {
     seed,
     startedAt,

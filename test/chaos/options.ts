@@ -21,6 +21,7 @@ export interface ChaosOptions {
   readonly seed: number;
   readonly clients: number;
   readonly xaClients: number;
+  readonly accounts: boolean;
   readonly rate: number;
   readonly replicas: number;
   /** In the database before the first fault. */
@@ -63,6 +64,7 @@ export const USAGE = `Usage: npm run chaos -- [options]
   --seed N        replays the schedule of an earlier run
   --clients N     writers beside the prober (4)
   --xa N          more of them that write through XA transactions (0)
+  --accounts      an administrator creates and drops accounts meanwhile
   --rate N        operations a second, all writers together (200)
   --replicas N    members of the cluster (3)
   --megabytes N   in the database before the first fault (0)
@@ -122,6 +124,7 @@ export function parseOptions(
     seed: whole('seed', values.seed, randomSeed(), 0),
     clients: whole('clients', values.clients, 4),
     xaClients: whole('xa', values.xa, 0, 0),
+    accounts: values.accounts === true,
     rate: whole('rate', values.rate, short ? SHORT_RATE : 200),
     replicas,
     megabytes: whole('megabytes', values.megabytes, 0, 0),
@@ -169,6 +172,7 @@ function read(args: readonly string[]) {
         seed: { type: 'string' },
         clients: { type: 'string' },
         xa: { type: 'string' },
+        accounts: { type: 'boolean' },
         rate: { type: 'string' },
         replicas: { type: 'string' },
         megabytes: { type: 'string' },

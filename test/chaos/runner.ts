@@ -36,6 +36,8 @@ export interface RunPorts {
   readonly signal: AbortSignal;
   /** Runs under load before each fault. */
   readonly beforeFault?: () => Promise<void>;
+  /** Ends any other load, so that the members can be compared. */
+  readonly beforeJudging?: () => Promise<void>;
   /** Is given everything that the clients did, when the workload has ended. */
   readonly onHistory?: (operations: readonly Operation[]) => void;
 }
@@ -106,6 +108,7 @@ export async function runChaos(options: RunOptions, ports: RunPorts): Promise<Ru
   }
   const workloadMs = nowMs() - startedAtMs;
   ports.onHistory?.(workload.history.operations());
+  await ports.beforeJudging?.();
   const judged = await judgeEnd(ports, workload, view);
   return {
     mysqlVersion,

@@ -64,6 +64,17 @@ describe('withdrawn access', { skip }, () => {
       );
     });
 
+  it('ends the session of an account without an object only if it could grant global privileges', async () => {
+    for (const option of ['', 'WITH GRANT OPTION']) {
+      await query("CREATE USER manual IDENTIFIED BY 'pw'");
+      await query(`GRANT SELECT ON *.* TO manual ${option}`);
+      assert.equal(
+        await ends({ user: 'manual', password: 'pw' }, () => query('DROP USER manual')),
+        option !== '',
+      );
+    }
+  });
+
   it('locks the former application account until it is named again', async () => {
     const { primary, sandbox } = servers();
     const first = sandbox.credentials.application;

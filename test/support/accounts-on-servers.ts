@@ -60,6 +60,8 @@ export interface AccountsOnServers {
   readonly query: (sql: string) => Promise<readonly Record<string, unknown>[]>;
   readonly grantsFor: (account: string) => Promise<readonly string[]>;
   readonly usersNamed: (user: string) => Promise<readonly string[]>;
+  /** The members that are said not to protect their accounts. */
+  readonly unprotected: string[];
   readonly log: Logger;
   /** The fields of each line of the log. */
   readonly logged: readonly object[];
@@ -75,6 +77,7 @@ export function accountsOnServers(unixMs: () => number = () => 1_000_000): Accou
   let replica: SandboxMember;
   let root: Connection;
   const logged: object[] = [];
+  const unprotected: string[] = [];
   const log = {
     debug: () => {},
     info: (fields: object) => logged.push(fields),
@@ -85,6 +88,7 @@ export function accountsOnServers(unixMs: () => number = () => 1_000_000): Accou
     new Accounts({
       write: (options, work) => member.server.sql.write(options, work),
       ownUsers: [sandbox.credentials.agent.user, sandbox.credentials.replication.user],
+      unprotected: () => unprotected,
       clock: { monotonicMs: () => performance.now(), unixMs },
       log,
     });
@@ -141,6 +145,7 @@ export function accountsOnServers(unixMs: () => number = () => 1_000_000): Accou
     query,
     grantsFor,
     usersNamed,
+    unprotected,
     log,
     logged,
   };

@@ -21,7 +21,6 @@ import { dropLinkAccount } from '../mysqld/site-accounts.ts';
 import { mysqlTlsPaths } from '../mysqld/tls-paths.ts';
 import type { MysqldServer, Peers, ReplicationSource } from '../ports.ts';
 import type { Disconnections } from '../proxy/disconnections.ts';
-import { linkUser } from '../site-ports.ts';
 import type { InstalledSeries } from '../upgrade/installed-series.ts';
 import type { ForThisStart, MemberMemory } from './memory.ts';
 import { dropSourceChannel } from './migration/drop-channel.ts';
@@ -214,7 +213,7 @@ async function dropFormerLink(context: MemberContext, signal: AbortSignal): Prom
   if (config.sites !== undefined || site === undefined || site.migrates) return;
   const use = { what: 'drop the accounts of the link', deadlineMs: 5_000, signal };
   await server.sql
-    .write(use, (session) => dropLinkAccount(session, linkUser(credentials.replication)))
+    .write(use, (session) => dropLinkAccount(session, credentials.replication))
     .catch((error: unknown) => log.warn({ error: String(error) }, `cannot ${use.what}`));
 }
 

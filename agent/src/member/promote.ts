@@ -100,10 +100,17 @@ export async function prepareEpoch(
     .then(async () => await admitMembers(context, cluster.state.config.voters));
   await everyOne([before, admitted]);
   const { unacknowledgedCommits: unacknowledgedBefore } = await before;
+  const dropShadows = await server.sql.secureAccounts();
   done('prepared');
   await mustBeHeard(context, signal);
   mustStillBe(context, epoch, signal);
   const barrier = await server.sql.barrier(epoch, grown(config.times.barrierDeadlineMs, context));
+  if (dropShadows !== null) {
+    context.log.warn({ statement: dropShadows }, 'dropping accounts with reserved names');
+    const deadlineMs = grown(config.times.barrierDeadlineMs, context);
+    const use = { what: 'drop accounts with reserved names', deadlineMs, signal };
+    await server.sql.write(use, (session) => session.execute(dropShadows));
+  }
   await importChangedAccounts(context, signal);
   const { application } = context.credentials;
   const previous = lastOpened(cluster.state);

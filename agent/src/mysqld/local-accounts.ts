@@ -9,6 +9,7 @@ import type { AgentCredentials } from '../config/agent-config.ts';
 import { exporterAccountStatements } from '../config/exporter-account.ts';
 import { applierAccountStatements } from './applier-account.ts';
 import { binlogAccountStatements } from './binlog-account.ts';
+import { protectionStatements } from './internal-accounts.ts';
 import { probeAccountStatements } from './probe-account.ts';
 import { DROP_UNDO_TABLES } from './undo-tables.ts';
 import { verifyAccountStatements } from './verify-account.ts';
@@ -22,7 +23,7 @@ const INIT_FILE = '--init-file=';
  */
 export async function withLocalAccounts(
   args: readonly string[],
-  { agent, exporter }: AgentCredentials,
+  { agent, exporter, replication }: AgentCredentials,
   folder: string,
 ): Promise<readonly string[]> {
   const named = args.findLast((arg) => arg.startsWith(INIT_FILE))?.slice(INIT_FILE.length);
@@ -35,6 +36,7 @@ export async function withLocalAccounts(
     ...probeAccountStatements(agent.password),
     ...binlogAccountStatements(agent.password),
     ...applierAccountStatements(agent.password),
+    ...protectionStatements(replication.user),
     ...DROP_UNDO_TABLES,
   ];
   try {

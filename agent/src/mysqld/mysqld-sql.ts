@@ -22,6 +22,7 @@ import { ReadOnlySwitch } from './read-only.ts';
 import { admitReplicas, replicaAccounts } from './replica-accounts.ts';
 import { type OnDrop, Replication } from './replication.ts';
 import { SemiSync } from './semi-sync.ts';
+import { dropShadows, secureAccounts } from './shadow-accounts.ts';
 import { pastSuperReadOnly } from './site-accounts.ts';
 
 const OBSERVE_MS = 2_000;
@@ -239,6 +240,13 @@ export class MysqldSqlAdapter implements MysqldSql {
 
   async allowWrites(staysReadOnly = false): Promise<void> {
     await this.#fence.allowWrites(staysReadOnly);
+  }
+
+  async secureAccounts(): Promise<string | null> {
+    const use = { what: 'check the internal accounts', deadlineMs: STATEMENT_MS };
+    const user = this.#replicationUser;
+    const shadows = await this.#sessions.use(use, (session) => secureAccounts(session, user));
+    return shadows.length === 0 ? null : dropShadows(shadows, user);
   }
 
   async enforceReadOnly(

@@ -1,5 +1,5 @@
 /**
- * The account with which the agent checks that clients can log in. It has no privileges, because
+ * The account with which the agent checks that clients can log in. It has only SYSTEM_USER, because
  * mysqld skips init_connect and several limits for administrators.
  */
 

@@ -31,7 +31,7 @@ export function accountStatements(
     ),
     // CONNECTION_ADMIN: a replica must get through offline_mode (fact 6). BACKUP_ADMIN: it is a clone's donor account.
     `GRANT REPLICATION SLAVE ON *.* TO ${all}`,
-    `GRANT CONNECTION_ADMIN, BACKUP_ADMIN ON *.* TO ${all}`,
+    `GRANT CONNECTION_ADMIN, BACKUP_ADMIN, SYSTEM_USER ON *.* TO ${all}`,
   ];
 }
 

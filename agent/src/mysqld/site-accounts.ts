@@ -2,7 +2,9 @@
 import { NO_PASSWORD_POLICY, type WriteSession } from '@radondb/mysql/accounts';
 import { MysqlStatementError, OWN_DEFAULTS, quote, quoteAccount } from '@radondb/mysql/client';
 import type { AgentCredentials } from '../config/agent-config.ts';
+import { linkUser } from '../site-ports.ts';
 import { AGENT_HOSTS } from './init-sql.ts';
+import { protectionStatements } from './internal-accounts.ts';
 import { accountStatements, replicaAccounts } from './replica-accounts.ts';
 import { SITE_VERIFY_USER, verifyAccountStatements } from './verify-account.ts';
 
@@ -30,14 +32,19 @@ export async function ensureLinkAccount(
     await session.execute(statement);
 }
 
-/** The inverse of `ensureLinkAccount`, on a server that may have `super_read_only`. */
-export async function dropLinkAccount(session: WriteSession, user: string): Promise<void> {
-  const users = [user, SITE_VERIFY_USER];
-  const found = `SELECT 1 FROM mysql.user WHERE User IN (${users.map(quote).join(', ')})`;
+/** The inverse of `ensureLinkAccount`, on a server that may have `super_read_only`. The names stay reserved. */
+export async function dropLinkAccount(
+  session: WriteSession,
+  replication: { readonly user: string },
+): Promise<void> {
+  const users = [linkUser(replication), SITE_VERIFY_USER];
+  const found = `SELECT 1 FROM mysql.user WHERE 'Y' IN (Repl_slave_priv, Select_priv) AND User IN (${users.map(quote).join(', ')})`;
   if ((await session.rows(found)).length === 0) return;
   const drop = `DROP USER IF EXISTS ${users.map((it) => quoteAccount(it, '%')).join(', ')}`;
   await session.execute('SET SESSION sql_log_bin=0');
-  await pastSuperReadOnly(session, async () => void (await session.execute(drop)));
+  await pastSuperReadOnly(session, async () => {
+    for (const it of [drop, ...protectionStatements(replication.user)]) await session.execute(it);
+  });
 }
 
 /** An init file that gives the clone of another cluster this cluster's internal passwords. */

@@ -3,7 +3,7 @@
  * disconnects it, and so does a promotion whose applier waits for one of its locks.
  */
 
-import { derivedAccount } from '@radondb/mysql/accounts';
+import { derivedAccount, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quote, quoteAccount } from '@radondb/mysql/client';
 
 const USER = 'radondb_verify';
@@ -18,9 +18,12 @@ export function verifyAccountStatements(secret: string, user = USER): readonly s
   const name = quoteAccount(user, '%');
   // Without TRIGGER and EVENT, information_schema hides triggers and events.
   const privileges = 'SELECT, SHOW VIEW, TRIGGER, EVENT';
+  const identified = `${name} IDENTIFIED BY ${quote(verifyAccount(secret, user).password)} REQUIRE SSL ${NO_PASSWORD_POLICY}`;
   return [
-    `DROP USER IF EXISTS ${name}`,
-    `CREATE USER ${name} IDENTIFIED BY ${quote(verifyAccount(secret, user).password)} REQUIRE SSL PASSWORD EXPIRE NEVER`,
+    // The link's account changes while clients are connected, so it must never be unprotected.
+    ...(user === SITE_VERIFY_USER
+      ? [`CREATE USER IF NOT EXISTS ${identified}`, `ALTER USER ${identified} ACCOUNT UNLOCK`]
+      : [`DROP USER IF EXISTS ${name}`, `CREATE USER ${identified}`]),
     `GRANT ${privileges}, SHOW_ROUTINE ON *.* TO ${name}`,
     `REVOKE ${privileges} ON mysql.* FROM ${name}`,
   ];

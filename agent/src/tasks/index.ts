@@ -9,6 +9,7 @@ import { initSql } from './init-sql.ts';
 import { measureLoad } from './load.ts';
 import { primaryKeys } from './primary-keys.ts';
 import { capQueryLogs, rotateQueryLogs } from './rotate-logs.ts';
+import { shadowAccounts } from './shadow-accounts.ts';
 import { shipErrorLog, shipQueryLogs } from './ship-logs.ts';
 import type { BackgroundTask } from './task.ts';
 import { volumeUsage } from './volume-usage.ts';
@@ -22,6 +23,7 @@ export const BACKGROUND_TASKS: readonly BackgroundTask[] = [
   primaryKeys,
   emptiedTables,
   withdrawnSessions(),
+  shadowAccounts,
   reloadApplicationSecret,
   applicationPassword,
   shipErrorLog,

@@ -63,7 +63,7 @@ export interface TaskReport {
 export interface TaskContext {
   /** Settings that change without a restart are current each time that they are read. */
   readonly config: AgentConfig;
-  readonly credentials: Pick<AgentCredentials, 'agent' | 'application'>;
+  readonly credentials: Pick<AgentCredentials, 'agent' | 'application' | 'replication'>;
   readonly server: {
     ensureApplicationAccount(account: AgentCredentials['application']): Promise<void>;
   };

@@ -126,7 +126,7 @@ export type AccountsRequest =
 /**
  * Why something was not done. `REFUSED`: it must not or cannot be said to MySQL, a person changes the object; nothing was done.
  * `CONFLICT`: the account or schema belongs to somebody else; nothing was done. `WAITING`: a table, column or routine is not there yet;
- * the rest was done. `FAILED`: MySQL refused a statement; the rest was done.
+ * the rest was done, unless the field is `administrator`. `FAILED`: MySQL refused a statement; the rest was done.
  */
 export interface AccountProblem {
   readonly code: 'REFUSED' | 'CONFLICT' | 'WAITING' | 'FAILED';

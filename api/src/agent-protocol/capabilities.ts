@@ -20,6 +20,7 @@ export const CAPABILITIES = [
   'upgrade-v1',
   'backup-format-v2',
   'account-sweep-v1',
+  'protected-accounts-v1',
   'application-secret-v1',
   'host-restrictions-v1',
   'migration-schemas-v1',

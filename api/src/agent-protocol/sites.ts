@@ -55,6 +55,8 @@ export interface SiteStatus {
   readonly series?: string;
   /** The transactions that its cluster log has recorded as changing no data. */
   readonly noOps?: string;
+  /** All its members have reported `protected-accounts-v1`. */
+  readonly protectsAccounts?: boolean;
 }
 
 /** The control request of the link. Any member of the other site can answer it. */
@@ -115,6 +117,7 @@ const statusSchema = Type.Object({
   lost: orNull(Type.Object({ term: count, gtids: text })),
   series: Type.Optional(text),
   noOps: Type.Optional(text),
+  protectsAccounts: Type.Optional(flag),
 });
 
 export const siteReportSchema = Type.Object({

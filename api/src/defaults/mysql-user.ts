@@ -22,6 +22,7 @@ export interface CompleteMysqlUserSpec {
   /** A duration. */
   readonly keepOldPassword: string;
   readonly adopt?: boolean;
+  readonly administrator?: boolean;
   readonly binlogAccess?: boolean;
   readonly reclaimPolicy: 'Retain' | 'Delete';
 }
@@ -66,6 +67,7 @@ export function applyUserDefaults(user: MysqlUser): CompleteMysqlUser {
       ...(spec.connectionSecretName && { connectionSecretName: spec.connectionSecretName }),
       keepOldPassword: spec.keepOldPassword ?? '1h',
       ...(spec.adopt === true && { adopt: true }),
+      ...(spec.administrator === true && { administrator: true }),
       ...(spec.binlogAccess === true && { binlogAccess: true }),
       reclaimPolicy: userReclaimPolicy(spec),
     },

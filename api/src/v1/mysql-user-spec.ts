@@ -144,6 +144,12 @@ export const mysqlUserSpecSchema = Type.Object(
       ),
     ),
     grants: Type.Optional(grantsSchema),
+    administrator: Type.Optional(
+      Type.Boolean({
+        description:
+          "Whether the account can manage schemas, accounts, roles and sessions. It gets every privilege that can be granted on *, with the grant option, but no control over replication, server settings or the operator's accounts. Allowed only in the namespace of the cluster, and not with binlogAccess.",
+      }),
+    ),
     binlogAccess: Type.Optional(
       Type.Boolean({
         description:

@@ -20,6 +20,21 @@ export const COLUMN_PRIVILEGES: readonly string[] = ['SELECT', 'INSERT', 'UPDATE
 /** The operator's own privilege: EXECUTE on `radondb.kill_session` and `radondb.kill_query`. */
 export const KILL_SESSION = 'KILL_SESSION';
 
+/**
+ * How `spec.administrator` is sent to an agent; `spec.grants` cannot name it. An older agent refuses
+ * an unknown privilege, whereas it would ignore an unknown field.
+ */
+export const ADMINISTRATOR = 'ADMINISTRATOR';
+
+/** What only an administrator gets. */
+export const ACCOUNT_PRIVILEGES: readonly string[] = [
+  'CREATE USER',
+  'CREATE ROLE',
+  'DROP ROLE',
+  'ROLE_ADMIN',
+  'FLUSH_PRIVILEGES',
+];
+
 /** What can be granted on `*` only, and harms nobody. */
 export const GLOBAL_PRIVILEGES: readonly string[] = [
   ...['PROCESS', 'REPLICATION CLIENT', 'SHOW DATABASES', 'APPLICATION_PASSWORD_ADMIN'],
@@ -79,10 +94,13 @@ export const FORBIDDEN_PRIVILEGES: ReadonlyMap<string, string> = new Map([
     ...['REPLICATION SLAVE', 'REPLICATION_SLAVE_ADMIN', 'REPLICATION_APPLIER'],
     ...['GROUP_REPLICATION_ADMIN', 'GROUP_REPLICATION_STREAM'],
   ]),
+  ...each(
+    'gives access to other accounts (to manage accounts, set spec.administrator)',
+    ACCOUNT_PRIVILEGES,
+  ),
   ...each(BECOMES_ANYBODY, [
-    ...['CREATE USER', 'CREATE ROLE', 'DROP ROLE', 'ROLE_ADMIN', 'SYSTEM_USER', 'PROXY'],
     ...['SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER', 'AUTHENTICATION_POLICY_ADMIN'],
-    ...['PASSWORDLESS_USER_ADMIN', 'FLUSH_PRIVILEGES'],
+    ...['PASSWORDLESS_USER_ADMIN', 'SYSTEM_USER', 'PROXY'],
   ]),
   ...each(REACHES_SERVER, [
     ...['FILE', 'CREATE TABLESPACE', 'ENCRYPTION_KEY_ADMIN', 'TABLE_ENCRYPTION_ADMIN'],

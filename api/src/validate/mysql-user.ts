@@ -3,6 +3,7 @@ import { makeChecker } from '../schema/checker.ts';
 import { type MysqlUser, mysqlUserSchema } from '../v1/mysql-user.ts';
 import { checkUserName, checkUserNameKept } from './account-name.ts';
 import { checkAccountTls } from './account-tls.ts';
+import { checkAdministrator } from './administrator.ts';
 import { checkAdopt, warnOfAdoptedDrop } from './adopt.ts';
 import { checkBinlogAccess } from './binlog.ts';
 import { checkClusterKept } from './cluster-ref.ts';
@@ -20,6 +21,7 @@ const RULES: readonly UserRule[] = [
   checkKeepOldPassword,
   checkConnectionSecret,
   checkAdopt,
+  checkAdministrator,
   checkBinlogAccess,
 ];
 

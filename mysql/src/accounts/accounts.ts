@@ -10,8 +10,9 @@ import type {
   AccountsRequest,
   EnsureAccountRequest,
 } from '@radondb/api';
-import { KILL_SESSION, privilegeName } from '@radondb/api/v1';
+import { ADMINISTRATOR, KILL_SESSION, privilegeName } from '@radondb/api/v1';
 import { type Clock, type Logger, Turn } from '@radondb/runtime';
+import { protectionProblems } from './administrator.ts';
 import { requestProblems } from './check-request.ts';
 import { keepDefiners } from './definers.ts';
 import { desiredAccounts, inServersCase } from './desired.ts';
@@ -23,7 +24,7 @@ import {
   READ_ONLY,
 } from './errors.ts';
 import { planKillProcedures } from './kill-procedures.ts';
-import { lookAtLock } from './lock.ts';
+import { lookAtLock, shutOutGrantors } from './lock.ts';
 import { lookAtRestriction } from './marked.ts';
 import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
@@ -48,6 +49,8 @@ export interface AccountsOptions {
   readonly applicationUser: string;
   /** Whether `spec.readOnly` is set. Accounts then still change, and schemas do not. */
   readonly isReadOnly?: () => boolean;
+  /** The members that keep an administrator from being created. */
+  readonly unprotected?: () => readonly string[];
   readonly clock: Clock;
   readonly log: Logger;
   readonly onSessionsEnded?: (sessions: number) => void;
@@ -124,7 +127,7 @@ export class Accounts {
   async #installKillProcedures(session: WriteSession, request: AccountsRequest): Promise<void> {
     if (request.kind !== 'ensureAccount') return;
     const privileges = request.grants.flatMap((grant) => grant.privileges.map(privilegeName));
-    if (!privileges.includes(KILL_SESSION)) return;
+    if (!privileges.includes(KILL_SESSION) && !privileges.includes(ADMINISTRATOR)) return;
     for (const statement of await planKillProcedures(session, this.#options.ownUsers)) {
       await requireAcknowledgers(session);
       await session.execute(statement);
@@ -142,12 +145,12 @@ export class Accounts {
         const { user } = request;
         const observed = await observeAccounts(session, { user, uid: owner.uid });
         const look = await this.#planEnsure(request, observed, passwords);
-        return { ...look, plan: await keepDefiners(session, look.plan, observed) };
+        return { ...look, plan: await this.#makeSafe(session, look.plan, observed) };
       }
       case 'releaseAccount': {
         const observed = await observeAccounts(session, { user: null, uid: owner.uid });
         const plan = planRelease(owner, request.policy, observed);
-        return { plan: await keepDefiners(session, plan, observed), oldPasswordUntilMs: null };
+        return { plan: await this.#makeSafe(session, plan, observed), oldPasswordUntilMs: null };
       }
       case 'lockAccount':
         return {
@@ -170,6 +173,15 @@ export class Accounts {
     }
   }
 
+  async #makeSafe(
+    session: WriteSession,
+    plan: Plan,
+    observed: readonly ObservedAccount[],
+  ): Promise<Plan> {
+    const kept = await keepDefiners(session, plan, observed);
+    return await shutOutGrantors(session, kept, observed, this.#options.onSessionsEnded);
+  }
+
   async #planEnsure(
     request: EnsureAccountRequest,
     observed: readonly ObservedAccount[],
@@ -189,6 +201,9 @@ export class Accounts {
     const wish = request.adopt === true ? 'requested' : 'not-requested';
     const adoption = request.user === applicationUser ? 'forbidden' : wish;
     const plan = planAccounts(request.owner, desired, withPassword, clock.unixMs(), adoption);
+    const problems = protectionProblems(plan.statements, this.#options.unprotected?.() ?? []);
+    if (problems.length > 0)
+      return { plan: { statements: [], problems }, oldPasswordUntilMs: null };
     return { plan, oldPasswordUntilMs: oldPasswordUntil(desired, observed) };
   }
 

@@ -1,6 +1,6 @@
 /**
  * The entitlement to the binlog endpoint is SELECT on the table `mysql.func`: harmless in itself, and
- * no account can declare it or grant it to itself. An attribute would not do, because MySQL lets an
+ * only an administrator can grant it. An attribute would not do, because MySQL lets an
  * account change its own attributes together with its password. REPLICATION SLAVE is never granted,
  * because it would let a consumer acknowledge commits.
  */
@@ -15,7 +15,7 @@ const ENTITLEMENT = 'func';
 
 /**
  * What a migration reads of the schema `mysql`. The schema as a whole stays closed, because
- * `slave_master_info` holds the password with which the members replicate.
+ * its log tables hold the statements of other accounts.
  */
 export const GRANT_TABLES: readonly string[] = [
   ...['user', 'db', 'tables_priv', 'columns_priv', 'procs_priv', 'proxies_priv'],

@@ -1,6 +1,7 @@
 /** A request's grants as a set of single ones, or what is wrong with them. Pure. */
 import type { AccountGrant, AccountProblem } from '@radondb/api';
 import {
+  ADMINISTRATOR,
   COLUMN_PRIVILEGES,
   FORBIDDEN_PRIVILEGES,
   GLOBAL_PRIVILEGES,
@@ -9,7 +10,8 @@ import {
   SYSTEM_SCHEMA_PRIVILEGES,
   TABLE_PRIVILEGES,
 } from '@radondb/api/v1';
-import { scopeKey, uniqueGrants } from './grant-set.ts';
+import { ADMINISTRATOR_GRANTS, READ_MYSQL } from './administrator.ts';
+import { scopeKey, subtractGrants, uniqueGrants } from './grant-set.ts';
 import { KILL_GRANTS } from './kill-procedures.ts';
 import { identifierProblem } from './names.ts';
 import { isDynamic } from './privileges.ts';
@@ -29,7 +31,8 @@ export function desiredGrants(declared: readonly AccountGrant[]): Parsed {
   const parsed = declared.map((grant, index) => parseGrant(grant, `grants[${index}]`));
   const problems = [...parsed.flatMap((one) => one.problems), ...disagreements(declared)];
   const grants = uniqueGrants(parsed.flatMap((one) => one.grants));
-  return { grants: [...grants, ...restrictionsOf(grants)], problems };
+  const lifted = declared.some((it) => it.privileges.includes(ADMINISTRATOR)) ? [READ_MYSQL] : [];
+  return { grants: [...grants, ...subtractGrants(restrictionsOf(grants), lifted)], problems };
 }
 
 /** What a grant is on; dynamic privileges, which `*` has too, are apart. */
@@ -41,6 +44,7 @@ export function scopeOf({ schema, table }: AccountGrant): Scope {
 function parseGrant(grant: AccountGrant, field: string): Parsed {
   const problems = shapeProblems(grant, field);
   if (problems.length > 0) return { grants: [], problems };
+  if (grant.privileges.includes(ADMINISTRATOR)) return { grants: ADMINISTRATOR_GRANTS, problems };
   const allowed = allowedPrivileges(grant);
   const grants: Grant[] = [];
   grant.privileges.forEach((text, index) => {

@@ -1,6 +1,6 @@
 /** MySQL leaves a session open, with the privileges that it has cached, when its access is withdrawn. */
 import { admits } from '@radondb/api';
-import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
+import { isNotOperatorSql, SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { GRANT_OPTION } from './desired-grants.ts';
 import type { WriteSession } from './observe.ts';
 import { nameOf } from './parse-rows.ts';
@@ -23,14 +23,18 @@ interface AccountAccess {
   readonly privileges: Map<string, string>;
 }
 
-/** All accounts with the user name of a MysqlUser or of a former application account. */
+/**
+ * All accounts with the user name of a MysqlUser, of a former application account, or of one that
+ * can grant global privileges (see `shutOutGrantors`).
+ */
 export type Access = ReadonlyMap<string, readonly AccountAccess[]>;
 
 const SCHEMA_COLUMNS = [...SCHEMA_PRIVILEGES, GRANT_OPTION].map((it) => PRIVILEGE_COLUMNS[it]);
 /** A migrated account has an owner that ends with an asterisk until a MysqlUser takes it over. */
 const ACCOUNTS = `SELECT User, Host, account_locked, CONCAT(${Object.values(PRIVILEGE_COLUMNS).join()}) AS flags,
     COALESCE(User_attributes->>'$.metadata.radondb.owner' NOT LIKE '%/*',
-      User_attributes->>'$.metadata.radondb.password' = '') AS is_managed
+      User_attributes->>'$.metadata.radondb.password' = '',
+      Grant_priv = 'Y' AND Host <> 'localhost' AND ${isNotOperatorSql('User')}) AS is_managed
   FROM mysql.user`;
 /** Privileges on tables and routines are not cached, so only the loss of the last one counts. */
 const SCHEMAS = `SELECT User, Host, Db, MAX(flags) AS flags FROM (

@@ -12,7 +12,7 @@ import type { Grant } from './types.ts';
 
 const SCHEMA = 'radondb';
 const PROCEDURES = { kill_session: 'CONNECTION', kill_query: 'QUERY' } as const;
-/** Locked. It lacks SYSTEM_USER, so MySQL itself also refuses to let it kill an agent's session. */
+/** Locked. It has SYSTEM_USER, so only the procedures' own check protects an agent's session. */
 const DEFINER = quoteAccount('radondb_admin', 'localhost');
 
 /** What the privilege KILL_SESSION stands for. */

@@ -1,9 +1,11 @@
 /** Shuts an owner's accounts out without dropping them. The next `ensureAccount` unlocks them. */
 import type { LockAccountRequest } from '@radondb/api/agent-protocol';
+import { GRANT_OPTION } from './desired-grants.ts';
 import { endSessions, listSessions } from './end-sessions.ts';
 import { observeAccounts, type WriteSession } from './observe.ts';
 import { planRelease } from './plan-account.ts';
-import type { Plan, Statement } from './types.ts';
+import { describeAccount } from './restored.ts';
+import type { ObservedAccount, Plan, Statement } from './types.ts';
 
 /** Once the accounts are locked, this also ends their sessions on this server. */
 export async function lookAtLock(
@@ -13,16 +15,49 @@ export async function lookAtLock(
 ): Promise<Plan> {
   const observed = await observeAccounts(session, { user: null, uid: owner.uid });
   const own = observed.filter(({ mark }) => mark?.uid === owner.uid);
-  const locks = own
-    .filter(({ locked }) => !locked)
-    .map(({ name }): Statement => ({ do: 'alterUser', account: name, locked: true }));
-  // A user name has only one owner.
-  if (locks.length === 0) {
-    const sessions = await listSessions(session);
-    const ended = sessions.filter(({ user }) => own.some(({ name }) => name.user === user));
-    await endSessions(session, ended);
-    onEnded?.(ended.length);
-  }
+  const locks = await shutOut(session, own, onEnded);
   const marks = retain ? planRelease(owner, 'retain', own).statements : [];
   return { statements: [...locks, ...marks], problems: [] };
+}
+
+/**
+ * MySQL logs a global GRANT with the name of its grantor, and a replica looks up that account's
+ * partial revokes. If the grantor has lost the privilege, the replica grants it without them. If the
+ * grantor was dropped, the applier stops. So its sessions must end before either happens.
+ */
+export async function shutOutGrantors(
+  session: WriteSession,
+  plan: Plan,
+  observed: readonly ObservedAccount[],
+  onEnded?: (sessions: number) => void,
+): Promise<Plan> {
+  const losers = plan.statements.flatMap((it) =>
+    it.do === 'dropUser' || (it.do === 'revoke' && it.scope.kind === 'global')
+      ? [describeAccount(it.account)]
+      : [],
+  );
+  const grantors = observed.filter(
+    ({ name, grants }) =>
+      losers.includes(describeAccount(name)) &&
+      grants.some(({ scope, privilege }) => scope.kind === 'global' && privilege === GRANT_OPTION),
+  );
+  const locks = grantors.length === 0 ? [] : await shutOut(session, grantors, onEnded);
+  return locks.length === 0 ? plan : { ...plan, statements: locks };
+}
+
+/** Resolves to the statements that lock the accounts. If there are none, it has ended their sessions. */
+async function shutOut(
+  session: WriteSession,
+  accounts: readonly ObservedAccount[],
+  onEnded?: (sessions: number) => void,
+): Promise<readonly Statement[]> {
+  const open = accounts.filter(({ locked }) => !locked);
+  if (open.length > 0)
+    return open.map(({ name }) => ({ do: 'alterUser', account: name, locked: true }));
+  // A user name has only one owner.
+  const sessions = await listSessions(session);
+  const ended = sessions.filter(({ user }) => accounts.some(({ name }) => name.user === user));
+  await endSessions(session, ended);
+  onEnded?.(ended.length);
+  return [];
 }

@@ -36,7 +36,10 @@ function ownStatus(context: MemberContext): SiteStatus | null {
     told?.health.serving === cluster.state.epoch &&
     told.health.executed !== '' &&
     clock.monotonicMs() - told.heardAtMs < HEALTH_VALID_MS;
-  return statusOf(cluster.state, config.sites, isValid ? told.health.executed : null);
+  return {
+    ...statusOf(cluster.state, config.sites, isValid ? told.health.executed : null),
+    protectsAccounts: cluster.lacking('protected-accounts-v1').length === 0,
+  };
 }
 
 /** Also tells the other site this one's status. @throws when it does not answer */

@@ -455,6 +455,7 @@ export class FakeServer implements MysqldServer {
         accounts.map(({ user, joined }) => (joined === '' ? user : `${user}@${joined}`)).join(','),
       ),
     nudge: async (epoch) => await this.#sql('nudge', String(epoch)),
+    secureAccounts: async () => null,
     allowWrites: async (staysReadOnly) => {
       await this.#sql('allowWrites');
       this.readOnly = false;

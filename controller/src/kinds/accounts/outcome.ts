@@ -1,5 +1,6 @@
 /** What the primary answered, or why it did not, in words. Pure. */
 import type { AccountProblem, AccountsAnswer, AccountsRequest } from '@radondb/api';
+import { ADMINISTRATOR } from '@radondb/api/v1';
 import { ACCOUNT_REASONS as R } from './reasons.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -32,6 +33,8 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   );
   const message = `${words.join('; ')}.`;
   const worst = problems.find(({ code }) => code !== 'WAITING')?.code;
+  if (problems.some(isUnprotected))
+    return { state: 'waiting', reason: R.accountsNotProtected, message };
   if (worst === undefined && problems.some(({ field }) => field === 'schema'))
     return { state: 'waiting', reason: R.clusterReadOnly, message };
   if (worst === undefined || worst === 'WAITING') {
@@ -47,7 +50,24 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
 export function isApplied(outcome: Outcome): boolean {
   if (outcome.kind === 'unreachable') return false;
   const { done, problems } = outcome.answer;
+  if (problems.some(isUnprotected)) return false;
   return done || (problems.length > 0 && problems.every(({ code }) => code === 'WAITING'));
+}
+
+function isUnprotected({ field }: AccountProblem): boolean {
+  return field === 'administrator';
+}
+
+/** An older agent refuses the privilege that stands for `spec.administrator`. */
+export function withAdministratorAdvice(outcome: Outcome, request: AccountsRequest): Outcome {
+  if (outcome.kind !== 'answer' || request.kind !== 'ensureAccount') return outcome;
+  const at = request.grants.findIndex(({ privileges }) => privileges.includes(ADMINISTRATOR));
+  if (!outcome.answer.problems.some(({ field }) => field === `grants[${at}].privileges[0]`))
+    return outcome;
+  const message =
+    "requires every member to protect the operator's accounts, and the primary runs an older agent. Restart the cluster to update it";
+  const problem: AccountProblem = { code: 'WAITING', field: 'administrator', message };
+  return { ...outcome, answer: { ...outcome.answer, problems: [problem] } };
 }
 
 /** Null: only when something changes. */

@@ -30,6 +30,8 @@ export const ACCOUNT_REASONS = Object.freeze({
   grantsRetained: 'GrantsRetained',
   /** HostsNotEnforced: the proxy of an older agent ignores spec.hosts. BinlogUnavailable: it has no endpoint. */
   agentTooOld: 'AgentTooOld',
+  /** Reconciling: spec.administrator waits until every member protects the operator's accounts. */
+  accountsNotProtected: 'AccountsNotProtected',
   /** BinlogUnavailable: the cluster has no spec.binlog.endpoint. */
   endpointDisabled: 'EndpointDisabled',
   /** Reconciling: the Secret does not exist yet. */

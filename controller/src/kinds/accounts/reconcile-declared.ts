@@ -21,6 +21,7 @@ import {
   type Outcome,
   retryAfterMs,
   verdictOf,
+  withAdministratorAdvice,
   withAdoptionAdvice,
 } from './outcome.ts';
 import { type DeclaredPlan, FINALIZER } from './plan.ts';
@@ -177,7 +178,8 @@ class Run {
   ): Promise<ReconcileResult> {
     // Before the first statement: from here on a deletion has something to undo.
     await this.#addFinalizer();
-    const outcome = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
+    const answered = await callPrimary(this.#deps, plan.cluster, plan.request, this.#signal);
+    const outcome = withAdministratorAdvice(answered, plan.request);
     const result = verdictOf(withAdoptionAdvice(outcome, plan.request), planned.inForce);
     this.#published = await planned.publish?.(isApplied(outcome));
     const { verdict: unpublished, requeueAfterMs } = this.#published ?? {};

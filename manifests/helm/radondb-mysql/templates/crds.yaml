@@ -6197,7 +6197,10 @@ spec:
                             - rule: "!(self.lowerAscii() in ['replication slave', 'replication_slave_admin', 'replication_applier', 'group_replication_admin', 'group_replication_stream'])"
                               message: "is never granted, because it lets an account acknowledge or replay transactions as if it were a member: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self.lowerAscii() in ['create user', 'create role', 'drop role', 'role_admin', 'system_user', 'proxy', 'set_any_definer', 'allow_nonexistent_definer', 'authentication_policy_admin', 'passwordless_user_admin', 'flush_privileges'])"
+                            - rule: "!(self.lowerAscii() in ['create user', 'create role', 'drop role', 'role_admin', 'flush_privileges'])"
+                              message: "is never granted, because it gives access to other accounts (to manage accounts, set spec.administrator): remove it"
+                              reason: FieldValueForbidden
+                            - rule: "!(self.lowerAscii() in ['set_any_definer', 'allow_nonexistent_definer', 'authentication_policy_admin', 'passwordless_user_admin', 'system_user', 'proxy'])"
                               message: "is never granted, because it gives access to other accounts, including those of the operator: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self.lowerAscii() in ['file', 'create tablespace', 'encryption_key_admin', 'table_encryption_admin', 'innodb_redo_log_archive', 'innodb_redo_log_enable', 'resource_group_admin', 'sensitive_variables_observer', 'audit_admin', 'audit_abort_exempt', 'firewall_exempt', 'telemetry_log_admin'])"
@@ -6241,6 +6244,9 @@ spec:
                       withGrantOption:
                         type: boolean
                         description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
+                administrator:
+                  type: boolean
+                  description: Whether the account can manage schemas, accounts, roles and sessions. It gets every privilege that can be granted on *, with the grant option, but no control over replication, server settings or the operator's accounts. Allowed only in the namespace of the cluster, and not with binlogAccess.
                 binlogAccess:
                   type: boolean
                   description: Whether the account can read the binary log, and so the changes of every schema, through the cluster's binlog endpoint. Adds REPLICATION CLIENT and, with SELECT on *, read access to the grant tables. Allowed only in the namespace of the cluster, and not with a client certificate or withGrantOption on *.

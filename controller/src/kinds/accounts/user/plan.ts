@@ -9,6 +9,7 @@ import {
   userReclaimPolicy,
 } from '@radondb/api';
 import type { LockAccountRequest } from '@radondb/api/agent-protocol';
+import { ADMINISTRATOR, type Grant } from '@radondb/api/v1';
 import { type KubeObject, keyOf } from '@radondb/kube';
 import { REQUEST_MS } from '../call-primary.ts';
 import {
@@ -111,7 +112,7 @@ function ensureRequest(
       connectionsPerHour: limits.maxConnectionsPerHour,
       userConnections: limits.maxUserConnections,
     },
-    grants: spec.grants.map((grant) => ({
+    grants: (spec.administrator ? asAdministrator(spec.grants) : spec.grants).map((grant) => ({
       privileges: grant.privileges,
       schema: grant.schema,
       table: grant.table ?? null,
@@ -121,6 +122,12 @@ function ensureRequest(
     ...(spec.adopt && { adopt: true }),
     ...(spec.binlogAccess && { binlogAccess: true }),
   };
+}
+
+/** The declared grants keep their positions, by which the agent's answer names them. */
+function asAdministrator(declared: readonly Grant[]): readonly Grant[] {
+  const all = [...declared, { schema: '*', privileges: [ADMINISTRATOR] }];
+  return all.map((it) => (it.schema === '*' ? { ...it, withGrantOption: true } : it));
 }
 
 function releaseOf(object: KubeObject): ReleaseAccountRequest {

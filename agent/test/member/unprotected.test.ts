@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { unprotectedMembers } from '../../src/member/unprotected.ts';
+
+test('the other site counts as unprotected until it says otherwise', () => {
+  const of = (sites?: object, status?: object) =>
+    unprotectedMembers({
+      cluster: { lacking: () => ['demo-1'] },
+      config: { sites },
+      memory: { site: { heard: status && { status, monotonicMs: 0 } } },
+      clock: { monotonicMs: () => 0 },
+    } as never);
+  assert.deepEqual(of(), ['demo-1']);
+  assert.deepEqual(of({}, { protectsAccounts: true }), ['demo-1']);
+  for (const status of [undefined, {}, { protectsAccounts: false }])
+    assert.deepEqual(of({}, status), ['demo-1', 'the other site']);
+});
