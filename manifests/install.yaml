@@ -6952,7 +6952,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: Default collation of new tables. Defaults to the default collation of the character set.
+                  description: Default collation of new tables. A new schema defaults to collation_server if that belongs to the character set and the cluster has defaults version 4 or later, and otherwise to the default collation of the character set.
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
@@ -7189,6 +7189,10 @@ spec:
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: .columns
+                      - rule: "!(self.schema.lowerAscii() in ['mysql', 'radondb', 'information_schema']) || self.schema == 'mysql' && has(self.table) && self.table in ['time_zone', 'time_zone_leap_second', 'time_zone_name', 'time_zone_transition', 'time_zone_transition_type', 'help_category', 'help_keyword', 'help_relation', 'help_topic'] && self.privileges.all(name, name.lowerAscii() in ['select', 'all', 'all privileges', 'usage'])"
+                        message: "is a system or operator schema: privileges on it cannot be granted, except SELECT on a time zone or help table of mysql"
+                        reason: FieldValueForbidden
+                        fieldPath: .schema
                       - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name.lowerAscii() in ['select', 'execute', 'show view', 'all', 'all privileges', 'usage'])
                         message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
@@ -7249,9 +7253,6 @@ spec:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
                             reason: FieldValueInvalid
-                          - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
-                            message: "is a system or operator schema: privileges on it cannot be granted"
-                            reason: FieldValueForbidden
                       table:
                         type: string
                         minLength: 1
@@ -8455,6 +8456,19 @@ rules:
     resources: [mysqlclusters/scale]
     verbs: [get, patch, update]
   # END kinds
+---
+# A Service Binding controller reads status.binding, and gets its rights through this label.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: radondb-service-binding
+  labels:
+    app.kubernetes.io/part-of: radondb-mysql
+    servicebinding.io/controller: "true"
+rules:
+  - apiGroups: [radondb.com]
+    resources: [mysqlusers]
+    verbs: [get, list, watch]
 ---
 # Who may reach the operator: probes and metrics both, and kube-apiserver (whose address nobody knows here) the webhook. What the
 # controller itself reaches (kube-apiserver, the members' agents) is not narrowed: a policy cannot name the API server on every cluster.

@@ -51,6 +51,7 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
     isReadOnly: () => staysReadOnly(context),
     unprotected: () => unprotectedMembers(context),
+    inheritsCollation: config.inheritsCollation === true,
     get applicationUser() {
       return credentials.application.user;
     },

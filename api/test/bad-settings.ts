@@ -62,7 +62,7 @@ export const BAD_SETTINGS: readonly BadCluster[] = [
       super_read_only: 'OFF',
       skip_read_only: 1,
       offline_mode: 'OFF',
-      event_scheduler: 'ON',
+      event_scheduler: 'OFF',
     }),
     at('super_read_only', 'skip_read_only', 'offline_mode', 'event_scheduler'),
   ],

@@ -31,7 +31,8 @@ describe('my.cnf', () => {
   it('lets a user disable the event scheduler, but not start it', () => {
     const text = renderMyCnf(withConfig({ event_scheduler: 'DISABLED' }));
     assert.equal(settingsOf(text).get('event_scheduler'), 'DISABLED');
-    assert.throws(() => renderMyCnf(withConfig({ event_scheduler: 'ON' })), UnsafeConfigError);
+    assert.equal(renderMyCnf(withConfig({ event_scheduler: 'ON' })), renderMyCnf(withConfig({})));
+    assert.throws(() => renderMyCnf(withConfig({ event_scheduler: 'OFF' })), UnsafeConfigError);
   });
 
   it('is the golden file', () => {

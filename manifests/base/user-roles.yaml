@@ -49,3 +49,16 @@ rules:
     resources: [mysqlclusters/scale]
     verbs: [get, patch, update]
   # END kinds
+---
+# A Service Binding controller reads status.binding, and gets its rights through this label.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: radondb-service-binding
+  labels:
+    app.kubernetes.io/part-of: radondb-mysql
+    servicebinding.io/controller: "true"
+rules:
+  - apiGroups: [radondb.com]
+    resources: [mysqlusers]
+    verbs: [get, list, watch]

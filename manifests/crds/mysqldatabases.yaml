@@ -190,7 +190,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: Default collation of new tables. Defaults to the default collation of the character set.
+                  description: Default collation of new tables. A new schema defaults to collation_server if that belongs to the character set and the cluster has defaults version 4 or later, and otherwise to the default collation of the character set.
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci

@@ -169,6 +169,10 @@ spec:
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: .columns
+                      - rule: "!(self.schema.lowerAscii() in ['mysql', 'radondb', 'information_schema']) || self.schema == 'mysql' && has(self.table) && self.table in ['time_zone', 'time_zone_leap_second', 'time_zone_name', 'time_zone_transition', 'time_zone_transition_type', 'help_category', 'help_keyword', 'help_relation', 'help_topic'] && self.privileges.all(name, name.lowerAscii() in ['select', 'all', 'all privileges', 'usage'])"
+                        message: "is a system or operator schema: privileges on it cannot be granted, except SELECT on a time zone or help table of mysql"
+                        reason: FieldValueForbidden
+                        fieldPath: .schema
                       - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name.lowerAscii() in ['select', 'execute', 'show view', 'all', 'all privileges', 'usage'])
                         message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
@@ -229,9 +233,6 @@ spec:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
                             reason: FieldValueInvalid
-                          - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
-                            message: "is a system or operator schema: privileges on it cannot be granted"
-                            reason: FieldValueForbidden
                       table:
                         type: string
                         minLength: 1

@@ -66,8 +66,10 @@ describe('a real mysqld', { skip: real.reason ?? false }, () => {
   it("runs with the values that a spec may state as the operator's", async () => {
     const variables = await rows('SELECT * FROM performance_schema.global_variables');
     const values = new Map(variables.map((row) => [row.VARIABLE_NAME, row.VARIABLE_VALUE]));
+    // The scheduler runs only on an open primary.
     for (const [name, value] of OPERATOR_VALUES)
-      if (name !== 'port' && values.has(name)) assert.equal(values.get(name), value, name);
+      if (name !== 'port' && name !== 'event_scheduler' && values.has(name))
+        assert.equal(values.get(name), value, name);
     if (real.installation.version.startsWith('8.4'))
       assert.deepEqual(
         [...NEW_IN_9].filter((name) => values.has(name)),

@@ -105,6 +105,8 @@ export interface AgentConfig {
   readonly maxLagMs?: number;
   /** Absent: writes are never throttled. */
   readonly flowControl?: { readonly maxCatchUpMs: number } | undefined;
+  /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
+  readonly inheritsCollation?: boolean;
   /** `spec.ha.warmReplicas`. It changes while the agent runs. */
   readonly warmReplicas?: boolean | undefined;
   /** `spec.binlog.endpoint`. It changes while the agent runs. */

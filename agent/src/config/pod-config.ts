@@ -55,6 +55,9 @@ export function podAgentConfig(cluster: ClusterConfig, place: PodPlace): AgentCo
     raftId: me.raftId,
     directory: place.directory,
     // A reader is nobody's first member.
+    ...(versionedDefaults(cluster.defaultsVersion ?? 1).inheritsCollation && {
+      inheritsCollation: true,
+    }),
     bootstrap: cluster.bootstrap && cluster.members.includes(me),
     peers: [...new Set([...cluster.members, me])].map((member) => peerOf(member, cluster, place)),
     addresses: place.addresses,

@@ -25,6 +25,8 @@ export interface VersionedDefaults {
   readonly platformDefaults: boolean;
   /** Whether the buffer pool leaves room for the archiver and the other worker processes. */
   readonly plansForWorkers: boolean;
+  /** Whether a MysqlDatabase without a collation is created with `collation_server`. */
+  readonly inheritsCollation: boolean;
   /** The defaults of `spec.binlog`. */
   readonly binlog: { readonly maxAge: string; readonly maxVolumePercent: number };
 }
@@ -38,6 +40,7 @@ const FIRST: VersionedDefaults = {
   openNetworkPolicy: true,
   platformDefaults: false,
   plansForWorkers: false,
+  inheritsCollation: false,
   binlog: { maxAge: '720h', maxVolumePercent: 100 },
 };
 
@@ -56,6 +59,7 @@ const SECOND: VersionedDefaults = {
   openNetworkPolicy: false,
   platformDefaults: true,
   plansForWorkers: false,
+  inheritsCollation: false,
   binlog: { maxAge: '168h', maxVolumePercent: 25 },
 };
 
@@ -66,7 +70,7 @@ const THIRD: VersionedDefaults = {
   plansForWorkers: true,
 };
 
-const FOURTH: VersionedDefaults = { ...THIRD, immediateOnCrash: true };
+const FOURTH: VersionedDefaults = { ...THIRD, immediateOnCrash: true, inheritsCollation: true };
 
 const VERSIONS: readonly VersionedDefaults[] = [FIRST, SECOND, THIRD, FOURTH];
 

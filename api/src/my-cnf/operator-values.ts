@@ -33,6 +33,8 @@ export const OPERATOR_VALUES: ReadonlyMap<string, string> = new Map(
     symbolic_links: 'OFF',
     log_raw: 'OFF',
     mysqlx: 'OFF',
+    // On the primary, which alone runs events.
+    event_scheduler: 'ON',
     port: '3306',
   }),
 );

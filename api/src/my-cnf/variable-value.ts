@@ -49,7 +49,9 @@ export function textProblem(text: string): string | undefined {
   }
   if (text.includes('#')) return 'contains "#", which begins a comment in my.cnf: remove it';
   if (text.includes('\\')) return 'contains a backslash, which my.cnf would interpret: remove it';
-  if (/^["']|["']$/.test(text)) return 'is in quotes of its own: write the value without them';
+  // mysqld keeps a final quote that closes a string inside the value, as in SET a = 'b'.
+  if (/^["']|^[^"]*"$|^[^']*'$/.test(text))
+    return 'is in quotes of its own: write the value without them';
   if (text !== text.trim()) return 'begins or ends with white space: remove it';
   return text.length > 1000 ? 'is longer than the 1000 characters that fit into a line' : undefined;
 }

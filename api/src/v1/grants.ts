@@ -1,8 +1,10 @@
 import { type Static, Type } from 'typebox';
 import { IDENTIFIER_LENGTH, IDENTIFIER_PATTERN, identifierMessage } from './identifiers.ts';
 import {
+  CLOSED_SCHEMA_MESSAGE,
   COLUMN_PRIVILEGES,
   FORBIDDEN_PRIVILEGES,
+  PUBLIC_TABLES,
   SYSTEM_SCHEMA_PRIVILEGES,
   USAGE,
 } from './privileges.ts';
@@ -52,11 +54,6 @@ const grantSchema = Type.Object(
       description:
         'Schema name, without wildcards, or * for all schemas. With *, system and operator schemas are read-only or inaccessible.',
       'x-radondb-message': `${identifierMessage}; or "*" alone`,
-      ...rules({
-        rule: `!(self.lowerAscii() in [${quoted(CLOSED_SCHEMAS)}])`,
-        message: 'is a system or operator schema: privileges on it cannot be granted',
-        reason: 'FieldValueForbidden',
-      }),
     }),
     table: Type.Optional(
       Type.String({
@@ -105,6 +102,12 @@ const grantSchema = Type.Object(
         message: 'require a table: set table as well as schema',
         reason: 'FieldValueInvalid',
         fieldPath: '.columns',
+      },
+      {
+        rule: `!(self.schema.lowerAscii() in [${quoted(CLOSED_SCHEMAS)}]) || self.schema == 'mysql' && has(self.table) && self.table in [${quoted(PUBLIC_TABLES)}] && self.privileges.all(name, name.lowerAscii() in [${quoted(['SELECT', ...ALL_OR_NOTHING])}])`,
+        message: CLOSED_SCHEMA_MESSAGE,
+        reason: 'FieldValueForbidden',
+        fieldPath: '.schema',
       },
       ...READABLE_SCHEMAS.map(([name, may]) => ({
         rule: `self.schema.lowerAscii() != '${name}' || self.privileges.all(name, name.lowerAscii() in [${quoted([...may, ...ALL_OR_NOTHING])}])`,

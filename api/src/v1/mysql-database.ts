@@ -40,7 +40,7 @@ const mysqlDatabaseSpecSchema = Type.Object(
         maxLength: 64,
         pattern: '^[a-z0-9]+(_[a-z0-9]+)*$',
         description:
-          'Default collation of new tables. Defaults to the default collation of the character set.',
+          'Default collation of new tables. A new schema defaults to collation_server if that belongs to the character set and the cluster has defaults version 4 or later, and otherwise to the default collation of the character set.',
         'x-radondb-message': 'must be the name of a collation, as utf8mb4_0900_ai_ci',
       }),
     ),

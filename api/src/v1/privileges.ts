@@ -54,6 +54,24 @@ export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = 
   } satisfies Record<(typeof PROTECTED_SCHEMAS)[number], readonly string[]>),
 );
 
+/** The tables of the schema `mysql` that hold no secret, and can be granted for reading. */
+export const PUBLIC_TABLES: readonly string[] = [
+  ...['time_zone', 'time_zone_leap_second', 'time_zone_name', 'time_zone_transition'],
+  ...['time_zone_transition_type', 'help_category', 'help_keyword', 'help_relation', 'help_topic'],
+];
+
+export const CLOSED_SCHEMA_MESSAGE =
+  'is a system or operator schema: privileges on it cannot be granted, except SELECT on a time zone or help table of mysql';
+
+/** What can be granted there; undefined outside the system schemas. */
+export function systemPrivileges(on: {
+  readonly schema: string;
+  readonly table?: string | null;
+}): readonly string[] | undefined {
+  if (on.schema === 'mysql' && PUBLIC_TABLES.includes(on.table ?? '')) return ['SELECT'];
+  return SYSTEM_SCHEMA_PRIVILEGES.get(on.schema.toLowerCase());
+}
+
 /** Grants nothing; MySQL accepts it anywhere. */
 export const USAGE = 'USAGE';
 

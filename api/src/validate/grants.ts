@@ -2,12 +2,13 @@ import type { FieldProblem } from '../schema/field-problem.ts';
 import { nearest } from '../schema/nearest.ts';
 import type { Grant } from '../v1/grants.ts';
 import {
+  CLOSED_SCHEMA_MESSAGE,
   COLUMN_PRIVILEGES,
   FORBIDDEN_PRIVILEGES,
   GLOBAL_PRIVILEGES,
   privilegeName,
   SCHEMA_PRIVILEGES,
-  SYSTEM_SCHEMA_PRIVILEGES,
+  systemPrivileges,
   TABLE_PRIVILEGES,
   USAGE,
 } from '../v1/privileges.ts';
@@ -70,7 +71,7 @@ function misplaced(privilege: string, what: string, allowed: readonly string[]):
 
 function placeOf(grant: Grant): { what: string; allowed: readonly string[] } {
   const [what, allowed] = possible(grant);
-  const system = SYSTEM_SCHEMA_PRIVILEGES.get(grant.schema.toLowerCase());
+  const system = systemPrivileges(grant);
   if (system === undefined) return { what, allowed };
   return {
     what: `the system schema ${grant.schema}`,
@@ -90,12 +91,8 @@ function checkTarget({ schema, table, columns }: Grant, field: string): readonly
   const add = (name: string, reason: FieldProblem['reason'], message: string): void => {
     problems.push({ field: `${field}.${name}`, reason, message });
   };
-  if (SYSTEM_SCHEMA_PRIVILEGES.get(schema.toLowerCase())?.length === 0) {
-    add(
-      'schema',
-      'FieldValueForbidden',
-      `${schema} is a system or operator schema: privileges on it cannot be granted`,
-    );
+  if (systemPrivileges({ schema, table: table ?? null })?.length === 0) {
+    add('schema', 'FieldValueForbidden', `${schema} ${CLOSED_SCHEMA_MESSAGE}`);
   }
   if (table !== undefined && schema === '*') {
     add('table', 'FieldValueInvalid', 'requires a specific schema instead of *');

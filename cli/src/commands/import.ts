@@ -6,6 +6,7 @@ import { EXIT, ExitError, UsageError } from '../exit-codes.ts';
 import type { Source } from '../import/importer.ts';
 import { findSource } from '../import/source.ts';
 import { isKube, type KubeOptions, withKubeOptions } from '../kube/kube-options.ts';
+import { withAccess } from '../kube/with-access.ts';
 import { withProgress } from '../transfer/progress.ts';
 import { onStopSignals } from '../up/stop-signals.ts';
 import { withEndpoint } from '../with-endpoint.ts';
@@ -35,30 +36,40 @@ export function importCommand(context: Context): Command {
     limitGarbage(isKube(context, options));
     const source = await findSource(file);
     await withEndpoint(context, options, { name, endpoint: 'primary' }, (login) =>
-      runImport(context, login, source, options),
+      runImport(context, { name, login }, source, options),
     );
   });
 }
 
 async function runImport(
-  { terminal }: Context,
-  login: Login,
+  context: Context,
+  { name, login }: { readonly name: string; readonly login: Login },
   source: Source,
-  { database, overwrite = false, allowUnencrypted = false }: LoadOptions,
+  options: KubeOptions & LoadOptions,
 ): Promise<void> {
+  const { terminal } = context;
+  const { database, overwrite = false, allowUnencrypted = false } = options;
   // Loaded on demand: the MySQL driver would slow the start of every other command.
   const { connectToPrimary } = await import('../transfer/connection.ts');
   const { Importer } = await import('../import/importer.ts');
   const { describeFailure, describeProgress } = await import('../import/explain.ts');
+  const { Definers } = await import('../import/definers.ts');
   const connection = await connectToPrimary(login);
+  const definers = new Definers(connection, async () => {
+    const { definerOpener } = await import('../restore/tables/definers.ts');
+    return await withAccess(context, options, (access) => definerOpener(access, name, login)());
+  });
   const stop = new AbortController();
-  const importer = new Importer(connection, source, stop.signal);
+  const importer = new Importer(connection, definers, source, stop.signal);
   const restoreSignals = onStopSignals(
     () => {
       terminal.err('\nStopping after the current statement. Press Ctrl-C again to disconnect.\n');
       stop.abort();
     },
-    () => connection.close(),
+    () => {
+      connection.close();
+      definers.close();
+    },
   );
   const defaultSchema = database ?? login.database;
   const failure = await withProgress(
@@ -75,6 +86,7 @@ async function runImport(
   const isInterrupted = stop.signal.aborted;
   // Releases the input, whose writer may still be running.
   stop.abort();
+  definers.close();
   await connection.end();
   restoreSignals();
   const { report } = importer;

@@ -11,6 +11,7 @@ import {
   type Statement,
 } from '@radondb/mysql/sql';
 import type { ExistingObject, SchemaObject } from './catalog.ts';
+import type { Definers } from './definers.ts';
 import { firstStatement } from './first-statement.ts';
 import { openInput } from './input.ts';
 import { ALLOW_ANY_PARENT_KEY } from './origin.ts';
@@ -52,6 +53,7 @@ export class Importer {
   /** The first line of the last statement that was completed. */
   completedLine = 0;
   readonly #connection: ByteConnection;
+  readonly #definers: Definers;
   readonly #source: Source;
   readonly #signal: AbortSignal;
   readonly #problems = new Problems();
@@ -60,7 +62,8 @@ export class Importer {
   #trial: Trial | null = null;
 
   /** @param signal stops the import before the next statement */
-  constructor(connection: ByteConnection, source: Source, signal: AbortSignal) {
+  constructor(connection: ByteConnection, definers: Definers, source: Source, signal: AbortSignal) {
+    this.#definers = definers;
     this.#connection = connection;
     this.#source = source;
     this.#signal = signal;
@@ -191,24 +194,32 @@ export class Importer {
     this.report.endTransaction(true);
   }
 
-  async #execute({ verb, isTemporary }: Statement, plan: Plan, line: number) {
+  async #execute(statement: Statement, planned: Plan, line: number) {
+    const { verb, isTemporary } = statement;
     const { report } = this;
-    if (plan.before.length > 0) await runOwn(this.#connection, plan.before);
+    if (planned.before.length > 0) await runOwn(this.#connection, planned.before);
+    const { plan, session } = await this.#definers.keep(statement, planned, (text) =>
+      report.warn(line, text),
+    );
     for (const change of plan.changes) report.changed(change);
     if (plan.warning !== undefined) report.warn(line, plan.warning);
     if (plan.sql === null) return;
-    const outcome = await this.#connection.run(plan.sql);
+    const outcome = await session.run(plan.sql);
     const table = isInsert(verb) ? plan.object : undefined;
     if (!CHANGES_NOTHING.test(verb)) report.statements += 1;
     if (table !== undefined) report.inserted(table, outcome.affectedRows);
     if (outcome.affectedRows > 0) report.hasUncommittedRows = true;
     if (verb === 'CREATE' && !isTemporary && plan.object) report.created(plan.object);
     if (outcome.isInTransaction === false) report.endTransaction(verb !== 'ROLLBACK');
-    if (outcome.hasWarnings && verb !== 'SET') await this.#checkWarnings(table, line);
+    if (outcome.hasWarnings && verb !== 'SET') await this.#checkWarnings(session, table, line);
   }
 
-  async #checkWarnings(table: SchemaObject | undefined, line: number): Promise<void> {
-    for (const { code, text, hasChangedData } of await readWarnings(this.#connection, table)) {
+  async #checkWarnings(
+    session: ByteConnection,
+    table: SchemaObject | undefined,
+    line: number,
+  ): Promise<void> {
+    for (const { code, text, hasChangedData } of await readWarnings(session, table)) {
       if (hasChangedData)
         throw new InputError(
           `MySQL did not store a value as the dump has it (${text}). The statement has run, so the table contains the changed value.`,

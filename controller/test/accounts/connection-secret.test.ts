@@ -71,6 +71,7 @@ describe('the connection Secret', () => {
       uri: `mysql://app:${password}@demo-any.shop.svc:3306/blog`,
       'jdbc-url': 'jdbc:mysql://demo-any.shop.svc:3306/blog',
       'ca.crt': 'ca',
+      certificates: 'ca',
     });
     const { metadata } = world.read(SECRETS, SECRET);
     assert.deepEqual(metadata.labels, { 'app.kubernetes.io/managed-by': 'radondb-mysql' });

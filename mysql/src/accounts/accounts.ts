@@ -26,7 +26,7 @@ import {
 import { planKillProcedures } from './kill-procedures.ts';
 import { lookAtLock, shutOutGrantors } from './lock.ts';
 import { lookAtRestriction } from './marked.ts';
-import { observeAccounts, observeSchemas, type WriteSession } from './observe.ts';
+import { observeAccounts, observeSchemas, serverCollation, type WriteSession } from './observe.ts';
 import { fingerprintOf, isPasswordOf } from './password.ts';
 import { oldPasswordUntil, planAccounts, planRelease } from './plan-account.ts';
 import { planSchema, planSchemaRelease } from './plan-schema.ts';
@@ -51,6 +51,8 @@ export interface AccountsOptions {
   readonly isReadOnly?: () => boolean;
   /** The members that keep an administrator from being created. */
   readonly unprotected?: () => readonly string[];
+  /** Whether a schema without a declared collation is created with `collation_server`. */
+  readonly inheritsCollation?: boolean;
   readonly clock: Clock;
   readonly log: Logger;
   readonly onSessionsEnded?: (sessions: number) => void;
@@ -161,7 +163,10 @@ export class Accounts {
         return { plan: await lookAtRestriction(session, request), oldPasswordUntilMs: null };
       case 'ensureSchema': {
         const observed = await observeSchemas(session, request, owner.uid);
-        return { plan: planSchema(request, observed), oldPasswordUntilMs: null };
+        const inherited = this.#options.inheritsCollation
+          ? await serverCollation(session, request.charset)
+          : null;
+        return { plan: planSchema(request, observed, inherited), oldPasswordUntilMs: null };
       }
       case 'releaseSchema': {
         const observed = await observeSchemas(session, null, owner.uid);

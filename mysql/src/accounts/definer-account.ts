@@ -1,5 +1,6 @@
 /**
- * The account with which a table restore creates views and stored programs for their own definers.
+ * The account with which a table restore or an import creates views and stored programs for their
+ * own definers. It can look those up, but cannot read a password hash.
  * It has neither SUPER nor CONNECTION_ADMIN, so the fence and read_only stop it like any client.
  */
 
@@ -24,5 +25,7 @@ export function definerAccountStatements(agentPassword: string): readonly string
     `GRANT ${PRIVILEGES}, ${DEFINER_PRIVILEGES} ON *.* TO ${name}`,
     `REVOKE ${PRIVILEGES} ON mysql.* FROM ${name}`,
     `REVOKE ${PRIVILEGES} ON radondb.* FROM ${name}`,
+    `GRANT SELECT (User, Host, Select_priv, Create_user_priv) ON mysql.user TO ${name}`,
+    ...['db', 'global_grants', 'role_edges'].map((it) => `GRANT SELECT ON mysql.${it} TO ${name}`),
   ];
 }

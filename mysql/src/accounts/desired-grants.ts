@@ -8,6 +8,7 @@ import {
   KILL_SESSION,
   SCHEMA_PRIVILEGES,
   SYSTEM_SCHEMA_PRIVILEGES,
+  systemPrivileges,
   TABLE_PRIVILEGES,
 } from '@radondb/api/v1';
 import { ADMINISTRATOR_GRANTS, READ_MYSQL } from './administrator.ts';
@@ -84,7 +85,7 @@ function allowedPrivileges(grant: AccountGrant): Allowed {
   }
   const [what, possible] = possiblePrivileges(grant);
   const system = grant.schema.toLowerCase();
-  const safe = SYSTEM_SCHEMA_PRIVILEGES.get(system);
+  const safe = systemPrivileges(grant);
   if (safe === undefined) return { what, privileges: possible, all: possible };
   const privileges = possible.filter((privilege) => safe.includes(privilege));
   return { what: `schema ${system}, which is the server's`, privileges, all: privileges };

@@ -136,3 +136,14 @@ async function charsetOf(session: WriteSession, collation: string | null): Promi
   );
   return rows[0] === undefined ? null : String(rows[0]['charset']);
 }
+
+/** `collation_server`, or null if it belongs to another character set. */
+export async function serverCollation(
+  session: WriteSession,
+  charset: string | null,
+): Promise<string | null> {
+  const [row] = await session.rows(
+    'SELECT @@GLOBAL.character_set_server AS charset, @@GLOBAL.collation_server AS name',
+  );
+  return row?.['charset'] === charset ? String(row['name']) : null;
+}

@@ -33,7 +33,11 @@ export interface ObservedSchemas {
 }
 
 /** The claim comes first: a crash in between leaves a claim without a schema, never a schema that nobody claims. */
-export function planSchema(wanted: EnsureSchemaRequest, observed: ObservedSchemas): Plan {
+export function planSchema(
+  wanted: EnsureSchemaRequest,
+  observed: ObservedSchemas,
+  defaultCollation: string | null = null,
+): Plan {
   const { schema, owner } = wanted;
   const claim = observed.claims.find((it) => it.schema === schema);
   const existing = observed.existing.find((it) => it.schema === schema);
@@ -48,7 +52,12 @@ export function planSchema(wanted: EnsureSchemaRequest, observed: ObservedSchema
     statements.push({ do: 'claimSchema', schema, owner });
   const { charset, collation } = wanted;
   if (existing === undefined) {
-    statements.push({ do: 'createSchema', schema, charset, collation });
+    statements.push({
+      do: 'createSchema',
+      schema,
+      charset,
+      collation: collation ?? defaultCollation,
+    });
     return { statements, problems };
   }
   const isAsWanted =

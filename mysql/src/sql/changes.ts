@@ -8,6 +8,7 @@ export const CHANGES = Object.freeze({
   systemSchema: 'Skipped statements for system schemas',
   locks: 'Skipped LOCK TABLES and DISABLE KEYS, which InnoDB does not need',
   definer: 'Mapped definers to the application account',
+  keptDefiner: 'Kept definers that have an account in the cluster',
   engine: 'Converted storage engines to InnoDB',
   tableOption: 'Removed table options that do not apply here',
   sqlMode: 'Removed SQL modes that this MySQL version does not have',

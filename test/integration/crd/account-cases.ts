@@ -127,6 +127,12 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     refused: [{ field: 'spec.grants[0].schema', message: 'privileges on it cannot be granted' }],
   },
   {
+    name: 'a table of mysql that holds secrets',
+    good: grant(['SELECT'], { schema: 'mysql', table: 'time_zone_name' }),
+    bad: grant(['SELECT'], { schema: 'mysql', table: 'user' }),
+    refused: [{ field: 'spec.grants[0].schema', message: 'privileges on it cannot be granted' }],
+  },
+  {
     name: 'writing to sys',
     good: grant(['SELECT', 'EXECUTE'], { schema: 'sys' }),
     bad: grant(['DELETE'], { schema: 'sys' }),

@@ -145,7 +145,7 @@ const CLUSTERS: readonly Omit<BadSpec, 'kind'>[] = [
   },
   {
     name: 'settings that open the fence',
-    spec: config({ super_read_only: 'OFF', event_scheduler: 'ON', init_file: '/tmp/x.sql' }),
+    spec: config({ super_read_only: 'OFF', event_scheduler: 'OFF', init_file: '/tmp/x.sql' }),
     fields: at('super_read_only', 'event_scheduler', 'init_file'),
   },
   {

@@ -345,6 +345,19 @@ rules:
     verbs: [get, patch, update]
   # END kinds
 ---
+# A Service Binding controller reads status.binding, and gets its rights through this label.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: radondb-service-binding
+  labels:
+    app.kubernetes.io/part-of: radondb-mysql
+    servicebinding.io/controller: "true"
+rules:
+  - apiGroups: [radondb.com]
+    resources: [mysqlusers]
+    verbs: [get, list, watch]
+---
 {{- if .Values.networkPolicies.enabled }}
 # Who may reach the operator: probes and metrics both, and kube-apiserver (whose address nobody knows here) the webhook. What the
 # controller itself reaches (kube-apiserver, the members' agents) is not narrowed: a policy cannot name the API server on every cluster.

@@ -86,7 +86,8 @@ export function connectionTexts(
   { host, port, ca }: NonNullable<ObservedConnection['server']>,
   password: string,
 ): Readonly<Record<string, string>> {
-  const database = spec.grants.find(({ schema }) => schema !== '*')?.schema ?? '';
+  const database =
+    spec.grants.find(({ schema }) => schema !== '*' && schema !== 'mysql')?.schema ?? '';
   const address = `${host}:${port}/${percentEncode(database)}`;
   return {
     type: 'mysql',
@@ -99,6 +100,7 @@ export function connectionTexts(
     uri: `mysql://${percentEncode(spec.user)}:${percentEncode(password)}@${address}`,
     'jdbc-url': `jdbc:mysql://${address}`,
     'ca.crt': ca,
+    certificates: ca,
   };
 }
 
