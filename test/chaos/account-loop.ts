@@ -1,6 +1,7 @@
 /** An administrator that creates and drops accounts. Each of its commits blocks all logins. */
-import { appendFile } from 'node:fs/promises';
 import { setTimeout as delay } from 'node:timers/promises';
+import { declaredObjects } from '../support/declared-objects.ts';
+import type { DemoCluster } from '../support/radondb-command.ts';
 import { waiting } from '../support/wait.ts';
 import { MysqlConnection, type Row } from './mysql-connection.ts';
 import type { Credentials } from './mysql-database.ts';
@@ -9,16 +10,6 @@ import { nowMs } from './wait.ts';
 const LOGIN = { user: 'dba', password: crypto.randomUUID() };
 const DEADLINES = { connectMs: 5_000, statementMs: 10_000 };
 const PAUSE_MS = 50;
-
-export async function declareAdministrator(manifestFile: string): Promise<void> {
-  const metadata = { name: LOGIN.user };
-  const spec = { clusterRef: { name: 'demo' }, administrator: true, passwordSecretRef: metadata };
-  for (const object of [
-    { apiVersion: 'v1', kind: 'Secret', metadata, data: { password: btoa(LOGIN.password) } },
-    { apiVersion: 'radondb.com/v1', kind: 'MysqlUser', metadata, spec },
-  ])
-    await appendFile(manifestFile, `---\n${JSON.stringify(object)}\n`);
-}
 
 export class AccountLoop {
   readonly #credentials: Credentials;
@@ -37,7 +28,9 @@ export class AccountLoop {
     this.#stallMs = stallMs;
   }
 
-  async start(): Promise<void> {
+  async start(dataFolder: string): Promise<void> {
+    const demo = { data: dataFolder, eventually: waiting({ everyMs: 200 }) } as DemoCluster;
+    await declaredObjects(demo).user(LOGIN.user, LOGIN.password, { administrator: true });
     await this.#until('DO 1');
     this.#lastAtMs = nowMs();
     this.#running = this.#run();

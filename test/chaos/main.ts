@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { seededRandom } from '../checker/random.ts';
-import { AccountLoop, declareAdministrator } from './account-loop.ts';
+import { AccountLoop } from './account-loop.ts';
 import { measureBareServers } from './bare-servers.ts';
 import { keepBusy } from './busy.ts';
 import { needsInterposer, needsOwnNetwork, planFaults } from './fault-plan.ts';
@@ -33,12 +33,10 @@ async function main(options: ChaosOptions, signal: AbortSignal): Promise<number>
   await mkdir(base, { recursive: true });
   // As /proc shows it in the arguments of the processes.
   const folder = await realpath(base);
-  const manifestFile = await writeManifest(REPOSITORY, folder, options.replicas);
-  if (options.accounts) await declareAdministrator(manifestFile);
   const cluster = new LocalCluster({
     program: radondbProgram(REPOSITORY),
     dataFolder: join(folder, 'data'),
-    manifestFile,
+    manifestFile: await writeManifest(REPOSITORY, folder, options.replicas),
     keepData: options.keep,
     network: isNetworkOurs(options) ? await LoopbackNetwork.open(join(folder, 'network')) : null,
     distanceMs: options.distanceMs,
@@ -93,7 +91,7 @@ async function measure(
   const accounts = options.accounts
     ? new AccountLoop(await cluster.credentials(), options.healMs)
     : null;
-  await accounts?.start();
+  await accounts?.start(join(folder, 'data'));
   const busy = keepBusy(options.busy);
   const result = await runChaos(
     {

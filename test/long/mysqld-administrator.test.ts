@@ -73,7 +73,16 @@ describe('an administrator', { skip }, () => {
   }
 
   before(async () => {
+    // A member with an older agent, and an older backup, lack the reserved accounts.
+    const { primary, replica } = servers();
+    await replica.server.sql.allowWrites();
+    await replica.server.sql.execute('test', 'DROP USER radondb_admin@localhost, radondb_backup');
+    const backup = await primary.server.sql.write(USE, (it) => ensureBackupAccount(it, 'first'));
     await settle(DBA);
+    await replicated();
+    assert.deepEqual(await replica.server.sql.accountsThatBypassFence(), []);
+    await replica.server.sql.secureAccounts();
+    await replica.server.sql.denyWrites(DEADLINE_MS);
     dba = await servers().primary.client('dba', 'pw');
     await run(
       "CREATE USER deputy IDENTIFIED BY 'pw', by_role IDENTIFIED BY 'pw'",
@@ -85,7 +94,8 @@ describe('an administrator', { skip }, () => {
       'SET DEFAULT ROLE ALL TO by_role',
     );
     await replicated();
-    await servers().replica.server.sql.letReadersIn();
+    await replica.server.sql.letReadersIn();
+    (await withTls(replica, backup)).destroy();
   });
 
   it('manages schemas, accounts, roles and sessions', async () => {

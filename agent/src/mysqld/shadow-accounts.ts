@@ -8,9 +8,9 @@ import { accountList, internalAccounts, protectionStatements } from './internal-
 
 /** A host with this prefix matches no address. */
 const ASIDE = '%!';
-const CANDIDATES = `SELECT User, Host, PRIV IS NOT NULL AS is_protected FROM mysql.user
-  LEFT JOIN (SELECT * FROM mysql.global_grants WHERE PRIV = 'SYSTEM_USER') AS g USING (User, Host)
-  WHERE User = '' OR LEFT(User, 8) = 'radondb_'`;
+const CANDIDATES = `SELECT User, Host, EXISTS (SELECT 1 FROM mysql.global_grants AS g
+    WHERE g.USER = u.User AND g.HOST = u.Host AND PRIV = 'SYSTEM_USER') AS is_protected
+  FROM mysql.user AS u WHERE User = '' OR LEFT(User, 8) = 'radondb_'`;
 
 export async function inspectAccounts(
   session: WriteSession,

@@ -81,6 +81,6 @@ for (const [series, replicas] of [
     const [users] = await admin.query('SELECT user FROM mysql.user').finally(() => admin.destroy());
     const listed = JSON.stringify(users);
     assert.match(listed, /radondb_verify/);
-    assert.doesNotMatch(listed, /applier/);
+    assert.doesNotMatch(listed, /migration_applier/);
   });
 }

@@ -88,10 +88,11 @@ describe('a standby for a running cluster', { skip: 'reason' in found && found.r
     await kubectl('delete', 'myc', 'demo');
     await kubectl('patch', 'myc', 'west', '--type=merge', '-p', '{"spec":{"sites":null}}');
     await demo.eventually('no site', async () => (await west()).formerSite !== undefined);
-    await demo.eventually('the accounts of the link are dropped', async () => {
+    await demo.eventually('the accounts of the link have no access', async () => {
       const site = new Site('west', { box: demo });
       const agent = await connect(site, 'agent').catch(() => null);
-      const query = "SELECT User FROM mysql.user WHERE User LIKE 'radondb%link'";
+      const query =
+        "SELECT User FROM mysql.user WHERE User LIKE 'radondb%link' AND authentication_string NOT LIKE '%INVALID%'";
       const found = await agent?.query(query).catch(() => null);
       agent?.destroy();
       return found?.[0].length === 0;
