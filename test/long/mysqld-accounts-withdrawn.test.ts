@@ -66,10 +66,10 @@ describe('withdrawn access', { skip }, () => {
 
   it('ends the session of an account without an object only if it could grant global privileges', async () => {
     for (const option of ['', 'WITH GRANT OPTION']) {
-      await query("CREATE USER manual IDENTIFIED BY 'pw'");
-      await query(`GRANT SELECT ON *.* TO manual ${option}`);
+      await query("CREATE USER by_sql IDENTIFIED BY 'pw'");
+      await query(`GRANT SELECT ON *.* TO by_sql ${option}`);
       assert.equal(
-        await ends({ user: 'manual', password: 'pw' }, () => query('DROP USER manual')),
+        await ends({ user: 'by_sql', password: 'pw' }, () => query('DROP USER by_sql')),
         option !== '',
       );
     }

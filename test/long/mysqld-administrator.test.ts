@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import {
+  ACCOUNT_PRIVILEGES,
   ADMINISTRATOR,
   FORBIDDEN_PRIVILEGES,
-  ACCOUNT_PRIVILEGES,
   SCHEMA_PRIVILEGES,
 } from '@radondb/api/v1';
 import { definerAccount, readMarkedAccounts } from '@radondb/mysql/accounts';
@@ -120,7 +120,7 @@ describe('an administrator', { skip }, () => {
     await run(
       `CALL radondb.kill_session(${sessions.find((it) => it['User'] === 'author')!['Id']})`,
     );
-    await assert.rejects(author.query('DO SLEEP(10)'));
+    await assert.rejects(author.query('DO SLEEP(10)'), { fatal: true });
     const own = sessions.filter((it) => it['User'].startsWith('radondb_'));
     const kills = own.flatMap(({ Id }) => [`KILL ${Id}`, `CALL radondb.kill_session(${Id})`]);
     assert.ok(own.length >= 2);
@@ -277,7 +277,7 @@ describe('an administrator', { skip }, () => {
     const { sql } = primary.server;
     const link = { user: `${REPLICATION}_link`, password: 'link' };
     for (const user of ['radondb_backup', link.user, SITE_VERIFY_USER]) {
-      await assert.rejects(run(`CREATE USER ${user}`));
+      await assert.rejects(run(`CREATE USER ${user}`), /CREATE USER failed|SYSTEM_USER/);
       await assert.rejects(withTls(primary, { user }), { errno: 1045 });
     }
     const backup = await sql.write(USE, (it) => ensureBackupAccount(it, 'secret'));
@@ -353,7 +353,7 @@ describe('an administrator', { skip }, () => {
       await assert.rejects(session.query('INSERT INTO axb.t VALUES (2)'), { errno: 1290 });
     await assert.rejects(run('CREATE USER other'), { errno: 1290 });
     await primary.server.sql.shut(DEADLINE_MS);
-    for (const session of sessions) await assert.rejects(session.query('DO 1'));
+    for (const session of sessions) await assert.rejects(session.query('DO 1'), { fatal: true });
     for (const account of accounts) await assert.rejects(withTls(primary, account), /offline mode/);
     assert.deepEqual(await primary.server.sql.accountsThatBypassFence(), []);
   });

@@ -105,12 +105,7 @@ export async function prepareEpoch(
   await mustBeHeard(context, signal);
   mustStillBe(context, epoch, signal);
   const barrier = await server.sql.barrier(epoch, grown(config.times.barrierDeadlineMs, context));
-  if (dropShadows !== null) {
-    context.log.warn({ statement: dropShadows }, 'dropping accounts with reserved names');
-    const deadlineMs = grown(config.times.barrierDeadlineMs, context);
-    const use = { what: 'drop accounts with reserved names', deadlineMs, signal };
-    await server.sql.write(use, (session) => session.execute(dropShadows));
-  }
+  if (dropShadows !== null) await commitDrop(context, dropShadows, signal);
   await importChangedAccounts(context, signal);
   const { application } = context.credentials;
   const previous = lastOpened(cluster.state);
@@ -162,6 +157,14 @@ async function drain(
       throw new EpochRefusedError(`applied nothing from its relay log for ${deadlineMs} ms`);
     log.info({ remaining }, 'still applying the relay log before promotion');
   }
+}
+
+async function commitDrop(context: MemberContext, sql: string, signal: AbortSignal): Promise<void> {
+  const { server, config, log } = context;
+  log.warn({ statement: sql }, 'dropping accounts with reserved names');
+  const deadlineMs = grown(config.times.barrierDeadlineMs, context);
+  const use = { what: 'drop accounts with reserved names', deadlineMs, signal };
+  await server.sql.write(use, (session) => session.execute(sql));
 }
 
 /** So young is the file that a switchover had its target begin while clients still wrote. */
