@@ -111,7 +111,7 @@ async function measure(
     { cluster, database, print, signal, beforeJudging: async () => await accounts?.stop() },
   )
     .finally(busy.end)
-    .finally(() => accounts?.stop());
+    .finally(() => void accounts?.stop());
   if (accounts !== null) print(await accounts.check());
   return {
     seed,

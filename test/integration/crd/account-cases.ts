@@ -133,6 +133,14 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     refused: [{ field: 'spec.grants[0].schema', message: 'privileges on it cannot be granted' }],
   },
   {
+    name: 'the privilege that protects internal accounts',
+    good: grant(['PROCESS'], { schema: '*' }),
+    bad: grant(['SYSTEM_USER'], { schema: '*' }),
+    refused: [
+      { field: 'spec.grants[0].privileges[0]', message: 'including those of the operator' },
+    ],
+  },
+  {
     name: 'writing to sys',
     good: grant(['SELECT', 'EXECUTE'], { schema: 'sys' }),
     bad: grant(['DELETE'], { schema: 'sys' }),
