@@ -90,7 +90,7 @@ jobs:
               exit 1
             fi
           done
-      - name: Push the images and the chart
+      - name: Push the images and the charts
         run: |
           version=${GITHUB_REF_NAME#v}
           for name in mysql-agent mysql-operator; do
@@ -99,6 +99,7 @@ jobs:
               "oci-archive:images-$version.oci.tar:$image" "docker://$image"
           done
           helm push "radondb-mysql-$version.tgz" "oci://$REGISTRY/charts"
+          helm push "radondb-mysql-cluster-$version.tgz" "oci://$REGISTRY/charts"
 
   # install.yaml names the images, so it appears after them.
   github:

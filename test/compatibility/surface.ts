@@ -161,6 +161,8 @@ function* installation({ read }) {
   const texts = read('{controller,webhook}/src/{config,main}.ts');
   for (const [name] of matches(texts, /\bRADONDB_[A-Z_]+/g)) yield `environment ${name}`;
   yield* values('helm ', parse(read('manifests/helm/radondb-mysql/values.yaml')[0]));
+  for (const text of read('manifests/helm/radondb-mysql-cluster/values.yaml'))
+    yield* values('helm-cluster ', parse(text));
 }
 
 function* values(prefix, object) {

@@ -2,6 +2,7 @@
  * The templates of the Helm chart, made from `manifests/base` and the CRDs: what a value decides is put in their place, and all the rest is
  * as it stands there. A test renders the chart with its default values and compares.
  */
+import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
 import { type Document, isMap, isSeq, parseDocument, YAMLMap } from 'yaml';
 import { renderDocuments } from './kustomize.ts';
 
@@ -67,6 +68,22 @@ annotations:
   catalog.cattle.io/os: linux
   # KubeSphere.
   app.kubesphere.io/category: Database
+`;
+}
+
+export function renderClusterChart(version: string): string {
+  const images = Object.entries(DEFAULT_MYSQL_IMAGES).map(
+    ([series, image]) => `  radondb.com/image-${series}: ${image}`,
+  );
+  return `apiVersion: v2
+name: radondb-mysql-cluster
+description: A MySQL cluster with its databases, accounts and backups. It needs the radondb-mysql operator.
+type: application
+version: ${version}
+keywords: [mysql, database, high-availability]
+annotations:
+  # helm test uses the members' default image, which the nodes already have.
+${images.join('\n')}
 `;
 }
 

@@ -1,4 +1,4 @@
-/** The images, and the manifest and the chart that install them. */
+/** The images, the manifest that installs them, and the charts. */
 import { readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { gzipSync } from 'node:zlib';
@@ -12,7 +12,6 @@ import { type Commit, sourceFiles } from './checkout.ts';
 import type { Files } from './packages.ts';
 
 const CHARTS = 'manifests/helm';
-const CHART = 'radondb-mysql';
 
 export interface Target {
   readonly version: string;
@@ -48,12 +47,12 @@ export async function buildImagesAndManifest(target: Target, commit: Commit): Pr
 }
 
 /** The values name no digest, because that would override a tag that the user sets. */
-export async function buildChart({ version, registry }: Target): Promise<Files> {
+export async function buildChart(chart: string, { version, registry }: Target): Promise<Files> {
   const files = new Map<string, Buffer>();
-  for (const path of await sourceFiles(`${CHARTS}/${CHART}`))
+  for (const path of await sourceFiles(`${CHARTS}/${chart}`))
     files.set(relative(CHARTS, path), await readFile(join(ROOT, path)));
-  const values = String(files.get(`${CHART}/values.yaml`));
+  const values = String(files.get(`${chart}/values.yaml`));
   const named = values.replaceAll(`repository: ${DEFAULT_REGISTRY}/`, `repository: ${registry}/`);
-  files.set(`${CHART}/values.yaml`, Buffer.from(named));
-  return [[`${CHART}-${version}.tgz`, gzipSync(await tarOfFiles(files))]];
+  files.set(`${chart}/values.yaml`, Buffer.from(named));
+  return [[`${chart}-${version}.tgz`, gzipSync(await tarOfFiles(files))]];
 }

@@ -58,10 +58,11 @@ async function main(): Promise<void> {
 
   report(`Building the images of ${version} for amd64 and arm64`);
   const images = await buildImagesAndManifest(target, commit);
-  report('Building the chart and the npm packages');
+  report('Building the charts and the npm packages');
   const files = [
     ...images,
-    ...(await buildChart(target)),
+    ...(await buildChart('radondb-mysql', target)),
+    ...(await buildChart('radondb-mysql-cluster', target)),
     ...(await buildPackages(flags.repository)),
   ];
 

@@ -104,6 +104,8 @@ describe('a release', () => {
     const chart = join(release, `radondb-mysql-${version}.tgz`);
     const rendered = await user.run([helm, 'template', 'radondb', chart]);
     assert.deepEqual(imagesIn(rendered), new Set(manifests.map(nameOf)));
+    const cluster = join(release, `radondb-mysql-cluster-${version}.tgz`);
+    assert.match(await user.run([helm, 'template', 'shop', cluster]), /kind: MysqlCluster/);
   });
 
   it('opens the data folder of the last release, and restores from its backup store', async () => {
