@@ -22,6 +22,7 @@ import { AUTOSCALE_SCENARIOS } from './scenarios/autoscale.ts';
 import { BACKUP_SCENARIOS } from './scenarios/backup.ts';
 import { BINLOG_SCENARIOS } from './scenarios/binlog.ts';
 import { CHANGE_SCENARIOS } from './scenarios/changes.ts';
+import { CHART_SCENARIOS } from './scenarios/chart.ts';
 import { CONTROL_PLANE_SCENARIOS } from './scenarios/control-plane.ts';
 import { DRIVER_SCENARIOS } from './scenarios/drivers.ts';
 import { HOST_SCENARIOS } from './scenarios/hosts.ts';
@@ -58,6 +59,7 @@ const SCENARIOS: readonly Scenario[] = [
   ...OPERATOR_SCENARIOS,
   ...BACKUP_SCENARIOS,
   ...MIGRATION_SCENARIOS,
+  ...CHART_SCENARIOS,
   ...SITE_SCENARIOS,
   ...LIMIT_SCENARIOS,
   ...MAJORITY_SCENARIOS,

@@ -1,5 +1,5 @@
 /** The images that the nodes are given: the operator's and the agent's of this checkout, and MySQL's. Made while the program still has the machine's network. */
-import { access, mkdir, rename, rm } from 'node:fs/promises';
+import { access, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { DEFAULT_MYSQL_IMAGES } from '@radondb/api';
@@ -11,8 +11,8 @@ const FOLDER = join(ROOT, '.build/nodes');
 export const MYSQL_IMAGE = `docker.io/library/${DEFAULT_MYSQL_IMAGES['9.7']}`;
 /** The default of the first release. */
 const RELEASED_MYSQL_IMAGE = 'docker.io/library/mysql:9.7';
-/** More than a third of it; every node unpacks what is in the image. */
-const UNUSED = ['usr/bin', 'usr/share/perl', 'usr/share/doc', 'usr/share/man'];
+/** Every node unpacks what is in the image. */
+const UNUSED = ['usr/share/perl', 'usr/share/doc', 'usr/share/man'];
 const BUILD_WITHIN_MS = 240_000;
 
 /** @returns archives for `importImages` */
@@ -85,7 +85,7 @@ async function mysqlImage(): Promise<string> {
     throw new Error(
       'the MySQL of this machine is no root of its own: npm run tools -- --fetch, without RADONDB_MYSQLD',
     );
-  const file = join(FOLDER, `${basename(tree)}-as-${MYSQL_IMAGE.split(':')[1]}.tar`);
+  const file = join(FOLDER, `${basename(tree)}-with-client-as-${MYSQL_IMAGE.split(':')[1]}.tar`);
   const isThere = await access(file).then(
     () => true,
     () => false,
@@ -93,13 +93,15 @@ async function mysqlImage(): Promise<string> {
   if (isThere) return file;
   const part = `${file}.${process.pid}`;
   const entrypoint = ['/usr/sbin/mysqld'];
+  // `helm test` runs the client.
+  const programs = (await readdir(join(tree, 'usr/bin'))).filter((name) => name !== 'mysql');
   await layoutArchive({
     file: part,
     name: MYSQL_IMAGE,
     alias: RELEASED_MYSQL_IMAGE,
     entrypoint,
     tree,
-    without: UNUSED,
+    without: [...UNUSED, ...programs.map((name) => `usr/bin/${name}`)],
   });
   await rename(part, file);
   return file;
