@@ -34,6 +34,8 @@ export const SHOP = `CREATE DATABASE shop;
 export class SourceServer {
   readonly host: string;
   port = 0;
+  /** Whether a start applies what SET PERSIST has saved, which --no-defaults prevents. */
+  loadsPersisted = false;
   readonly #installation: MysqlInstallation;
   readonly #folder: string;
   #child: ChildProcess | null = null;
@@ -100,7 +102,7 @@ export class SourceServer {
   #args(): string[] {
     return [
       ...this.#installation.mysqld.args,
-      '--no-defaults',
+      this.loadsPersisted ? '--defaults-file=/dev/null' : '--no-defaults',
       ...this.#installation.serverArgs,
       ...(process.getuid?.() === 0 ? ['--user=root'] : []),
       `--datadir=${join(this.#folder, 'source')}`,
