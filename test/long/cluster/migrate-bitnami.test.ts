@@ -168,6 +168,7 @@ describe("moving from Bitnami's chart", { skip: skip || (await whyNoHelm()) }, (
     const login = await assertMoved('shop-db');
     await assert.rejects(query({ ...login, ...MIGRATOR }, ROWS), /denied/);
 
+    await demo.patch({ bootstrap: null, migration: null }, 'shop-db');
     await install('shop-db', false);
     assert.equal((await demo.get(MYSQL_CLUSTERS, 'shop-db')).spec.bootstrap, undefined);
     writer.assertStored(await query(login, 'SELECT n FROM steady'));
