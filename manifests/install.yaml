@@ -1357,6 +1357,10 @@ spec:
                         minLength: 1
                         maxLength: 32
                         description: A MySQL user name.
+                        x-kubernetes-validations:
+                          - rule: self.matches("^[A-Za-z0-9_][A-Za-z0-9_.@-]*$")
+                            message: must be 1 to 32 of letters, digits, "_", "-", "." and "@", beginning with a letter, digit or "_"
+                            reason: FieldValueInvalid
                     maxAge:
                       type: string
                       maxLength: 32
@@ -6415,6 +6419,9 @@ spec:
                     comparedAt:
                       type: string
                       description: When the last comparison of all tables finished (RFC 3339).
+                    clearedAt:
+                      type: string
+                      description: When a member last stopped differing (RFC 3339). New members do not start from an earlier volume snapshot.
                     differences:
                       type: array
                       x-kubernetes-list-type: atomic

@@ -15,7 +15,7 @@ import type { ByteConnection } from '@radondb/mysql/client';
 import { type Named, quoteName, textLiteral } from '@radondb/mysql/sql';
 import { UndoRefusal } from './errors.ts';
 import type { ApplierSession } from './session.ts';
-import { type ChangedTable, nameOf, pairsOf, type Transaction } from './transaction.ts';
+import { type ChangedTable, nameOf, type Transaction } from './transaction.ts';
 
 export const SIDES = ['before', 'after'] as const;
 export type Side = (typeof SIDES)[number];
@@ -30,6 +30,8 @@ export interface Column {
 
 export interface StagedTable extends ChangedTable, Readonly<Record<Side, MappedTable>> {
   readonly columns: readonly Column[];
+  /** The names of the columns that are part of an index. */
+  readonly indexed: readonly string[];
   /** The primary key, or the unique key that InnoDB uses in its place. */
   readonly key: {
     readonly index: string;
@@ -60,7 +62,9 @@ export async function describeTable(
     type,
     isVirtual: extra.includes('VIRTUAL'),
   }));
-  const key = keyOf(await sql.records(`SHOW INDEX FROM ${name}`), columns);
+  const indexes = await sql.records(`SHOW INDEX FROM ${name}`);
+  const indexed = indexes.flatMap((it) => it['Column_name'] ?? []);
+  const key = keyOf(indexes, columns);
   if (key === null) throw new UndoRefusal(`${name} has no primary key`);
   if (columns.length !== table.sizes.length)
     throw new UndoRefusal(
@@ -71,7 +75,7 @@ export async function describeTable(
     name: `${UNDO_TABLE_PREFIX}${side}_${index}`,
     layout: withTinyColumn(table.layout),
   });
-  return { ...table, columns, key, before: working('before'), after: working('after') };
+  return { ...table, columns, indexed, key, before: working('before'), after: working('after') };
 }
 
 function isTable({ schema, name }: Named): string {
@@ -108,7 +112,7 @@ export async function stage(
 ): Promise<void> {
   const { sql } = session;
   // In this mode an insert replaces the row with its key, so the last state of each key remains.
-  await sql.run("SET SESSION sql_log_bin = 0, rbr_exec_mode = 'IDEMPOTENT'");
+  await sql.run("SET SESSION sql_log_bin = 0, autocommit = 1, rbr_exec_mode = 'IDEMPOTENT'");
   for (const table of tables) {
     await sql.rows(`DROP TABLE IF EXISTS ${nameOf(table[side])}`);
     await sql.rows(
@@ -117,15 +121,14 @@ export async function stage(
        SELECT ${listOf(table.columns)}, 0 AS ${EXISTS} FROM ${nameOf(table)} LIMIT 0`,
     );
   }
-  await sql.run('BEGIN');
-  await session.apply(transaction.blocks(side === 'before'), ({ changes, percent }) => {
+  // Each block commits by itself. After a crash, mysqld's start would wait for a long rollback.
+  await session.apply(transaction.blocks(side === 'before'), function* ({ changes, percent }) {
     report(`Decoding the rows: ${percent}%`);
-    return changes.map((rows) => {
+    for (const rows of changes) {
       const table = tables[transaction.tables.indexOf(rows.table)] as StagedTable;
-      return { table: table[side], type: EVENT_TYPE.WRITE_ROWS, images: statesOf(table, rows) };
-    });
+      yield { table: table[side], type: EVENT_TYPE.WRITE_ROWS, images: statesOf(table, rows) };
+    }
   });
-  await sql.run('COMMIT');
 }
 
 /** The states in which the changes leave their keys. */
@@ -138,7 +141,9 @@ function statesOf(table: StagedTable, { type, images }: PackedRows): Buffer[] {
     .map((it) => table.columns.indexOf(it))
     .filter((it) => table.updatedColumns.has(it));
   const states: Buffer[] = [];
-  for (const [from, to] of pairsOf(images)) {
+  for (let at = 0; at < images.length; at += 2) {
+    const from = images[at] as Buffer;
+    const to = images[at + 1] as Buffer;
     if (moved.length > 0 && changedColumns(from, to, table.sizes).some((it) => moved.includes(it)))
       states.push(state(from, false));
     states.push(state(to, true));
