@@ -34,6 +34,31 @@ suite('an object of somebody else that has a name of ours', () => {
       );
     });
 
+  const putClaim = (world: World, name: string, labels: Record<string, string>) =>
+    world.put(PERSISTENT_VOLUME_CLAIMS, {
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name, labels },
+    });
+
+  test("is not mounted: the claim of Bitnami's chart, until its label is removed", async () => {
+    const world = new World();
+    putClaim(world, 'data-demo-0', { 'app.kubernetes.io/name': 'mysql', tier: 'fast' });
+    await assert.rejects(converge(world), /data-demo-0 belongs to another application/);
+    assert.equal(world.get(STATEFUL_SETS, 'demo'), undefined);
+    assert.ok(world.events.some(({ reason }) => reason === 'NameTaken'));
+    putClaim(world, 'data-demo-0', { tier: 'fast' });
+    await reconcileOnce(world);
+    assert.ok(world.get(STATEFUL_SETS, 'demo'));
+  });
+
+  test('is not mounted by a member that is added later', async () => {
+    const world = await aRunningCluster();
+    putClaim(world, 'data-demo-3', { app: 'mysql' });
+    world.spec({ replicas: 5 });
+    await assert.rejects(converge(world), /data-demo-3 belongs to another application/);
+  });
+
   test('is not what has lost its label and is owned by the cluster: that is put back', async () => {
     const world = await aRunningCluster();
     const labels = { 'app.kubernetes.io/managed-by': 'Helm' };

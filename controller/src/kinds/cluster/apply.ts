@@ -18,7 +18,7 @@ import { NETWORK_POLICIES, PODS, SECRETS, SERVICES, STATEFUL_SETS } from '@radon
 import { messageOf } from '@radondb/runtime';
 import { renewCertificates } from '../../certificates/certificates.ts';
 import { type Action, EVENT_REASONS, type PlannedEvent } from './actions.ts';
-import { findForeign } from './foreign.ts';
+import { findForeign, findForeignClaim } from './foreign.ts';
 import { newPassword } from './generate.ts';
 import { sendMigration } from './migration/send.ts';
 import type { Observation } from './observation.ts';
@@ -180,7 +180,10 @@ async function create(step: Step, desired: DesiredObject): Promise<void> {
 /** @throws Error when somebody else has an object of that name */
 async function refuseForeign(step: Step, desired: DesiredObject): Promise<void> {
   const { deps, observation, signal } = step;
-  const event = await findForeign(deps.client, desired, observation.cluster, { signal });
+  refuse(step, await findForeign(deps.client, desired, observation.cluster, { signal }));
+}
+
+function refuse({ deps }: Step, event: PlannedEvent | null): void {
   if (event === null) return;
   deps.record(event);
   throw new Error(event.note);
@@ -253,6 +256,9 @@ async function apply(step: Step, desired: DesiredObject): Promise<void> {
   const { resource, object } = desired;
   const isKnown = step.observation.objects.has(objectKey(resource.kind, object.metadata.name));
   if (!isKnown) await refuseForeign(step, desired);
+  const { deps, observation, signal } = step;
+  if (resource.kind === STATEFUL_SETS.kind)
+    refuse(step, await findForeignClaim(deps.client, object, observation, { signal }));
   await write(step, resource, object);
 }
 

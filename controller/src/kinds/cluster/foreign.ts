@@ -1,5 +1,6 @@
 /** Objects of somebody else that have a name which a cluster needs: they are left alone. */
-import { CLUSTER_LABEL, clusterLabels } from '@radondb/api';
+
+import { CLUSTER_LABEL, claimName, clusterLabels, memberNames, recordOf } from '@radondb/api';
 import {
   type CallOptions,
   isNotFound,
@@ -8,9 +9,14 @@ import {
   type ObjectToWrite,
   type Resource,
 } from '@radondb/kube';
+import { objectKey } from '@radondb/kube/clusters';
+import { PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import { EVENT_REASONS, type PlannedEvent } from './actions.ts';
+import type { Observation } from './observation.ts';
 
 const MANAGED_BY = 'app.kubernetes.io/managed-by';
+/** A StatefulSet copies its selector to its claims. A claim without these was provisioned for a member. */
+const APPLICATION_LABELS = ['app.kubernetes.io/name', 'app'];
 
 /**
  * For an object that the caches do not have: they hold only what has our labels, so it may be there all the same.
@@ -38,6 +44,40 @@ export async function findForeign(
     ...{ type: 'Warning', reason: EVENT_REASONS.nameTaken, action: 'Apply' },
     note: `${resource.kind} ${name} exists and does not belong to this MysqlCluster (missing labels ${lacking}), so it is not modified. Rename one of the two`,
   };
+}
+
+/** A StatefulSet mounts any claim that has the right name. This checks the members that `set` adds. */
+export async function findForeignClaim(
+  client: Pick<KubeReader, 'get'>,
+  set: ObjectToWrite,
+  { cluster, objects }: Pick<Observation, 'cluster' | 'objects'>,
+  options: CallOptions,
+): Promise<PlannedEvent | null> {
+  const { name: setName, namespace = 'default' } = set.metadata;
+  const [before = 0, after = 0] = [objects.get(objectKey('StatefulSet', setName)), set].map((it) =>
+    Number(recordOf(it?.['spec'])['replicas'] ?? 0),
+  );
+  for (const member of memberNames(setName, after).slice(before)) {
+    const name = claimName(member);
+    if (
+      objects.has(objectKey('Pod', member)) ||
+      objects.has(objectKey('PersistentVolumeClaim', name))
+    )
+      continue;
+    const claim = await client
+      .get(PERSISTENT_VOLUME_CLAIMS, { namespace, name }, options)
+      .catch((error: unknown) => {
+        if (!isNotFound(error)) throw error;
+      });
+    const labels = claim?.metadata.labels ?? {};
+    const label = APPLICATION_LABELS.find((it) => it in labels);
+    if (label === undefined || labels[CLUSTER_LABEL] === cluster.metadata.name) continue;
+    return {
+      ...{ type: 'Warning', reason: EVENT_REASONS.nameTaken, action: 'Apply' },
+      note: `PersistentVolumeClaim ${name} belongs to another application (label ${label}=${labels[label]}), and ${member} would use it as its own volume. Give the MysqlCluster another name. If the claim was created for this member, remove that label`,
+    };
+  }
+  return null;
 }
 
 /** One of ours that somebody has taken a label off still has its owner: the label is put back. */
