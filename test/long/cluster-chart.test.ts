@@ -57,8 +57,11 @@ describe('the chart of a cluster', { skip: await whyNoHelm() }, () => {
     assert.deepEqual(found.MysqlUser[0].spec, { ...user, clusterRef });
     assert.deepEqual(found.BackupSchedule[0].spec, { ...odd, clusterRef });
     const { name, labels, annotations } = found.MysqlDatabase[0].metadata;
-    assert.deepEqual([name, labels.team, annotations], ['db-my-shop', '1', { note: 'yes' }]);
-    assert.equal(found.MysqlCluster[0].metadata.annotations['helm.sh/resource-policy'], 'keep');
+    assert.deepEqual([name, labels.team, annotations.note], ['db-my-shop', '1', 'yes']);
+    const kept = Object.keys(found).filter(
+      (kind) => found[kind][0].metadata.annotations['helm.sh/resource-policy'] === 'keep',
+    );
+    assert.deepEqual(kept.sort(), ['BackupSchedule', 'MysqlCluster', 'MysqlDatabase']);
   });
 
   it("tests the accounts that a pod can use, with the members' settings", async () => {
@@ -105,6 +108,12 @@ describe('the chart of a cluster', { skip: await whyNoHelm() }, () => {
     ['databases: { größe: {} }', /must consist of ASCII letters/],
     ['users: { a: { clusterRef: { name: b } } }', /Remove users.a.clusterRef/],
     ['backupSchedules: { a: { schedule: "@daily" } }', /Set cluster.backup.store/],
+    ['databases: { app: {} }', /creates the schema app itself/],
+    ['users: { a: { user: app } }', /creates the account app itself/],
+    [
+      `{ cluster: { backup: { store: {} } }, backupSchedules: { ${'a'.repeat(35)}: { schedule: "@daily" } } }`,
+      /more than 48/,
+    ],
     [`clusterName: ${'a'.repeat(41)}`, /at most 40/],
   ] as const)
     it(`refuses ${values}`, () => assert.rejects(render(values), message));

@@ -19,7 +19,7 @@ const guide = await readFile(
   new URL('../../../docs/guides/migrate-from-bitnami.md', import.meta.url),
   'utf8',
 );
-const [VALUES, CREATE_MIGRATOR, ENABLE_GTIDS, STOP_WRITES] = [
+const [VALUES, CREATE_MIGRATOR, ENABLE_GTIDS, STOP_WRITES, RESUME_WRITES] = [
   ...guide.matchAll(/```(?:yaml|sql)\n(.*?)```/gs),
 ].map(([, text]) => text);
 
@@ -174,7 +174,9 @@ describe("moving from Bitnami's chart", { skip: skip || (await whyNoHelm()) }, (
     writer.assertStored(await query(login, 'SELECT n FROM steady'));
     t.diagnostic(`${writer.acknowledged.length} acknowledged writes`);
     await source.kill();
-    await source.start(...SETTINGS);
+    await source.start(...SETTINGS, '--upgrade=FORCE');
     await assert.rejects(query(old(ROOT), 'DELETE FROM my_database.steady'), /super-read-only/);
+    await query(old(ROOT), RESUME_WRITES);
+    await query(old(USER), 'DELETE FROM steady');
   });
 });
