@@ -82,14 +82,20 @@ export function problemOfChannel({
   if (applierError !== null)
     return {
       reason: 'ApplyFailed',
-      message: `A transaction of the source cannot be applied: ${shorten(applierError)}. It is retried and never skipped. If no setting in spec.mysql.config allows it, correct the cause on the source, ${START_AGAIN}.`,
+      message: `A transaction of the source cannot be applied: ${sentence(applierError)} It is retried and never skipped. If no setting in spec.mysql.config allows it, correct the cause on the source, ${START_AGAIN}.`,
     };
   if (receiverError === null) return null;
   const next = receiverError.includes('waiting for initial communication packet')
     ? SLOW_GREETING
     : 'Retrying.';
-  const message = `Cannot replicate from the source: ${shorten(receiverError)}. ${next}`;
+  const message = `Cannot replicate from the source: ${sentence(receiverError)} ${next}`;
   return { reason: 'ReceiveFailed', message };
+}
+
+/** Only some of MySQL's messages end with a full stop. */
+function sentence(error: string): string {
+  const text = shorten(error.trimEnd());
+  return text.endsWith('.') ? text : `${text}.`;
 }
 
 export function problemOfCheck(findings: readonly SourceFinding[]): MigrationProblem | null {

@@ -106,3 +106,12 @@ test('a source that greets too late is reported with its usual cause', () => {
   assert.match(messageOf(late), /reverse DNS.*skip_name_resolve/);
   assert.doesNotMatch(messageOf('1045: Access denied'), /DNS/);
 });
+
+test("ends MySQL's message with one full stop", () => {
+  for (const error of ['2003: 1 seconds between attempts.', '2003: 1 seconds between attempts'])
+    for (const applierError of [error, null])
+      assert.match(
+        problemOfChannel({ applierError, receiverError: error })!.message,
+        /attempts\. [A-Z]/,
+      );
+});
