@@ -100,6 +100,14 @@ function upgradeCluster(commit) {
     return { user: name, password: atob(data.password), database: 'orders' };
   }
 
+  async function refusesAdministrator(message: RegExp) {
+    await demo.eventually('the administrator is refused', async () => {
+      const { status } = await api('GET', `${OURS}/mysqlusers/dba`);
+      const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+      return ready?.reason === 'AccountsNotProtected' && message.test(ready.message);
+    });
+  }
+
   /** Everything that a user would miss. */
   async function contents() {
     const list = async (path, part) =>
@@ -307,6 +315,17 @@ function upgradeCluster(commit) {
     assert.deepEqual(await agents(), earlier);
   });
 
+  it('refuses an administrator while the primary runs a released agent', async () => {
+    const spec = { clusterRef: { name: 'demo' }, administrator: true };
+    await api('POST', `${OURS}/mysqlusers`, {
+      apiVersion: 'radondb.com/v1',
+      kind: 'MysqlUser',
+      metadata: { name: 'dba' },
+      spec,
+    });
+    await refusesAdministrator(/restart/i);
+  });
+
   it('switches over from a released agent to a current one', async () => {
     await writeFile(
       join(demo.data, 'programs/agent.mjs'),
@@ -321,6 +340,11 @@ function upgradeCluster(commit) {
     await demo.ok('switchover', 'demo', '--to', replica.member);
     await moreWrites();
     assert.equal((await primary()).version, 'current');
+  });
+
+  it('refuses an administrator while a replica runs a released agent', async () => {
+    await api('PATCH', `${OURS}/mysqlusers/dba`, { spec: { limits: { maxUserConnections: 9 } } });
+    await refusesAdministrator(/not confirmed for demo-/);
   });
 
   it('fails over from a current agent to a released one', async () => {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { EnsureSchemaRequest } from '@radondb/api';
-import { isWithdrawn, listSessions, readAccess } from '@radondb/mysql/accounts';
+import { isWithdrawn, listAccounts, listSessions, readAccess } from '@radondb/mysql/accounts';
+import { lockDeleted } from '../../agent/src/restore/accounts.ts';
 import {
   accountsOnServers,
   aGrant,
@@ -63,6 +64,37 @@ describe('withdrawn access', { skip }, () => {
         isEnded,
       );
     });
+
+  it('ends a session whose removed host is kept as a definer, but no later session', async (t) => {
+    await settle(anAccount({ grants: [all] }));
+    await query('CREATE DEFINER = writer VIEW a_b.v AS SELECT 1');
+    t.after(() => query('DROP VIEW a_b.v').then(() => query('DROP USER IF EXISTS writer')));
+    const move = () => settle(anAccount({ grants: [read], hosts: ['127.0.0.%'] }));
+    assert.deepEqual([await ends(anAccount(), move), await ends(anAccount(), move)], [true, false]);
+  });
+
+  it('locks the SQL accounts to which a restore in place would return access', async () => {
+    const use = { what: 'restore', deadlineMs: 60_000, signal: NEVER };
+    const users = ['discarded', 'leaked', 'member', 'narrowed', 'restricted', 'same', 'widened'];
+    const { lockedAccounts } = await servers().primary.server.sql.write(use, async (session) => {
+      const run = async (sql: string): Promise<void> => {
+        for (const it of sql.split(';')) await session.execute(it);
+      };
+      await run(`CREATE USER ${users.map((it) => `${it} IDENTIFIED BY 'new'`)}; CREATE ROLE inner_role, outer_role;
+        GRANT inner_role TO outer_role; GRANT outer_role TO member; GRANT SELECT ON a_b.* TO same, widened;
+        GRANT SELECT ON *.* TO restricted; REVOKE SELECT ON axb.* FROM restricted`);
+      const current = { accounts: await listAccounts(session), claims: [] };
+      // This is the state at the restore point.
+      await run(`ALTER USER leaked IDENTIFIED BY 'old'; ALTER USER discarded IDENTIFIED BY 'old' RETAIN CURRENT PASSWORD;
+        GRANT DELETE ON a_b.t TO narrowed, inner_role; REVOKE SELECT ON a_b.* FROM widened; GRANT SELECT ON axb.* TO restricted`);
+      return await lockDeleted(session, current, 'app');
+    });
+    assert.deepEqual(
+      lockedAccounts,
+      users.slice(0, -2).map((it) => `'${it}'@'%'`),
+    );
+    await assert.rejects(servers().primary.client('leaked', 'old'), { errno: 3118 });
+  });
 
   it('ends the session of an account without an object only if it could grant global privileges', async () => {
     for (const option of ['', 'WITH GRANT OPTION']) {

@@ -1,4 +1,5 @@
 /** What an administrator can and cannot do. Set RADONDB_MYSQLD to run it on another series. */
+
 import assert from 'node:assert/strict';
 import { before, describe, it } from 'node:test';
 import {
@@ -7,8 +8,9 @@ import {
   FORBIDDEN_PRIVILEGES,
   SCHEMA_PRIVILEGES,
 } from '@radondb/api/v1';
-import { definerAccount, readMarkedAccounts } from '@radondb/mysql/accounts';
+import { applyStaleGrant, definerAccount, readMarkedAccounts } from '@radondb/mysql/accounts';
 import mysql, { type Connection } from 'mysql2/promise';
+import { ensureApplicationAccount } from '../../agent/src/mysqld/application-account.ts';
 import { applierAccount } from '../../agent/src/mysqld/applier-account.ts';
 import { ensureBackupAccount } from '../../agent/src/mysqld/backup-account.ts';
 import { inspectAccounts } from '../../agent/src/mysqld/shadow-accounts.ts';
@@ -253,6 +255,136 @@ describe('an administrator', { skip }, () => {
       await replicated();
     });
 
+  /** Resolves to what the primary and the replica have after a GRANT from a stale session. */
+  async function afterStaleGrant(
+    change: string,
+    catchUp: () => Promise<unknown> = replicated,
+  ): Promise<unknown[]> {
+    const { primary, replica } = servers();
+    const role = "`o'dd \\ AS rôle`";
+    // The statement is longer than the applier's error message.
+    const many = Array.from({ length: 9 }, (_, n) => `x@${'h'.repeat(200)}${n}`);
+    await run(
+      `DROP USER IF EXISTS stale, moved, x, ${role}, ${many}`,
+      `CREATE USER stale IDENTIFIED BY 'pw', x, ${role}, ${many}`,
+      'GRANT PROCESS, INSERT, CREATE VIEW ON *.* TO stale WITH GRANT OPTION',
+      `GRANT ${role} TO stale`,
+    );
+    await replicated();
+    const session = await primary.client('stale', 'pw');
+    if (change.includes('?')) await session.query('SET ROLE ALL');
+    await run(change.replace('?', role));
+    await primary.server.sql.beginBinlog();
+    await session.query(`GRANT PROCESS, INSERT ON *.* TO x, ${many}`);
+    await session.query('GRANT CREATE VIEW ON *.* TO x');
+    if (change.includes('USER stale')) await run('CREATE USER stale');
+    await catchUp();
+    assert.ok((await replica.server.sql.content()).superReadOnly);
+    const state = [
+      'SHOW GRANTS FOR x',
+      'TABLE mysql.role_edges',
+      'SELECT User, Host FROM mysql.user ORDER BY 1, 2',
+      'SELECT @@gtid_executed',
+    ];
+    return await Promise.all(
+      [primary, replica].map(({ server }) =>
+        Promise.all(state.map((it) => server.sql.rows('test', it))),
+      ),
+    );
+  }
+
+  for (const change of [
+    'RENAME USER stale TO moved',
+    'DROP USER stale',
+    'DROP ROLE ?',
+    'REVOKE ? FROM stale',
+  ])
+    it(`replicates a GRANT from a session that has outlived ${change}`, async () => {
+      const [expected, actual] = await afterStaleGrant(change);
+      assert.deepEqual(actual, expected);
+    });
+
+  it('removes the stand-ins of an interrupted repair', async () => {
+    const { sql } = servers().replica.server;
+    const [expected, actual] = await afterStaleGrant('DROP USER stale', async () => {
+      await eventually('the error', async () =>
+        /^3836/.test(String((await sql.observe()).applierError)),
+      );
+      await sql.allowWrites();
+      const rows = (it: string) =>
+        it.startsWith('DROP') ? Promise.reject(new Error('crash')) : sql.rows('test', it);
+      await assert.rejects(applyStaleGrant({ rows }, ''), /crash/);
+      await sql.denyWrites(DEADLINE_MS);
+      sql.reset();
+      await sql.startApplier();
+      await replicated();
+    });
+    assert.deepEqual(actual, expected);
+  });
+
+  it('restores at a promotion the partial revokes that a stale GRANT has left out', async () => {
+    const { sql } = servers().replica.server;
+    const [expected, actual] = await afterStaleGrant('DO 1', async () => {
+      await run('GRANT DELETE ON *.* TO stale');
+      const session = await servers().primary.client('stale', 'pw');
+      await query('REVOKE DELETE ON *.* FROM stale');
+      await session.query('GRANT DELETE ON *.* TO x');
+      await replicated();
+      await sql.allowWrites();
+      await sql.secureAccounts();
+      await sql.denyWrites(DEADLINE_MS);
+    });
+    assert.deepEqual(actual, expected);
+  });
+
+  it('never sees a global privilege of the application without its partial revokes', async () => {
+    const { primary, sandbox } = servers();
+    const { application } = sandbox.credentials;
+    const expected = await grantsFor(application.user);
+    await run(`DROP USER ${application.user}`);
+    await primary.server.sql.write(USE, async (session) => {
+      const execute = async (sql: string) => {
+        if (/^REVOKE .* FROM 'app'/.test(sql)) {
+          assert.deepEqual(await grantsFor(application.user), expected);
+          await assert.rejects(withTls(primary, application), { errno: 3118 });
+        }
+        return await session.execute(sql);
+      };
+      await ensureApplicationAccount({ ...session, execute }, application);
+    });
+    (await withTls(primary, application)).destroy();
+    await replicated();
+  });
+
+  it("takes back global privileges with the guide's statements", async () => {
+    await run(
+      "CREATE USER bi IDENTIFIED BY 'pw'",
+      'CREATE ROLE reader',
+      'GRANT SELECT, PROCESS ON *.* TO reader',
+      'REVOKE SELECT ON mysql.* FROM reader',
+      'GRANT reader TO bi',
+      'SET DEFAULT ROLE ALL TO bi',
+    );
+    const session = await servers().primary.client('bi', 'pw');
+    await session.query('TABLE axb.t');
+    assert.deepEqual(
+      await notDenied(session, ['TABLE mysql.general_log', 'TABLE radondb.epoch']),
+      [],
+    );
+    await run('GRANT SELECT, INSERT ON *.* TO bi', 'REVOKE SELECT, INSERT ON *.* FROM bi');
+    await run('REVOKE reader FROM bi');
+    assert.deepEqual(
+      await notDenied(await servers().primary.client('bi', 'pw'), ['TABLE axb.t']),
+      [],
+    );
+  });
+
+  it("does not block the agent's account statements with an idle transaction", async () => {
+    await run('BEGIN', 'SELECT User FROM mysql.user FOR SHARE');
+    await settle(anAccount());
+    await run('COMMIT');
+  });
+
   it('waits for unprotected members only when it is new, and can be demoted', async (t) => {
     t.after(() => unprotected.splice(0));
     unprotected.push('demo-2');
@@ -313,7 +445,7 @@ describe('an administrator', { skip }, () => {
       await run(`CREATE USER ${shadow} IDENTIFIED BY 'x'`, `GRANT SELECT ON axb.* TO ${shadow}`);
       await run(
         `CREATE USER ${REPLICATION}@'%!%'`,
-        `CREATE USER IF NOT EXISTS ${agent.user}@'127.0.0.1/32'`,
+        `CREATE USER IF NOT EXISTS ${agent.user}@'127.0.0.1/32', ${agent.user}@'%!127.0.0.1'`,
       );
       await assert.rejects(withTls(primary, replication), { errno: 1045 });
       (await withTls(primary, agent)).destroy();
@@ -327,6 +459,11 @@ describe('an administrator', { skip }, () => {
       await replicated();
       for (const member of [primary, replica])
         assert.deepEqual(await inspect(member), { shadows: [], isProtected: true });
+      assert.deepEqual((await usersNamed(agent.user)).toSorted(), [
+        '127.0.0.1',
+        '::1',
+        'localhost',
+      ]);
     });
 
   it('is stopped by read_only and by the fence, even under a name that the fence spares', async (t) => {

@@ -68,3 +68,30 @@ it(`replays ordinary SQL with the settings of the members (seed ${SEED})`, { ski
   const [gtids] = await restore(async (server) => String(server.gtids));
   assert.equal(gtids, String(await source.executed()));
 });
+
+it('replays a GRANT from a session whose account was dropped', { skip }, async (t) => {
+  const source = await openBackedUpServer(found.installation, {});
+  t.after(() => source.sandbox.close());
+  const { store, timeline, place } = source;
+  await source.backUp('first');
+  await source.write(
+    "CREATE USER stale IDENTIFIED BY 'pw', x",
+    'GRANT INSERT, DELETE ON *.* TO stale WITH GRANT OPTION',
+    ...['mysql', 'radondb', 'sys'].map((it) => `REVOKE INSERT, DELETE ON ${it}.* FROM stale`),
+  );
+  const stale = await source.member.client('stale', 'pw');
+  await source.write('DROP USER stale');
+  await stale.query('GRANT INSERT ON *.* TO x');
+  await source.write('CREATE USER stale', 'DROP USER stale');
+  await stale.query('GRANT DELETE ON *.* TO x');
+  await source.archive();
+  const read = async (session) => [
+    await session.rows('SHOW GRANTS FOR x'),
+    await session.rows("SELECT 1 FROM mysql.user WHERE User = 'stale'"),
+  ];
+  const plan = await readPlan(store, timeline, restorePointOf({}));
+  const folder = join(await source.folder(), 'data');
+  const options = { place, folder, signal: NEVER, report: () => {} };
+  const restored = await withRestoredData(store, plan, options, ({ session }) => read(session));
+  assert.deepEqual(restored, await source.session(read));
+});

@@ -1,6 +1,7 @@
 import { recordOf } from '@radondb/api';
 import {
   fingerprintOf,
+  grantorClause,
   isPasswordOf,
   NO_PASSWORD_POLICY,
   requireAcknowledgers,
@@ -74,21 +75,25 @@ async function updateAccount(session: Session, account: ApplicationAccount): Pro
   await session.execute("SET SESSION sql_log_bin=1, gtid_next='AUTOMATIC'");
   const name = quoteAccount(user, '%');
   const identified = `${name} IDENTIFIED BY ${quote(password)}`;
+  // A session that began between the GRANT and its restrictions would never get them.
+  const needsGrants = before?.grants !== GRANTS_VERSION;
   if (database !== null && before?.database !== database)
     await session.execute(`CREATE DATABASE IF NOT EXISTS ${quoteName(database)}`);
   if (before === null)
-    await session.execute(`CREATE USER IF NOT EXISTS ${identified} ${NO_PASSWORD_POLICY}`);
+    await session.execute(
+      `CREATE USER IF NOT EXISTS ${identified} ${NO_PASSWORD_POLICY} ACCOUNT LOCK`,
+    );
   if (before === null ? await hasForeignPassword(session, user) : !isPasswordSet) {
     // Under a released agent, the application may have set a password of its own, and still use it.
     const retains =
       isDeclared && before.stored === null && (await readStored(session, user)) !== NO_PASSWORD;
     await session.execute(
-      `ALTER USER ${identified} ${retains ? 'RETAIN CURRENT PASSWORD' : ''} ${NO_PASSWORD_POLICY} ACCOUNT UNLOCK ${attribute({ stored: null })}`,
+      `ALTER USER ${identified} ${retains ? 'RETAIN CURRENT PASSWORD' : ''} ${NO_PASSWORD_POLICY} ACCOUNT ${needsGrants ? 'LOCK' : 'UNLOCK'} ${attribute({ stored: null })}`,
     );
     if (!isDeclared) await session.execute(`ALTER USER ${name} DISCARD OLD PASSWORD`);
   }
   // Only when necessary, because the GRANT lifts the restrictions until they are set again.
-  if (before?.grants !== GRANTS_VERSION) await grant(session, name);
+  if (needsGrants) await grant(session, name);
   const applied = {
     password: await fingerprintOf(password),
     stored: await readStored(session, user),
@@ -96,7 +101,9 @@ async function updateAccount(session: Session, account: ApplicationAccount): Pro
     database,
   };
   // Last: until it stands there, the next call does everything again.
-  await session.execute(`ALTER USER ${name} ${attribute(applied)}`);
+  await session.execute(
+    `ALTER USER ${name} ${needsGrants ? 'ACCOUNT UNLOCK' : ''} ${attribute(applied)}`,
+  );
 }
 
 /** Null: the account does not exist, or the agent has not finished creating it. */
@@ -126,7 +133,7 @@ async function readStored(session: Session, user: string): Promise<string> {
 }
 
 async function grant(session: Session, name: string): Promise<void> {
-  await session.execute(`GRANT ${PRIVILEGES} ON *.* TO ${name}`);
+  await session.execute(`GRANT ${PRIVILEGES} ON *.* TO ${name}${await grantorClause(session)}`);
   await session.execute(`REVOKE ${PRIVILEGES} ON ${quoteName('mysql')}.* FROM ${name}`);
   await session.execute(`REVOKE ${PRIVILEGES} ON ${quoteName('radondb')}.* FROM ${name}`);
   await session.execute(

@@ -2,14 +2,10 @@
  * Keeps an administrator from controlling the operator's accounts. Without SYSTEM_USER, it can
  * neither change an account that has this privilege, nor use one as a role (ADR 115).
  */
-import { type AccountName, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
+import { type AccountName, GRANTOR, NO_LOGIN, NO_PASSWORD_POLICY } from '@radondb/mysql/accounts';
 import { quoteAccount } from '@radondb/mysql/client';
 import { linkUser } from '../site-ports.ts';
 import { replicaAccounts } from './replica-accounts.ts';
-
-/** No password matches it. MySQL gives it to its own system accounts. */
-const NO_LOGIN =
-  "IDENTIFIED WITH caching_sha2_password AS '$A$005$THISISACOMBINATIONOFINVALIDSALTANDPASSWORDTHATMUSTNEVERBRBEUSED'";
 
 const SERVICES: readonly AccountName[] = [
   ...['applier', 'backup', 'binlog', 'probe', 'restore', 'verify', 'verify_link'].map((name) =>
@@ -17,6 +13,7 @@ const SERVICES: readonly AccountName[] = [
   ),
   { user: 'radondb_admin', host: 'localhost' },
   { user: 'radondb_exporter', host: '127.0.0.1' },
+  GRANTOR,
 ];
 
 /** All except the agent's, which have every privilege, and hosts that nothing matches before. */

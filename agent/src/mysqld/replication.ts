@@ -8,7 +8,9 @@ import {
   subtractGtids,
   unionGtids,
 } from '@radondb/api/gtid';
+import { applyStaleGrant, removeStandIns } from '@radondb/mysql/accounts';
 import {
+  MysqlStatementError,
   MysqlUnreachableError,
   only,
   quote,
@@ -22,6 +24,7 @@ import { changeSource, type DialedSource, isSameSource } from './change-source.t
 import { type ChannelState, readChannel, readReceiver } from './channel-state.ts';
 import { UnsafeServerError } from './errors.ts';
 import { isOn, text } from './observe.ts';
+import { pastSuperReadOnly } from './site-accounts.ts';
 import { waitFor } from './wait-for.ts';
 
 const STATEMENT_MS = 10_000;
@@ -51,6 +54,7 @@ export class Replication {
   #last: Promise<unknown> = Promise.resolve();
   /** User and password that the receiver was started with; the server is never told them in a table or a file. */
   #startedWith: string | null = null;
+  #mayHaveStandIns = true;
   onBlockersKilled: (sessions: number) => void = () => {};
 
   constructor(
@@ -69,6 +73,7 @@ export class Replication {
 
   /** mysqld has ended. */
   reset(): void {
+    this.#mayHaveStandIns = true;
     this.#startedWith = null;
   }
 
@@ -136,7 +141,7 @@ export class Replication {
     await this.#inTurn(() =>
       this.#use('change the replication source', async (session) => {
         const source = await this.#dialed(wanted);
-        const before = await readChannel(session);
+        const before = await this.#readRepaired(session);
         const sameSource = isSameSource(before, source);
         const key = JSON.stringify([source.user, source.password]);
         const runs = before.receiver === 'ON' || before.receiver === 'CONNECTING';
@@ -173,9 +178,9 @@ export class Replication {
   async apply(delaySeconds: number): Promise<void> {
     await this.#inTurn(() =>
       this.#use('apply the relay log', async (session) => {
-        const now = await readChannel(session);
+        const now = await this.#readRepaired(session);
         if (now.delaySeconds !== delaySeconds) await this.#setDelay(session, delaySeconds);
-        else if (now.applier !== 'ON') await session.execute('START REPLICA SQL_THREAD');
+        else if (now.applier !== 'ON') await this.#beginApplier(session);
       }),
     );
   }
@@ -203,24 +208,21 @@ export class Replication {
   async startApplier(): Promise<void> {
     await this.#inTurn(() =>
       this.#use('start the applier', async (session) => {
-        const now = await readChannel(session);
+        const now = await this.#readRepaired(session);
         // Without a source there is no relay log to apply.
-        if (now.source !== null && now.applier !== 'ON')
-          await session.execute('START REPLICA SQL_THREAD');
+        if (now.source !== null && now.applier !== 'ON') await this.#beginApplier(session);
       }),
     );
   }
 
   async applyUpTo(void_: GtidSet, deadlineMs: number): Promise<boolean> {
     const deadline = performance.now() + deadlineMs;
+    const until = isEmptyGtids(void_) ? '' : ` UNTIL SQL_BEFORE_GTIDS = ${quote(void_.toString())}`;
     const began = await this.#inTurn(() =>
       this.#use('apply the relay log up to a GTID', async (session) => {
         if ((await readChannel(session)).source === null) return false;
         await this.#endApplier(session);
-        const until = isEmptyGtids(void_)
-          ? ''
-          : ` UNTIL SQL_BEFORE_GTIDS = ${quote(void_.toString())}`;
-        await session.execute(`START REPLICA SQL_THREAD${until}`);
+        await this.#beginApplier(session, until);
         return true;
       }),
     );
@@ -229,7 +231,7 @@ export class Replication {
       async () =>
         await this.#use('apply the relay log up to a GTID', async (session) => {
           const now = await readChannel(session);
-          if (now.applierFailed) return 'failed' as const;
+          if (now.applierFailed) return (await this.#resume(until)) ? null : ('failed' as const);
           // None of the void ones may be in the relay log: then the applier waits for more, which nobody sends.
           if (now.applier !== 'ON' || containsGtids(now.executed, now.retrieved))
             return 'applied' as const;
@@ -255,7 +257,8 @@ export class Replication {
             `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quote(set.toString())}, ${seconds.toFixed(3)}) AS late`,
           );
           if (Number(only(rows, 'wait')['late']) === 0) return true;
-          if ((await readChannel(session)).applierFailed) return false;
+          if ((await readChannel(session)).applierFailed)
+            return (await this.#resume()) ? null : false;
           this.onBlockersKilled(await killApplierBlockers(session, this.#ownUsers));
           return null;
         });
@@ -274,6 +277,45 @@ export class Replication {
       }),
     );
     this.#startedWith = null;
+  }
+
+  async #beginApplier(session: Session, until = ''): Promise<void> {
+    if (this.#mayHaveStandIns)
+      await removeStandIns(session, (work) => pastSuperReadOnly(session, work));
+    this.#mayHaveStandIns = false;
+    await session.execute(`START REPLICA SQL_THREAD${until}`);
+  }
+
+  /** Reads the channel after taking a failed applier past a stale GRANT. */
+  async #readRepaired(session: Session): Promise<ChannelState> {
+    const found = await readChannel(session);
+    return found.applierFailed && (await this.#repair(session))
+      ? await readChannel(session)
+      : found;
+  }
+
+  /** Resolves to whether a failed applier runs again. */
+  async #resume(until = ''): Promise<boolean> {
+    return await this.#inTurn(() =>
+      this.#use('resume the applier', async (session) => {
+        if (!(await this.#repair(session))) return (await readChannel(session)).applier === 'ON';
+        await this.#beginApplier(session, until);
+        return true;
+      }),
+    );
+  }
+
+  async #repair(session: Session): Promise<boolean> {
+    try {
+      return await applyStaleGrant(session, '', (work) => {
+        this.#mayHaveStandIns = true;
+        return pastSuperReadOnly(session, work);
+      });
+    } catch (error) {
+      // The receiver must still start. The applier's own error is reported, and leads to a rebuild.
+      if (error instanceof MysqlStatementError) return false;
+      throw error;
+    }
   }
 
   async #dialed(source: ReplicationSource): Promise<DialedSource> {
@@ -310,7 +352,7 @@ export class Replication {
       before.applier !== 'ON' &&
       !containsGtids(before.executed, before.retrieved)
     )
-      await session.execute('START REPLICA SQL_THREAD');
+      await this.#beginApplier(session);
     if (before.receiver !== 'OFF') await this.#endReceiver(session);
     if (!sameSource) {
       const admitted = await admitDrop(session, before, onDrop);
@@ -332,7 +374,7 @@ export class Replication {
   async #setDelay(session: Session, delaySeconds: number): Promise<void> {
     await this.#endApplier(session);
     await session.execute(`CHANGE REPLICATION SOURCE TO SOURCE_DELAY=${Math.trunc(delaySeconds)}`);
-    await session.execute('START REPLICA SQL_THREAD');
+    await this.#beginApplier(session);
   }
 
   /**

@@ -2,12 +2,22 @@
  * MySQL chooses the account with the most specific host. One that has an internal user name, or none,
  * can therefore shadow an internal account and lock a replica or a backup out (ADR 115).
  */
+
 import { HOST_LENGTH } from '@radondb/api/v1';
-import { type AccountName, nameOf, type WriteSession } from '@radondb/mysql/accounts';
+import {
+  type AccountName,
+  lookAtLostRestrictions,
+  nameOf,
+  removeStandIns,
+  type WriteSession,
+} from '@radondb/mysql/accounts';
+import { AGENT_HOSTS } from './init-sql.ts';
 import { accountList, internalAccounts, protectionStatements } from './internal-accounts.ts';
 
 /** A host with this prefix matches no address. */
 const ASIDE = '%!';
+/** Nothing can shadow these, but the logs and the kill procedures trust the user name alone. */
+const AGENT = AGENT_HOSTS.map((host) => ({ user: 'radondb_agent', host }));
 const CANDIDATES = `SELECT User, Host, EXISTS (SELECT 1 FROM mysql.global_grants AS g
     WHERE g.USER = u.User AND g.HOST = u.Host AND PRIV = 'SYSTEM_USER') AS is_protected
   FROM mysql.user AS u WHERE User = '' OR LEFT(User, 8) = 'radondb_'`;
@@ -20,11 +30,13 @@ export async function inspectAccounts(
   const hosts = new Map(internal.map(({ user, host }) => [user, host]));
   const rows = await session.rows(CANDIDATES);
   const isInternal = ({ user, host }: AccountName): boolean => hosts.get(user) === host;
+  const isNamesake = ({ user, host }: AccountName): boolean =>
+    AGENT.every((it) => it.user === user && it.host !== host);
   const system = rows.filter((row) => Number(row['is_protected']) === 1).map(nameOf);
   return {
     shadows: rows
       .map(nameOf)
-      .filter((it) => (it.user === '' || hosts.has(it.user)) && !isInternal(it)),
+      .filter((it) => (it.user === '' || isNamesake(it) || hosts.has(it.user)) && !isInternal(it)),
     isProtected: system.filter(isInternal).length === internal.length,
   };
 }
@@ -40,10 +52,12 @@ export async function secureAccounts(
   session: WriteSession,
   replicationUser: string,
 ): Promise<readonly AccountName[]> {
+  await removeStandIns(session);
   const { shadows, isProtected } = await inspectAccounts(session, replicationUser);
   // On a full disk, mysqld starts without the init file.
   if (!isProtected)
     for (const it of protectionStatements(replicationUser)) await session.execute(it);
+  for (const it of await lookAtLostRestrictions(session)) await session.execute(it);
   for (const shadow of shadows.filter(({ host }) => !host.startsWith(ASIDE))) {
     const aside = accountList([counterpart(shadow)]);
     await session.execute(`DROP USER IF EXISTS ${aside}`);
@@ -58,7 +72,8 @@ export function dropShadows(shadows: readonly AccountName[], replicationUser: st
     shadows.flatMap((it) => [it, counterpart(it)]).map((it) => accountList([it])),
   );
   // A host that merely looks renamed must not stand for the internal account.
-  for (const it of internalAccounts(replicationUser)) names.delete(accountList([it]));
+  for (const it of [...AGENT, ...internalAccounts(replicationUser)])
+    names.delete(accountList([it]));
   return `DROP USER IF EXISTS ${[...names].join(', ')}`;
 }
 

@@ -1,7 +1,9 @@
 /** Applies one relay log file through a replication channel of its own. */
+
 import { link, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { containsGtids, type GtidSet, parseGtidSet, subtractGtids } from '@radondb/api/gtid';
+import { applyStaleGrant } from '@radondb/mysql/accounts';
 import { quote } from '@radondb/mysql/client';
 import { codeOf, messageOf } from '@radondb/runtime';
 import { spaceOf } from '@radondb/runtime/files';
@@ -128,13 +130,20 @@ async function waitUntilApplied(
     await server.rows(`DO WAIT_FOR_EXECUTED_GTID_SET(${quote(String(gtids))}, ${WAIT_SECONDS})`);
     const executed = await executedGtids(server);
     onExecuted(executed);
-    if (containsGtids(executed, gtids)) return;
+    if (containsGtids(executed, gtids)) {
+      // Without a binlog, a statement that fails can still use up its GTID.
+      await server.rows(`STOP REPLICA ${FOR_CHANNEL}`);
+      if ((await server.rows(WORKERS)).every(({ errno }) => Number(errno) === 0)) return;
+    }
     if ((await spaceOf(server.dataFolder)).freeBytes < MIN_FREE_BYTES)
       throw new RestoreError('VolumeTooSmall', 'The volume became full during the replay');
     const [status] = await server.rows(`SHOW REPLICA STATUS ${FOR_CHANNEL}`);
     const workers = await server.rows(WORKERS);
-    if (!/^yes$/i.test(String(status?.['Replica_SQL_Running'])))
-      throw stoppedError(workers, String(status?.['Last_SQL_Error']));
+    if (!/^yes$/i.test(String(status?.['Replica_SQL_Running']))) {
+      if (!(await applyStaleGrant(server, CHANNEL).catch(() => false)))
+        throw stoppedError(workers, String(status?.['Last_SQL_Error']));
+      await server.rows(`START REPLICA SQL_THREAD ${FOR_CHANNEL}`);
+    }
     const isBusy = workers.some(({ state }) => !/^Waiting for (an event|prec)/.test(String(state)));
     if (isBusy || String(executed) !== before) activeAtMs = performance.now();
     before = String(executed);

@@ -1,10 +1,12 @@
 /** Restores a backup and the archive after it into a folder. */
+
 import { mkdir, writeFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { formatBytes } from '@radondb/api';
 import type { BackupManifest } from '@radondb/api/backup';
 import { containsGtids, equalGtids, type GtidSet, parseGtidSet } from '@radondb/api/gtid';
+import { removeStandIns } from '@radondb/mysql/accounts';
 import type { Session } from '@radondb/mysql/client';
 import {
   REPLAY_SETTINGS,
@@ -163,6 +165,7 @@ async function replay<T>(
       throw new BackupError('BackupDamaged', problem);
     }
     if (isResumed) await requireCrashSafe(server);
+    await removeStandIns(server);
     const replayed = await replaySpans(server, store, {
       base: isResumed ? base : undefined,
       spans,

@@ -26,7 +26,10 @@ test('an administrator waits, without a Secret, for an older primary or member',
       { code: 'REFUSED', field: 'grants[0].privileges[0]', message: 'cannot be granted' },
       /primary runs an older agent/,
     ],
-    [{ code: 'WAITING', field: 'administrator', message: 'not confirmed for demo-2' }, /demo-2\.$/],
+    [
+      { code: 'WAITING', field: 'administrator', message: 'not confirmed for demo-2' },
+      /demo-2\. Other changes/,
+    ],
   ] as const) {
     world.answer = () => ({ ...DONE, done: false, problems: [problem] });
     const user = await reconcile(world, 'shop');

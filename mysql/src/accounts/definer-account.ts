@@ -6,6 +6,7 @@
 
 import { quote, quoteAccount } from '../client/quote.ts';
 import { derivedAccount } from './derived-account.ts';
+import { PRIVILEGE_COLUMNS } from './privileges.ts';
 
 const USER = 'radondb_restore';
 const PRIVILEGES =
@@ -25,7 +26,7 @@ export function definerAccountStatements(agentPassword: string): readonly string
     `GRANT ${PRIVILEGES}, ${DEFINER_PRIVILEGES} ON *.* TO ${name}`,
     `REVOKE ${PRIVILEGES} ON mysql.* FROM ${name}`,
     `REVOKE ${PRIVILEGES} ON radondb.* FROM ${name}`,
-    `GRANT SELECT (User, Host, Select_priv, Create_user_priv) ON mysql.user TO ${name}`,
+    `GRANT SELECT (User, Host, ${Object.values(PRIVILEGE_COLUMNS).join()}) ON mysql.user TO ${name}`,
     ...['db', 'global_grants', 'role_edges'].map((it) => `GRANT SELECT ON mysql.${it} TO ${name}`),
   ];
 }

@@ -19,6 +19,8 @@ export interface ClientSession {
 interface AccountAccess {
   readonly host: string;
   readonly locked: boolean;
+  /** It is locked instead of dropped, as `keepDefiners` does. */
+  readonly isRetired: boolean;
   /** By schema, with '' for global privileges: Y or N for each privilege that a session caches. */
   readonly privileges: Map<string, string>;
 }
@@ -32,6 +34,7 @@ export type Access = ReadonlyMap<string, readonly AccountAccess[]>;
 const SCHEMA_COLUMNS = [...SCHEMA_PRIVILEGES, GRANT_OPTION].map((it) => PRIVILEGE_COLUMNS[it]);
 /** A migrated account has an owner that ends with an asterisk until a MysqlUser takes it over. */
 const ACCOUNTS = `SELECT User, Host, account_locked, CONCAT(${Object.values(PRIVILEGE_COLUMNS).join()}) AS flags,
+    User_attributes->>'$.metadata.radondb.retained' AS retained,
     COALESCE(User_attributes->>'$.metadata.radondb.owner' NOT LIKE '%/*',
       User_attributes->>'$.metadata.radondb.password' = '',
       Grant_priv = 'Y' AND Host <> 'localhost' AND ${isNotOperatorSql('User')}) AS is_managed
@@ -81,7 +84,10 @@ export async function readAccess(session: WriteSession, known: Iterable<string>)
   for (const row of rows) {
     const { user, host } = nameOf(row);
     const privileges = new Map([['', String(row['flags'])]]);
-    access.get(user)?.push({ host, locked: row['account_locked'] === 'Y', privileges });
+    const locked = row['account_locked'] === 'Y';
+    access
+      .get(user)
+      ?.push({ host, locked, isRetired: locked && row['retained'] === 'true', privileges });
   }
   for (const row of await session.rows(SCHEMAS)) {
     const { user, host } = nameOf(row);
@@ -106,8 +112,9 @@ export function isWithdrawn(
   );
   if (had === undefined || has === undefined) return false;
   if ([...had, ...has].every(({ locked }) => locked)) return true;
-  return had.some(({ host, privileges }) => {
-    const left = has.find((it) => it.host === host)?.privileges;
+  return had.some(({ host, isRetired, privileges }) => {
+    if (isRetired) return false;
+    const left = has.find((it) => it.host === host && !it.isRetired)?.privileges;
     if (left === undefined) return true;
     return ['', schema ?? ''].some((on) => isNarrowed(privileges.get(on), left.get(on)));
   });

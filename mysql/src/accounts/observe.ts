@@ -1,7 +1,7 @@
 /** What the server has: read from MySQL's own tables, which say it exactly and in one form. */
 import type { EnsureSchemaRequest } from '@radondb/api';
 import { quote } from '../client/quote.ts';
-import { nameOf, parseAccount, parseListed, type Row } from './parse-rows.ts';
+import { ACCOUNT_TABLES, accountRows, nameOf, parseAccount, type Row } from './parse-rows.ts';
 import type { ObservedSchemas, SchemaClaim } from './plan-schema.ts';
 import { CLAIMS_TABLE } from './render.ts';
 import type { AccountName, ListedAccount, ObservedAccount } from './types.ts';
@@ -37,9 +37,26 @@ export async function observeAccounts(
 /** Every account of the server. */
 export async function listAccounts(session: WriteSession): Promise<readonly ListedAccount[]> {
   const rows = await session.rows(
-    'SELECT User, Host, account_locked, User_attributes FROM mysql.user ORDER BY User, Host',
+    `SELECT *, SHA2(authentication_string, 256) AS stored_digest,
+      SHA2(User_attributes->>'$.additional_password', 256) AS old_digest FROM mysql.user ORDER BY User, Host`,
   );
-  return rows.map(parseListed);
+  const keyOf = (row: Row): string =>
+    JSON.stringify(nameOf({ User: row['TO_USER'], Host: row['TO_HOST'], ...row }));
+  const granted = new Map<string, Row[]>();
+  for (const table of ACCOUNT_TABLES)
+    for (const row of await session.rows(`TABLE mysql.${table}`)) {
+      const key = table + keyOf(row);
+      if (!granted.has(key)) granted.set(key, []);
+      granted.get(key)?.push(row);
+    }
+  return rows.map((row) => {
+    const key = keyOf(row);
+    const { name, mark, locked, stored, grants } = parseAccount(
+      accountRows(row, (table) => granted.get(table + key) ?? []),
+    );
+    const secrets = [stored, String(row['old_digest'] ?? stored)];
+    return { name, mark, locked, access: { secrets, grants } };
+  });
 }
 
 export async function listClaims(session: WriteSession): Promise<readonly SchemaClaim[]> {

@@ -24,6 +24,33 @@ export interface AccountRows {
   readonly roleEdges: readonly Row[];
 }
 
+/** The tables of the schema `mysql` that hold an account's other rows. */
+export const ACCOUNT_TABLES = [
+  'db',
+  'tables_priv',
+  'columns_priv',
+  'procs_priv',
+  'proxies_priv',
+  'global_grants',
+  'role_edges',
+] as const;
+
+export function accountRows(
+  user: Row,
+  of: (table: (typeof ACCOUNT_TABLES)[number]) => readonly Row[],
+): AccountRows {
+  return {
+    user,
+    db: of('db'),
+    tablesPriv: of('tables_priv'),
+    columnsPriv: of('columns_priv'),
+    procsPriv: of('procs_priv'),
+    proxiesPriv: of('proxies_priv'),
+    globalGrants: of('global_grants'),
+    roleEdges: of('role_edges'),
+  };
+}
+
 export function parseAccount(rows: AccountRows): ObservedAccount {
   const { user } = rows;
   const attributes = record(user['User_attributes']);

@@ -15,6 +15,9 @@ export const CLAIMS_TABLE = 'radondb.schema_owner';
 /** Exempts an account from the global policies, which would lock it out or refuse to repair its password. */
 export const NO_PASSWORD_POLICY =
   'PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY';
+/** No password matches it. MySQL gives it to its own system accounts. */
+export const NO_LOGIN =
+  "IDENTIFIED WITH caching_sha2_password AS '$A$005$THISISACOMBINATIONOFINVALIDSALTANDPASSWORDTHATMUSTNEVERBRBEUSED'";
 const MASK = '<secret>';
 
 /** `masked`: for people and logs; it cannot be executed. */

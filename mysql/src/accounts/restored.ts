@@ -2,7 +2,9 @@
  * What becomes of the accounts in restored data. A mark without a UID is unclaimed: it keeps the name
  * of its former owner, and any object of that namespace can take it over. Pure.
  */
+
 import type { AccountOwner } from '@radondb/api';
+import { subtractGrants } from './grant-set.ts';
 import { isMigratedFor } from './migrated-owner.ts';
 import type { AccountMark, AccountName, ListedAccount, MarkChange, Statement } from './types.ts';
 
@@ -43,12 +45,18 @@ export function planInPlace(
 ): { readonly statements: readonly Statement[]; readonly orphans: readonly AccountName[] } {
   const byName = new Map(current.map((account) => [keyOf(account.name), account]));
   const liveUids = new Set(current.flatMap(({ mark }) => (isLive(mark) ? [mark.uid] : [])));
+  const restoredByName = new Map(restored.map((account) => [keyOf(account.name), account]));
   const statements: Statement[] = [];
   const orphans: AccountName[] = [];
   for (const before of restored) {
     const now = byName.get(keyOf(before.name));
     const hasObject = liveUids.has(before.mark?.uid ?? '');
-    const change = changeOf(before, now, hasObject);
+    // No object sets the password and the grants of such an account again.
+    const isExposed =
+      (before.mark?.uid ?? '') === '' &&
+      !before.locked &&
+      regainsAccess(before.name, restoredByName, byName);
+    const change = changeOf(before, now, hasObject) ?? (isExposed ? { locked: true } : null);
     if (change === null) continue;
     statements.push({ do: 'alterUser', account: before.name, ...change });
     const later = now?.mark ?? null;
@@ -57,6 +65,30 @@ export function planInPlace(
     if (change.locked && !before.locked && !hasObject && !hasHeir) orphans.push(before.name);
   }
   return { statements, orphans };
+}
+
+/** Whether the restore brings back a password, or a privilege of the account or of one of its roles. */
+function regainsAccess(
+  name: AccountName,
+  restored: ReadonlyMap<string, ListedAccount>,
+  current: ReadonlyMap<string, ListedAccount>,
+): boolean {
+  const [had = [], has = []] = [restored, current].map(
+    (it) => it.get(keyOf(name))?.access?.secrets,
+  );
+  if (had.some((secret) => !has.includes(secret))) return true;
+  const keys = new Set([keyOf(name)]);
+  for (const key of keys) {
+    const [before = [], now = []] = [restored, current].map((it) => it.get(key)?.access?.grants);
+    const globals = before.filter(({ scope }) => scope.kind === 'global').map((it) => it.privilege);
+    const isLifted = subtractGrants(now, before).some(
+      ({ scope, privilege }) => scope.kind === 'restriction' && globals.includes(privilege),
+    );
+    if (isLifted || subtractGrants(before, now).some(({ scope }) => scope.kind !== 'restriction'))
+      return true;
+    for (const { scope } of before) if (scope.kind === 'role') keys.add(keyOf(scope.role));
+  }
+  return false;
 }
 
 /** @param hasObject whether the object that owned the account at the restore point still exists */

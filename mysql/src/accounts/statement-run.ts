@@ -1,10 +1,12 @@
 /** Says statements to MySQL and remembers which of them it refused. */
+
 import type { AccountProblem, AccountsRequest } from '@radondb/api';
 import { scopeOf } from './desired-grants.ts';
 import { isPassing, NobodyAcknowledgesError } from './errors.ts';
 import { scopeKey } from './grant-set.ts';
 import type { WriteSession } from './observe.ts';
 import { renderStatement } from './render.ts';
+import { lookAtGrantor } from './restrictions.ts';
 import type { Statement } from './types.ts';
 
 /** No such schema, column, table, routine: it may come later. */
@@ -42,7 +44,9 @@ export class StatementRun {
       if (!this.#isDue(statement)) continue;
       await requireAcknowledgers(this.#session);
       try {
-        await this.#session.execute(renderStatement(statement, 'shown'));
+        const isGlobal = statement.do === 'grant' && statement.scope.kind === 'global';
+        const clause = isGlobal ? await grantorClause(this.#session) : '';
+        await this.#session.execute(renderStatement(statement, 'shown') + clause);
         this.#changes.push(renderStatement(statement, 'masked'));
       } catch (error) {
         this.#note(statement, error);
@@ -78,6 +82,16 @@ export class StatementRun {
     const index = this.#request.grants.findIndex((grant) => scopeKey(scopeOf(grant)) === key);
     return index < 0 ? '' : `grants[${index}]`;
   }
+}
+
+/** What to append to a global GRANT. The session must write to the binlog. */
+export async function grantorClause(session: WriteSession): Promise<string> {
+  const { setup, clause } = await lookAtGrantor(session);
+  for (const statement of setup) {
+    await session.execute(statement);
+    await requireAcknowledgers(session);
+  }
+  return clause;
 }
 
 /**

@@ -69,7 +69,10 @@ export interface ObservedAccount {
   readonly grants: readonly Grant[];
 }
 
-export type ListedAccount = Pick<ObservedAccount, 'name' | 'mark' | 'locked'>;
+export type ListedAccount = Pick<ObservedAccount, 'name' | 'mark' | 'locked'> & {
+  /** `secrets` are digests of the primary and the secondary password. */
+  readonly access?: { readonly secrets: readonly string[]; readonly grants: readonly Grant[] };
+};
 
 /** One account as wanted; a request has one for each host. */
 export interface DesiredAccount {

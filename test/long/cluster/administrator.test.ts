@@ -34,28 +34,55 @@ describe('an administrator of a cluster', { skip: 'reason' in found && found.rea
       retry: true,
     });
   }
-  async function failOver(sql = 'DO 1'): Promise<void> {
+  async function failOver(sql = 'DO 1', user = 'dba'): Promise<void> {
     const { epoch, primary } = await demo.status();
     const { local } = await demo.member(primary!);
-    await run('dba', sql);
+    await run(user, sql);
     process.kill(local.mysqldPid, 'SIGKILL');
     await demo.eventually('a new epoch', async () => (await demo.status()).epoch > epoch);
     await worksAsGranted();
     await demo.whole();
   }
 
+  /** The session drops its own account, and then grants a privilege. */
+  const CREATE_STALE = `CREATE USER stale IDENTIFIED BY '${password}';
+    GRANT INSERT, DELETE, UPDATE, CREATE USER ON *.* TO stale WITH GRANT OPTION`;
+  const grantAsStale = (privileges: string): string =>
+    `DROP USER stale; GRANT ${privileges} ON *.* TO worker`;
+
   before(async () => {
     demo = new DemoCluster({ RADONDB_LOCAL_BACKUPS: 'manual' });
     await startWithBackup(demo, {});
     const ready = await declaredObjects(demo).user('dba', password, { administrator: true });
     assert.equal(ready.status, 'True', ready.message);
-    await run(
-      'dba',
-      `CREATE USER worker IDENTIFIED BY '${password}'; GRANT INSERT, DELETE ON *.* TO worker;
-      FLUSH PRIVILEGES; CREATE TABLE mark (id INT PRIMARY KEY)`,
-    );
+    await run('dba', `CREATE USER worker IDENTIFIED BY '${password}'; ${CREATE_STALE}`);
+    // The replicas and the replay of the last test must get past this.
+    await run('stale', grantAsStale('INSERT, DELETE'));
+    await run('dba', 'FLUSH PRIVILEGES; CREATE TABLE mark (id INT PRIMARY KEY)');
   });
   after(() => demo?.close());
+
+  it('keeps replicating after a GRANT from a dropped account, and fails over across one', async () => {
+    for (const name of await demo.replicas()) {
+      const [host, port] = (await demo.member(name)).local.mysqlAddress.split(':');
+      const session = await mysql.createConnection({
+        ...(await demo.login()),
+        host,
+        port: Number(port),
+      });
+      await demo
+        .eventually(
+          'the next transaction',
+          async () => Boolean(await session.query('TABLE mark')),
+          { retry: true },
+        )
+        .finally(() => session.destroy());
+    }
+    await run('dba', CREATE_STALE);
+    await failOver(grantAsStale('UPDATE'), 'stale');
+    await run('worker', 'UPDATE mark SET id = 1');
+    await assert.rejects(run('worker', 'UPDATE mysql.func SET ret = 1'), { errno: 1142 });
+  });
 
   it('serves Ansible, which changes nothing after a failover', {
     skip: !ansible && 'install the packages ansible and python3-pymysql',
@@ -91,6 +118,10 @@ describe('an administrator of a cluster', { skip: 'reason' in found && found.rea
     };
     const play = async () => (await promisify(execFile)(ansible!, [file], { env })).stdout;
     assert.match(await play(), /ok=2 +changed=2/);
+    await run(
+      'dba',
+      'CREATE ROLE reader; GRANT SELECT, PROCESS ON *.* TO reader; GRANT reader TO blog; SET DEFAULT ROLE ALL TO blog',
+    );
     await failOver();
     assert.match(await play(), /ok=2 +changed=0/);
     assert.equal(await declaredObjects(demo).login('blog', password), 'ok');

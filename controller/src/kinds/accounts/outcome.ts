@@ -34,7 +34,11 @@ export function verdictOf(outcome: Outcome, inForce: string): Verdict {
   const message = `${words.join('; ')}.`;
   const worst = problems.find(({ code }) => code !== 'WAITING')?.code;
   if (problems.some(isUnprotected))
-    return { state: 'waiting', reason: R.accountsNotProtected, message };
+    return {
+      state: 'waiting',
+      reason: R.accountsNotProtected,
+      message: `${message} Other changes of this account wait too.`,
+    };
   if (worst === undefined && problems.some(({ field }) => field === 'schema'))
     return { state: 'waiting', reason: R.clusterReadOnly, message };
   if (worst === undefined || worst === 'WAITING') {

@@ -1,0 +1,73 @@
+/** Keeps global privileges away from the system schemas, although MySQL has no single statement for that (ADR 115). */
+import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
+import { quote, quoteAccount } from '../client/quote.ts';
+import { restrictionsOf } from './desired-grants.ts';
+import { groupByScope, subtractGrants } from './grant-set.ts';
+import type { WriteSession } from './observe.ts';
+import { accountRows, parseAccount } from './parse-rows.ts';
+import { PRIVILEGE_COLUMNS } from './privileges.ts';
+import { NO_LOGIN, renderStatement } from './render.ts';
+import type { AccountName, Grant } from './types.ts';
+
+/** A locked account, whose partial revokes the agent's global grants inherit. */
+export const GRANTOR: AccountName = { user: 'radondb_grantor', host: 'localhost' };
+export const GRANTOR_SQL: string = quoteAccount(GRANTOR.user, GRANTOR.host);
+export const FROM_GRANTOR = `FROM mysql.user WHERE User = ${quote(GRANTOR.user)} AND Host = ${quote(GRANTOR.host)}`;
+export const CREATE_GRANTOR = `CREATE USER IF NOT EXISTS ${GRANTOR_SQL} ${NO_LOGIN} ACCOUNT LOCK`;
+
+const holders = (privilege: string): string =>
+  `(SELECT USER, HOST FROM mysql.global_grants WHERE PRIV = '${privilege}')`;
+const FROM_ORDINARY = `FROM mysql.user WHERE (User, Host) NOT IN ${holders('SYSTEM_USER')}`;
+
+/**
+ * An administrator could unlock an account, or use it as a role, between a global grant and its
+ * partial revokes. While there is one, a grant needs `clause`, after the logged statements of `setup`.
+ */
+export async function lookAtGrantor(
+  session: WriteSession,
+): Promise<{ readonly setup: readonly string[]; readonly clause: string }> {
+  const [row] = await session.rows(`SELECT
+    EXISTS (SELECT 1 ${FROM_ORDINARY} AND (Create_user_priv = 'Y' OR (User, Host) IN ${holders('ROLE_ADMIN')})) AS is_needed,
+    EXISTS (SELECT 1 ${FROM_GRANTOR} AND User_attributes->'$.metadata.grants' = 1) AS is_ready`);
+  if (Number(row?.['is_needed']) !== 1) return { setup: [], clause: '' };
+  const setup = [
+    CREATE_GRANTOR,
+    `GRANT SYSTEM_USER ON *.* TO ${GRANTOR_SQL}`,
+    ...restrictedGrant(GRANTOR, SCHEMA_PRIVILEGES),
+    `ALTER USER ${GRANTOR_SQL} ATTRIBUTE '{"grants": 1}'`,
+  ];
+  return { setup: Number(row?.['is_ready']) === 1 ? [] : setup, clause: ` AS ${GRANTOR_SQL}` };
+}
+
+/** For an account that nobody can use between the statements. */
+export function restrictedGrant(account: AccountName, privileges: readonly string[]): string[] {
+  const grants = privileges.map(
+    (privilege): Grant => ({ scope: { kind: 'global' }, privilege, column: null }),
+  );
+  return [
+    ...render('grant', account, grants),
+    ...render('revoke', account, restrictionsOf(grants)),
+  ];
+}
+
+/**
+ * A replica applies a GRANT without partial revokes if the grantor's session had kept a privilege
+ * that its account had lost. These statements close the system schemas to writes again.
+ */
+export async function lookAtLostRestrictions(session: WriteSession): Promise<readonly string[]> {
+  const columns = SCHEMA_PRIVILEGES.filter((it) => it !== 'SELECT').map(
+    (it) => PRIVILEGE_COLUMNS[it],
+  );
+  const rows = await session.rows(`SELECT * ${FROM_ORDINARY} AND 'Y' IN (${columns.join()})`);
+  return rows.flatMap((row) => {
+    const { name, grants } = parseAccount(accountRows(row, () => []));
+    const wanted = restrictionsOf(grants).filter(({ privilege }) => privilege !== 'SELECT');
+    return render('revoke', name, subtractGrants(wanted, grants));
+  });
+}
+
+function render(verb: 'grant' | 'revoke', account: AccountName, all: readonly Grant[]): string[] {
+  return groupByScope(all).map(({ scope, grants }) =>
+    renderStatement({ do: verb, account, scope, privileges: grants, grantOption: false }, 'shown'),
+  );
+}
