@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { after, before, describe, it } from 'node:test';
+import { SCHEMA_PRIVILEGES } from '@radondb/api/v1';
 import { definerAccount } from '@radondb/mysql/accounts';
 import { Definers } from '../../cli/src/import/definers.ts';
 import { Importer } from '../../cli/src/import/importer.ts';
@@ -53,6 +54,10 @@ describe('the definers of an import', { skip: 'reason' in found && found.reason 
       'CREATE USER portal, dba, by_role',
       'GRANT ALL ON störe.* TO portal, dba, by_role',
       'GRANT CREATE USER ON *.* TO dba',
+      'CREATE USER clerk, wide',
+      'CREATE SCHEMA second',
+      'GRANT SELECT, INSERT, UPDATE, DELETE ON störe.* TO clerk',
+      `GRANT ${SCHEMA_PRIVILEGES} ON *.* TO wide`,
       'GRANT dba TO by_role',
     ])
       await rows(sql);
@@ -90,6 +95,21 @@ describe('the definers of an import', { skip: 'reason' in found && found.reason 
       );
     }
     assert.match(await load(procedure('portal'), 'copy'), /Mapped definers/);
+  });
+
+  it('maps a definer that lacks a privilege, and says so', async () => {
+    const trigger = `CREATE TABLE u (id INT PRIMARY KEY, n INT);
+      CREATE DEFINER=clerk TRIGGER b BEFORE INSERT ON u FOR EACH ROW SET NEW.n = 1;`;
+    assert.match(
+      await load(trigger),
+      /definer of b, because clerk@% does not have ALL on the schema störe/,
+    );
+    await rows('INSERT INTO störe.u VALUES (1, 0)');
+    assert.match(
+      await load('CREATE DEFINER=portal PROCEDURE p() TABLE second.t;'),
+      /does not have ALL on the schema second/,
+    );
+    assert.match(await load(procedure('wide')), /Kept definers/);
   });
 
   it('warns if it may not name a definer', async () => {

@@ -1,5 +1,7 @@
 /** Lets an ordinary account that exists in the cluster keep its views and stored programs. */
-import { hasReservedPrefix } from '@radondb/api/v1';
+
+import { hasReservedPrefix, SCHEMA_PRIVILEGES } from '@radondb/api/v1';
+import { PRIVILEGE_COLUMNS } from '@radondb/mysql/accounts';
 import type { ByteConnection } from '@radondb/mysql/client';
 import {
   applyEdits,
@@ -11,6 +13,8 @@ import {
   type Statement,
   textLiteral,
   toBytes,
+  tokenize,
+  unquote,
 } from '@radondb/mysql/sql';
 import type { Plan } from './planner.ts';
 
@@ -20,6 +24,8 @@ const RECORDED = ['sql_mode', 'time_zone', 'character_set_client', 'collation_co
 const ACCOUNT = /^([ -~]+?)(?:@([ -?A-~]*))?$/;
 
 export class Definers {
+  /** The schemas of the dump. A stored program can name one that does not exist yet. */
+  readonly schemas: Set<string> = new Set();
   readonly #main: ByteConnection;
   readonly #open: () => Promise<ByteConnection | string>;
   #session: ByteConnection | string | undefined;
@@ -48,8 +54,24 @@ export class Definers {
     const session = await this.#connect(warn);
     if (session === null) return mapped;
     await session.run("SET NAMES utf8mb4, sql_mode = ''");
-    if ((await session.rows(ordinaryAccount(user, host, plan.object.schema))).length === 0)
+    if ((await session.rows(ordinaryAccount(user, host))).length === 0) return mapped;
+    const tokens = [...tokenize(plan.sql, dialect)];
+    const qualifiers = tokens
+      .filter((_, at) => matches(tokens, at + 1, '.'))
+      .map((it) => unquote(it, dialect));
+    this.schemas.add(plan.object.schema);
+    for (const name of new Set([plan.object.schema, ...qualifiers])) {
+      if (
+        (await session.rows(lacksPrivileges(user, host, name, this.schemas.has(name)))).length === 0
+      )
+        continue;
+      warn(
+        printable(
+          `The application account becomes the definer of ${plan.object.name}, because ${user}@${host} does not have ALL on the schema ${name}.`,
+        ),
+      );
       return mapped;
+    }
     // The statement would have committed implicitly. Its locks could otherwise block the other session.
     await this.#main.run('COMMIT');
     await session.run(toBytes(`USE ${quoteName(schema || 'information_schema')}`));
@@ -84,16 +106,22 @@ export class Definers {
   }
 }
 
-/**
- * A dump must not run code as an administrator, which an account can also be through a role. Without
- * privileges on the schema, as in a copy under another name, the object would not work.
- */
-function ordinaryAccount(user: string, host: string, schema: string): string {
+/** A dump must not run code as an administrator, which an account can also be through a role. */
+function ordinaryAccount(user: string, host: string): string {
   return `SELECT 1 FROM mysql.user WHERE User = ${textLiteral(user)} AND Host = ${textLiteral(host)}
     AND Create_user_priv = 'N' AND (User, Host) NOT IN (SELECT TO_USER, TO_HOST FROM mysql.role_edges)
-    AND (User, Host) NOT IN (SELECT USER, HOST FROM mysql.global_grants WHERE PRIV IN ('SYSTEM_USER', 'ROLE_ADMIN'))
-    AND (Select_priv = 'Y' OR (User, Host) IN (SELECT User, Host FROM mysql.db
-      WHERE Db = IF(@@lower_case_table_names, LOWER(${textLiteral(schema)}), ${textLiteral(schema)})))`;
+    AND (User, Host) NOT IN (SELECT USER, HOST FROM mysql.global_grants WHERE PRIV IN ('SYSTEM_USER', 'ROLE_ADMIN'))`;
+}
+
+/** MySQL checks what an object needs only when it runs, so nothing less than ALL is known to be enough. */
+function lacksPrivileges(user: string, host: string, name: string, isSchema: boolean): string {
+  const schema = `IF(@@lower_case_table_names, LOWER(${textLiteral(name)}), ${textLiteral(name)})`;
+  const hasAll = `User = ${textLiteral(user)} AND Host = ${textLiteral(host)}
+    AND 'N' NOT IN (${SCHEMA_PRIVILEGES.map((it) => PRIVILEGE_COLUMNS[it]).join()})`;
+  return `SELECT 1 WHERE (${isSchema} OR EXISTS (SELECT 1 FROM information_schema.SCHEMATA
+      WHERE SCHEMA_NAME = ${schema} AND SCHEMA_NAME <> 'information_schema'))
+    AND NOT EXISTS (SELECT 1 FROM mysql.db WHERE ${hasAll} AND Db = ${schema})
+    AND NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${hasAll})`;
 }
 
 /** The clause precedes all text of the dump. In a comment that the server skips, it would leave the session's own account as the definer. */

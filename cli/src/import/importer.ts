@@ -167,6 +167,7 @@ export class Importer {
     const plan = planner.plan(statement, line);
     if (isUtf16 && plan.sql !== null) assertSurvivedUtf16(statement);
     if (this.#trial !== null) {
+      if (plan.object !== undefined) this.#definers.schemas.add(plan.object.schema);
       for (const message of await this.#trial.check(statement, plan, planner.settings))
         this.#problems.add(line, message);
     } else {
