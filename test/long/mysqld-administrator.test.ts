@@ -371,7 +371,6 @@ describe('an administrator', { skip }, () => {
       await notDenied(session, ['TABLE mysql.general_log', 'TABLE radondb.epoch']),
       [],
     );
-    await run('GRANT SELECT, INSERT ON *.* TO bi', 'REVOKE SELECT, INSERT ON *.* FROM bi');
     await run('REVOKE reader FROM bi');
     assert.deepEqual(
       await notDenied(await servers().primary.client('bi', 'pw'), ['TABLE axb.t']),
