@@ -116,7 +116,7 @@ const NOT_REASONS = new Set(
   NotIn Orphan PersistentVolumeClaim Pod PreferNoSchedule Privileges Recreate Renew Resize
   Restrictions Retain Rotate Same ScheduleAnyway Secret Selector Sleep StatefulSet TempTable True
   Unfence User Validate Warning Background FallbackToLogsOnError GiB InnoDB JobProgress JobRequest
-  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query`.split(/\s+/),
+  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query Pos`.split(/\s+/),
 );
 
 /**

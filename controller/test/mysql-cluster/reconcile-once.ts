@@ -1,6 +1,6 @@
 /** One reconcile of a `World`, whole or cut off after some of its writes. */
 import type { MysqlClusterStatus } from '@radondb/api';
-import { MYSQL_CLUSTERS } from '@radondb/kube/resources';
+import { MYSQL_CLUSTERS, PERSISTENT_VOLUME_CLAIMS } from '@radondb/kube/resources';
 import type { Plan } from '../../src/kinds/cluster/actions.ts';
 import { applyActions } from '../../src/kinds/cluster/apply.ts';
 import { planMysqlCluster } from '../../src/kinds/cluster/plan.ts';
@@ -21,7 +21,8 @@ export async function reconcileOnce(world: World, most = Number.POSITIVE_INFINIT
         if (typeof method !== 'function') return method;
         return (...given: unknown[]): unknown => {
           if (left <= 0) throw new Killed();
-          left -= 1;
+          // The claim of every new member is read before one write of the StatefulSet.
+          if (name !== 'get' || given[0] !== PERSISTENT_VOLUME_CLAIMS) left -= 1;
           return Reflect.apply(method, target, given);
         };
       },
