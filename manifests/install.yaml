@@ -7092,7 +7092,7 @@ spec:
                   type: string
                   minLength: 1
                   maxLength: 64
-                  description: Default collation of new tables. Defaults to the default collation of the character set.
+                  description: Default collation of new tables. A new schema defaults to collation_server if that belongs to the character set and the cluster has defaults version 4 or later, and otherwise to the default collation of the character set.
                   x-kubernetes-validations:
                     - rule: self.matches("^[a-z0-9]+(_[a-z0-9]+)*$")
                       message: must be the name of a collation, as utf8mb4_0900_ai_ci
@@ -7329,6 +7329,10 @@ spec:
                         message: "require a table: set table as well as schema"
                         reason: FieldValueInvalid
                         fieldPath: .columns
+                      - rule: "!(self.schema.lowerAscii() in ['mysql', 'radondb', 'information_schema']) || self.schema == 'mysql' && has(self.table) && self.table in ['time_zone', 'time_zone_leap_second', 'time_zone_name', 'time_zone_transition', 'time_zone_transition_type', 'help_category', 'help_keyword', 'help_relation', 'help_topic'] && self.privileges.all(name, name.lowerAscii() in ['select', 'all', 'all privileges', 'usage'])"
+                        message: "is a system or operator schema: privileges on it cannot be granted, except SELECT on a time zone or help table of mysql"
+                        reason: FieldValueForbidden
+                        fieldPath: .schema
                       - rule: self.schema.lowerAscii() != 'sys' || self.privileges.all(name, name.lowerAscii() in ['select', 'execute', 'show view', 'all', 'all privileges', 'usage'])
                         message: must be among SELECT, EXECUTE, SHOW VIEW on the system schema sys
                         reason: FieldValueForbidden
@@ -7371,7 +7375,10 @@ spec:
                             - rule: "!(self.lowerAscii() in ['replication slave', 'replication_slave_admin', 'replication_applier', 'group_replication_admin', 'group_replication_stream'])"
                               message: "is never granted, because it lets an account acknowledge or replay transactions as if it were a member: remove it"
                               reason: FieldValueForbidden
-                            - rule: "!(self.lowerAscii() in ['create user', 'create role', 'drop role', 'role_admin', 'system_user', 'proxy', 'set_any_definer', 'allow_nonexistent_definer', 'authentication_policy_admin', 'passwordless_user_admin', 'flush_privileges'])"
+                            - rule: "!(self.lowerAscii() in ['create user', 'create role', 'drop role', 'role_admin', 'flush_privileges'])"
+                              message: "is never granted, because it gives access to other accounts (to manage accounts, set spec.administrator): remove it"
+                              reason: FieldValueForbidden
+                            - rule: "!(self.lowerAscii() in ['set_any_definer', 'allow_nonexistent_definer', 'authentication_policy_admin', 'passwordless_user_admin', 'system_user', 'proxy'])"
                               message: "is never granted, because it gives access to other accounts, including those of the operator: remove it"
                               reason: FieldValueForbidden
                             - rule: "!(self.lowerAscii() in ['file', 'create tablespace', 'encryption_key_admin', 'table_encryption_admin', 'innodb_redo_log_archive', 'innodb_redo_log_enable', 'resource_group_admin', 'sensitive_variables_observer', 'audit_admin', 'audit_abort_exempt', 'firewall_exempt', 'telemetry_log_admin'])"
@@ -7386,9 +7393,6 @@ spec:
                           - rule: self.matches("^\\*$|^[^\\x00-\\x20\\x7f\"'`\\\\/;*%]([^\\x00-\\x1f\\x7f\"'`\\\\/;*%]*[^\\x00-\\x20\\x7f\"'`\\\\/;*%])?$")
                             message: must be 1 to 64 characters without quotes, backslash, "/", ";", "*", "%" or leading or trailing spaces; or "*" alone
                             reason: FieldValueInvalid
-                          - rule: "!(self.lowerAscii() in ['mysql', 'radondb', 'information_schema'])"
-                            message: "is a system or operator schema: privileges on it cannot be granted"
-                            reason: FieldValueForbidden
                       table:
                         type: string
                         minLength: 1
@@ -7415,6 +7419,9 @@ spec:
                       withGrantOption:
                         type: boolean
                         description: Whether the account can grant these privileges to others. Must be the same in all grants on one object. Defaults to false.
+                administrator:
+                  type: boolean
+                  description: Whether the account can manage schemas, accounts, roles and sessions. It gets every privilege that can be granted on *, with the grant option, but no control over replication, server settings or the operator's accounts. Allowed only in the namespace of the cluster, and not with binlogAccess.
                 binlogAccess:
                   type: boolean
                   description: Whether the account can read the binary log, and so the changes of every schema, through the cluster's binlog endpoint. Adds REPLICATION CLIENT and, with SELECT on *, read access to the grant tables. Allowed only in the namespace of the cluster, and not with a client certificate or withGrantOption on *.
@@ -8593,6 +8600,19 @@ rules:
     resources: [mysqlclusters/scale]
     verbs: [get, patch, update]
   # END kinds
+---
+# A Service Binding controller reads status.binding, and gets its rights through this label.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: radondb-service-binding
+  labels:
+    app.kubernetes.io/part-of: radondb-mysql
+    servicebinding.io/controller: "true"
+rules:
+  - apiGroups: [radondb.com]
+    resources: [mysqlusers]
+    verbs: [get, list, watch]
 ---
 # Who may reach the operator: probes and metrics both, and kube-apiserver (whose address nobody knows here) the webhook. What the
 # controller itself reaches (kube-apiserver, the members' agents) is not narrowed: a policy cannot name the API server on every cluster.

@@ -24,6 +24,7 @@ import { restoreHandlers } from './member/restore-handlers.ts';
 import { upgradeChecksOf } from './member/series.ts';
 import { SupersededError } from './member/superseded-error.ts';
 import { SwitchoverRefusedError, waitUntilApplied } from './member/switchover.ts';
+import { unprotectedMembers } from './member/unprotected.ts';
 import { replicaAccounts } from './mysqld/replica-accounts.ts';
 import { SessionQueries } from './proxy/server-queries.ts';
 import { type Settings, SettingsRefusedError } from './settings/settings.ts';
@@ -50,6 +51,8 @@ export function createHandlers(parts: HandlerParts): AgentHandlers {
     ownUsers: [agent.user, replication.user, ...replicaAccounts(replication.user)],
     onSessionsEnded: (n) => context.disconnections.record('agent', 'AccessWithdrawn', n),
     isReadOnly: () => staysReadOnly(context),
+    unprotected: () => unprotectedMembers(context),
+    inheritsCollation: config.inheritsCollation === true,
     get applicationUser() {
       return credentials.application.user;
     },

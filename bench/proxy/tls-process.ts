@@ -2,10 +2,16 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import type { TlsMaterial } from '../../agent-client/src/index.ts';
-import type { Route } from '../../api/src/index.ts';
 import type { InspectSessionsAnswer } from '../../api/src/agent-protocol.ts';
+import type { Route } from '../../api/src/index.ts';
 import { createProxy, RouteTable, type Termination } from '../../proxy/src/index.ts';
-import { acceptTls, readPacket, send, serverContext, startTls } from '../../proxy/src/protocol/index.ts';
+import {
+  acceptTls,
+  readPacket,
+  send,
+  serverContext,
+  startTls,
+} from '../../proxy/src/protocol/index.ts';
 
 const HOST = '127.0.0.1';
 

@@ -3,6 +3,7 @@ import { mkdir, mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { seededRandom } from '../checker/random.ts';
+import { AccountLoop } from './account-loop.ts';
 import { measureBareServers } from './bare-servers.ts';
 import { keepBusy } from './busy.ts';
 import { needsInterposer, needsOwnNetwork, planFaults } from './fault-plan.ts';
@@ -87,6 +88,10 @@ async function measure(
   await cluster.start(signal);
   print(`the cluster is Ready after ${((nowMs() - startedAtMs) / 1_000).toFixed(1)} s`);
   const database = new MysqlDatabase(await cluster.credentials(), options.megabytes);
+  const accounts = options.accounts
+    ? new AccountLoop(await cluster.credentials(), options.healMs)
+    : null;
+  await accounts?.start(join(folder, 'data'));
   const busy = keepBusy(options.busy);
   const result = await runChaos(
     {
@@ -103,8 +108,11 @@ async function measure(
       minimumFaults: options.minimumFaults,
       limitMs: options.limitMs,
     },
-    { cluster, database, print, signal },
-  ).finally(busy.end);
+    { cluster, database, print, signal, beforeJudging: async () => await accounts?.stop() },
+  )
+    .finally(busy.end)
+    .finally(() => void accounts?.stop());
+  if (accounts !== null) print(await accounts.check());
   return {
     seed,
     startedAt,

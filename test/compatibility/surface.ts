@@ -116,7 +116,7 @@ const NOT_REASONS = new Set(
   NotIn Orphan PersistentVolumeClaim Pod PreferNoSchedule Privileges Recreate Renew Resize
   Restrictions Retain Rotate Same ScheduleAnyway Secret Selector Sleep StatefulSet TempTable True
   Unfence User Validate Warning Background FallbackToLogsOnError GiB InnoDB JobProgress JobRequest
-  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query`.split(/\s+/),
+  JobResult MiB Never PodScheduled ReadWriteOnce Connect Execute Query Pos`.split(/\s+/),
 );
 
 /**
@@ -161,6 +161,8 @@ function* installation({ read }) {
   const texts = read('{controller,webhook}/src/{config,main}.ts');
   for (const [name] of matches(texts, /\bRADONDB_[A-Z_]+/g)) yield `environment ${name}`;
   yield* values('helm ', parse(read('manifests/helm/radondb-mysql/values.yaml')[0]));
+  for (const text of read('manifests/helm/radondb-mysql-cluster/values.yaml'))
+    yield* values('helm-cluster ', parse(text));
 }
 
 function* values(prefix, object) {

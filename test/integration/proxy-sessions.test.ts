@@ -136,7 +136,9 @@ function settings() {
   for (const statements of [
     ['CREATE TEMPORARY TABLE mine (id INT)', 'DROP TEMPORARY TABLE mine'],
     ['SET TRANSACTION READ ONLY', 'SELECT * FROM t', 'COMMIT'],
-    ["SET session_track_system_variables = CONCAT(@@global.session_track_system_variables, ',transaction_isolation')"],
+    [
+      "SET session_track_system_variables = CONCAT(@@global.session_track_system_variables, ',transaction_isolation')",
+    ],
   ])
     it(`still moves after ${statements.join('; ')}`, async () => {
       const client = await aClient();

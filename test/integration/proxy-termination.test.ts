@@ -76,7 +76,10 @@ function logins() {
   });
 
   it('a client that still asks for compression is told why it is refused', async () => {
-    const login = { ...basicLogin(LIMITED.user), capabilities: BASIC_CAPABILITIES | CLIENT_COMPRESS };
+    const login = {
+      ...basicLogin(LIMITED.user),
+      capabilities: BASIC_CAPABILITIES | CLIENT_COMPRESS,
+    };
     for (const tls of [ssl, null])
       await assert.rejects(logIn(aSocket(), login, LIMITED.password, tls), /compression/);
   });

@@ -20,6 +20,21 @@ export const COLUMN_PRIVILEGES: readonly string[] = ['SELECT', 'INSERT', 'UPDATE
 /** The operator's own privilege: EXECUTE on `radondb.kill_session` and `radondb.kill_query`. */
 export const KILL_SESSION = 'KILL_SESSION';
 
+/**
+ * How `spec.administrator` is sent to an agent; `spec.grants` cannot name it. An older agent refuses
+ * an unknown privilege, whereas it would ignore an unknown field.
+ */
+export const ADMINISTRATOR = 'ADMINISTRATOR';
+
+/** What only an administrator gets. */
+export const ACCOUNT_PRIVILEGES: readonly string[] = [
+  'CREATE USER',
+  'CREATE ROLE',
+  'DROP ROLE',
+  'ROLE_ADMIN',
+  'FLUSH_PRIVILEGES',
+];
+
 /** What can be granted on `*` only, and harms nobody. */
 export const GLOBAL_PRIVILEGES: readonly string[] = [
   ...['PROCESS', 'REPLICATION CLIENT', 'SHOW DATABASES', 'APPLICATION_PASSWORD_ADMIN'],
@@ -38,6 +53,24 @@ export const SYSTEM_SCHEMA_PRIVILEGES: ReadonlyMap<string, readonly string[]> = 
     performance_schema: ['SELECT'],
   } satisfies Record<(typeof PROTECTED_SCHEMAS)[number], readonly string[]>),
 );
+
+/** The tables of the schema `mysql` that hold no secret, and can be granted for reading. */
+export const PUBLIC_TABLES: readonly string[] = [
+  ...['time_zone', 'time_zone_leap_second', 'time_zone_name', 'time_zone_transition'],
+  ...['time_zone_transition_type', 'help_category', 'help_keyword', 'help_relation', 'help_topic'],
+];
+
+export const CLOSED_SCHEMA_MESSAGE =
+  'is a system or operator schema: privileges on it cannot be granted, except SELECT on a time zone or help table of mysql';
+
+/** What can be granted there; undefined outside the system schemas. */
+export function systemPrivileges(on: {
+  readonly schema: string;
+  readonly table?: string | null;
+}): readonly string[] | undefined {
+  if (on.schema === 'mysql' && PUBLIC_TABLES.includes(on.table ?? '')) return ['SELECT'];
+  return SYSTEM_SCHEMA_PRIVILEGES.get(on.schema.toLowerCase());
+}
 
 /** Grants nothing; MySQL accepts it anywhere. */
 export const USAGE = 'USAGE';
@@ -79,10 +112,13 @@ export const FORBIDDEN_PRIVILEGES: ReadonlyMap<string, string> = new Map([
     ...['REPLICATION SLAVE', 'REPLICATION_SLAVE_ADMIN', 'REPLICATION_APPLIER'],
     ...['GROUP_REPLICATION_ADMIN', 'GROUP_REPLICATION_STREAM'],
   ]),
+  ...each(
+    'gives access to other accounts (to manage accounts, set spec.administrator)',
+    ACCOUNT_PRIVILEGES,
+  ),
   ...each(BECOMES_ANYBODY, [
-    ...['CREATE USER', 'CREATE ROLE', 'DROP ROLE', 'ROLE_ADMIN', 'SYSTEM_USER', 'PROXY'],
     ...['SET_ANY_DEFINER', 'ALLOW_NONEXISTENT_DEFINER', 'AUTHENTICATION_POLICY_ADMIN'],
-    ...['PASSWORDLESS_USER_ADMIN', 'FLUSH_PRIVILEGES'],
+    ...['PASSWORDLESS_USER_ADMIN', 'SYSTEM_USER', 'PROXY'],
   ]),
   ...each(REACHES_SERVER, [
     ...['FILE', 'CREATE TABLESPACE', 'ENCRYPTION_KEY_ADMIN', 'TABLE_ENCRYPTION_ADMIN'],

@@ -33,7 +33,11 @@ export interface ObservedSchemas {
 }
 
 /** The claim comes first: a crash in between leaves a claim without a schema, never a schema that nobody claims. */
-export function planSchema(wanted: EnsureSchemaRequest, observed: ObservedSchemas): Plan {
+export function planSchema(
+  wanted: EnsureSchemaRequest,
+  observed: ObservedSchemas,
+  defaultCollation: string | null = null,
+): Plan {
   const { schema, owner } = wanted;
   const claim = observed.claims.find((it) => it.schema === schema);
   const existing = observed.existing.find((it) => it.schema === schema);
@@ -48,7 +52,12 @@ export function planSchema(wanted: EnsureSchemaRequest, observed: ObservedSchema
     statements.push({ do: 'claimSchema', schema, owner });
   const { charset, collation } = wanted;
   if (existing === undefined) {
-    statements.push({ do: 'createSchema', schema, charset, collation });
+    statements.push({
+      do: 'createSchema',
+      schema,
+      charset,
+      collation: collation ?? defaultCollation,
+    });
     return { statements, problems };
   }
   const isAsWanted =
@@ -83,6 +92,7 @@ function conflictOf(
 ): readonly AccountProblem[] {
   if (claim?.owner === owner.name || isMigratedFor(owner, claim?.owner)) return [];
   if (mayTakeOver(owner, claim)) return [];
+  if (claim?.retained === true && (!exists || adopt === true)) return [];
   const conflict = (message: string): readonly AccountProblem[] => [
     { code: 'CONFLICT', field: 'schema', message },
   ];
@@ -98,7 +108,7 @@ function conflictOf(
     );
   return conflict(
     claim.retained
-      ? `schema ${schema} was kept when ${claim.owner} was deleted: only an object of that name may have it back; choose another name, or drop it`
+      ? `schema ${schema} was kept when ${claim.owner} was deleted: create that object again, set spec.adopt to take it over from the cluster's namespace, or choose another name`
       : `schema ${schema} is declared by ${claim.owner}: choose another name, or change that object`,
   );
 }

@@ -127,6 +127,20 @@ const USERS: readonly Omit<RuleCase, 'kind'>[] = [
     refused: [{ field: 'spec.grants[0].schema', message: 'privileges on it cannot be granted' }],
   },
   {
+    name: 'a table of mysql that holds secrets',
+    good: grant(['SELECT'], { schema: 'mysql', table: 'time_zone_name' }),
+    bad: grant(['SELECT'], { schema: 'mysql', table: 'user' }),
+    refused: [{ field: 'spec.grants[0].schema', message: 'privileges on it cannot be granted' }],
+  },
+  {
+    name: 'the privilege that protects internal accounts',
+    good: grant(['PROCESS'], { schema: '*' }),
+    bad: grant(['SYSTEM_USER'], { schema: '*' }),
+    refused: [
+      { field: 'spec.grants[0].privileges[0]', message: 'including those of the operator' },
+    ],
+  },
+  {
     name: 'writing to sys',
     good: grant(['SELECT', 'EXECUTE'], { schema: 'sys' }),
     bad: grant(['DELETE'], { schema: 'sys' }),
